@@ -14,6 +14,7 @@ try {
   await workbench.runJob(job, lab);
 } catch (error) {
   const { code, message } = toWireError(error);
+  // 'input/unknown' is the error code for a lab that does not exist.
   const isLabDestroyed = code === 'input/unknown';
   if (!isLabDestroyed) process.stderr.write(`${new Date().toISOString()} ${job} ${lab}: ${message}\n`);
 }

@@ -18,10 +18,11 @@ import { setStatusLine } from './lib/status-line.ts';
  * - `--base`: only gets the Debian base image, and prints `{ tag }` or `{ error }` as JSON. With `--stdin`, imports it
  *   from a tar archive of Debian 13 that mmdebstrap wrote.
  */
-const watch = new EngineWatch();
+// Searches for the container engine, and holds the connection to it.
+const engineWatch = new EngineWatch();
 const abortController = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abortController.abort());
-const engine = new ConnectedEngine(watch).engine;
+const engine = new ConnectedEngine(engineWatch).engine;
 const recipes = createRecipeStore();
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images'), others: recipes.images });
 
@@ -67,6 +68,7 @@ async function prepareNodeImages(names: readonly string[]): Promise<void> {
  */
 function resolveImageName(name: string): string {
   const recipe = recipes.get(name);
+  // Only recipe folders have a version; built-in recipes have none.
   return recipe?.version === undefined ? name : recipe.image;
 }
 
@@ -80,8 +82,8 @@ try {
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const names =
     positionals.length > 0 ? positionals.map(resolveImageName) : listPrebuiltImages(recipes, values.next === true);
-  await watch.check();
+  await engineWatch.check();
   await (values.base === true ? prepareBase(values.stdin === true) : prepareNodeImages(names));
 } finally {
-  await watch.close();
+  await engineWatch.close();
 }

@@ -100,6 +100,7 @@ export function formatErrorLines(error: WireError): string[] {
       ...error.detail
         .trimEnd()
         .split('\n')
+        // The detail can be a stack trace, which repeats the message.
         .filter((line) => line !== error.message && line !== `Error: ${error.message}`)
         .map((line) => `  ${line}`),
     );
@@ -132,7 +133,10 @@ export async function requireConsent(
   if (options.yes !== true && !(await askYesOrNo(cli, question))) throw new LabError('cancelled', refusalMessage);
 }
 
-/** Whether there is an interactive terminal in which the user can answer {@link askYesOrNo}. */
+/**
+ * Whether there is an interactive terminal in which the user can answer {@link askYesOrNo}. If stdin is not a terminal,
+ * a Windows console can still show the prompt.
+ */
 export const canPrompt = ({ stdin, stderr }: CliContext): boolean =>
   stdin.isTTY ? stderr.isTTY : isInWindowsConsole();
 

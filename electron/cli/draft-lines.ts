@@ -2,14 +2,15 @@ import { escapeControlCharacters } from '../../shared/text/printable.ts';
 import { readProcessStat } from '../lib/process-stat.ts';
 
 /**
- * The xterm control sequences DECSC and DECRC. Moving the cursor up by a row count would miss the rows that the user
- * adds by pressing Enter.
+ * The xterm control sequences DECSC and DECRC, which mark the start of a draft and return to it. A draft is a block of
+ * provisional lines that a terminal shows until a command's result is complete. Moving the cursor up by a row count
+ * instead would miss the rows that the user adds by pressing Enter.
  */
 const [saveCursor, restoreCursor] = ['\x1b7', '\x1b8'];
 
 /**
- * Erases from the cursor's row down. It does so in two parts, because some terminals copy a screen that is erased at
- * once to their scrollback.
+ * Erases the cursor's row, and then the rest of the screen. These are separate steps, because some terminals copy a
+ * screen that is erased at once to their scrollback.
  */
 const eraseBelow = '\r\x1b[2K\x1b[C\x1b[J\r';
 
@@ -41,6 +42,7 @@ export const canShowDrafts = (stdout: NodeJS.WriteStream): boolean =>
 /** Whether another process group is in the terminal's foreground, as after `quorate list &`. */
 function isInBackground(): boolean {
   const stat = readProcessStat('self');
+  // A foreground group of -1 means that the process has no controlling terminal.
   return stat !== null && stat.foregroundGroup !== -1 && stat.foregroundGroup !== stat.group;
 }
 
@@ -66,13 +68,16 @@ export function createDraftWriter(stdout: NodeJS.WriteStream): (lines: readonly 
     // A window that has become narrower rewraps the rows, so the saved cursor is no longer at the start of the draft.
     if (width < (draftWidths.get(stdout) ?? 0)) abandonedTerminals.add(stdout);
     if (!canShowDrafts(stdout)) return;
+    // Splits a line into rows as wide as the terminal.
     const rowPattern = new RegExp(`.{1,${width}}`, 'gu');
     // Rows that scroll away could not be replaced.
     const rows = lines.flatMap((line) => escapeControlCharacters(line).match(rowPattern) ?? ['']).slice(0, height - 1);
     const reservedRows = Math.min(rows.length + spareRows, height - 1);
-    const erase = draftWidths.delete(stdout) ? `${restoreCursor}${eraseBelow}` : '';
+    const hadDraft = draftWidths.delete(stdout);
+    const erase = hadDraft ? `${restoreCursor}${eraseBelow}` : '';
     if (rows.length > 0) draftWidths.set(stdout, Math.max(...rows.map(({ length }) => length)));
     if (!process.listeners('SIGTSTP').includes(onSuspend)) process.on('SIGTSTP', onSuspend);
+    // Scroll to make space, move back up (`ESC [ n A`), save the cursor, and print the rows.
     const draw =
       rows.length > 0 ? `${'\n'.repeat(reservedRows)}\x1b[${reservedRows}A${saveCursor}${rows.join('\n')}\n` : '';
     stdout.write(Buffer.from(`${erase}${draw}`));

@@ -24,13 +24,20 @@ export async function awaitFirstValue<N extends TopicName>(
   { what, timeout = 45_000, fits = () => true }: FirstValueOptions<TopicValue<N>>,
 ): Promise<TopicValue<N>> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-  const first = deferred<TopicValue<N>>();
+  const firstValue = deferred<TopicValue<N>>();
   const onEnd = (error: WireError | null) =>
-    first.reject(fromWireError(error ?? { code: 'internal', message: `The backend did not send ${what}.` }));
+    firstValue.reject(fromWireError(error ?? { code: 'internal', message: `The backend did not send ${what}.` }));
   const createTimeoutError = () =>
     new LabError('engine/unreachable', `Timed out after ${timeout / 1000} s while waiting for ${what}.`, {
       fix: 'Check the engine: `quorate doctor`',
     });
-  const unsubscribe = client.subscribe(topic, input, (value) => fits(value) && first.resolve(value), onEnd);
-  return withTimeout(first.promise, timeout, createTimeoutError, { signal }).finally(unsubscribe);
+  const unsubscribe = client.subscribe(
+    topic,
+    input,
+    (value) => {
+      if (fits(value)) firstValue.resolve(value);
+    },
+    onEnd,
+  );
+  return withTimeout(firstValue.promise, timeout, createTimeoutError, { signal }).finally(unsubscribe);
 }

@@ -29,6 +29,7 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
   };
   const program = createProgram(
     {
+      // Runs a command (`verb`) with the whole backend. The optional `before` runs first, with only the engine.
       withWorkbench: async (json, verb, before) => {
         isJson = json;
         // Imported lazily, so that `--help`, `--version` and usage errors do not wait for it to load.
@@ -39,6 +40,7 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
           return (await runWithWorkbench({ json, write, signal }, verb, targets)) ?? 0;
         });
       },
+      // Runs a command that needs only the engine.
       withEngine: async (verb, json = false) => {
         isJson = json;
         const { withEngine } = await import('./process/with-engine.ts');
@@ -59,6 +61,7 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
     // Commander has already printed the message. `--help` and `--version` also end here, with exit code 0.
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = toWireError(thrown);
+    // With `--json`, the error is also the output, unless the command has already printed a result.
     if (isJson && !hasPrinted) write(`${formatJsonOutput('error', { error })}\n`);
     process.stderr.write(`${withOptionNames(formatErrorLines(error).join('\n'), argv)}\n`);
     return getExitCodeForError(error.code);

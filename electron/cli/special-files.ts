@@ -23,9 +23,9 @@ export interface ByteOutput {
 export function createStreamOutput(stream: Writable, signal: AbortSignal): ByteOutput {
   const write = (bytes: Buffer) =>
     new Promise<boolean>((resolve) => {
-      const settle = (isRead: boolean) => {
+      const settle = (isWritten: boolean) => {
         signal.removeEventListener('abort', startAbortTimer);
-        resolve(isRead);
+        resolve(isWritten);
       };
       const startAbortTimer = () => void setTimeout(() => settle(false), 1000).unref();
       if (signal.aborted) startAbortTimer();
@@ -40,7 +40,10 @@ export function createStreamOutput(stream: Writable, signal: AbortSignal): ByteO
  */
 export async function openPipe(path: string | Buffer, signal: AbortSignal, onWait: () => void): Promise<ByteOutput> {
   const timeoutSeconds = 60;
-  for (let tries = 0; tries < timeoutSeconds * 10; tries++) {
+  const pollIntervalMs = 100;
+  const maxTries = (timeoutSeconds * 1000) / pollIntervalMs;
+  for (let tries = 0; tries < maxTries; tries++) {
+    // A non-blocking open fails with ENXIO while the pipe has no reader.
     const fd = await promisify(openFd)(path, constants.O_WRONLY | constants.O_NONBLOCK).catch(
       (error: NodeJS.ErrnoException) => (error.code === 'ENXIO' ? null : Promise.reject(error)),
     );
@@ -51,10 +54,14 @@ export async function openPipe(path: string | Buffer, signal: AbortSignal, onWai
         pipe.on('error', () => pipe.destroy()),
         signal,
       );
-      return { write, close: () => Promise.resolve((pipe.destroy(), null)) };
+      const close = () => {
+        pipe.destroy();
+        return Promise.resolve(null);
+      };
+      return { write, close };
     }
     if (tries === 0) onWait();
-    await sleep(100, undefined, { signal });
+    await sleep(pollIntervalMs, undefined, { signal });
   }
   throw Object.assign(new Error(`nobody has opened this pipe for reading within ${timeoutSeconds} s`), {
     code: 'EPIPE',

@@ -29,7 +29,8 @@ export class BackendProcess {
     if (child === null) return;
     const exited = new Promise<true>((resolve) => child.once('exit', () => resolve(true)));
     child.postMessage({ end: true });
-    if (await withFallback(exited, exitTimeoutMs, false)) return;
+    const hasExited = await withFallback(exited, exitTimeoutMs, false);
+    if (hasExited) return;
     // `child.kill()` is not enough: it sends SIGTERM, which a hanging process may never handle.
     if (child.pid !== undefined) process.kill(child.pid, 'SIGKILL');
   }

@@ -41,14 +41,16 @@ export async function installCommand(app: DesktopPackage): Promise<string> {
 const scriptMarker = "# Added by Quorate's AppImage";
 
 /**
- * Builds the script that runs the CLI inside the AppImage. Where user namespaces are missing, AppRun adds
- * `--no-sandbox` unless the option is already present, and Node would reject it. The script therefore always passes it
- * after `--`, and drops it from `process.argv`.
+ * Builds the script that runs the CLI inside the AppImage, with Electron acting as Node.
+ * Where user namespaces are missing, the AppImage's launcher (AppRun) adds `--no-sandbox`, which Node would reject. The
+ * launcher adds nothing if the option is already present. The script therefore always passes the option after `--`, and
+ * drops it from `process.argv`.
  */
 function appImageScript(file: string): string {
-  const start = 'process.argv.splice(1, 1, "quorate"); import(process.env.APPDIR + "/resources/cli/dist/cli.js")';
+  const bootstrapCode =
+    'process.argv.splice(1, 1, "quorate"); import(process.env.APPDIR + "/resources/cli/dist/cli.js")';
   const quoted = `'${file.replaceAll("'", "'\\''")}'`;
-  return `#!/bin/sh\n${scriptMarker}\nexport ELECTRON_RUN_AS_NODE=1\nexec ${quoted} --eval '${start}' -- --no-sandbox "$@"\n`;
+  return `#!/bin/sh\n${scriptMarker}\nexport ELECTRON_RUN_AS_NODE=1\nexec ${quoted} --eval '${bootstrapCode}' -- --no-sandbox "$@"\n`;
 }
 
 /** Checks whether the path is unused, or holds a command that Quorate installed. */

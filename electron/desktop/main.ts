@@ -15,9 +15,10 @@ import { restrictNavigation, denyPermissions, openWindow } from './window.ts';
 const dist = import.meta.dirname;
 let window: BrowserWindow | null = null;
 /** A link that arrived before the app was ready. macOS passes it as an event. */
-let earlyLink: string | undefined;
+let linkBeforeReady: string | undefined;
 const backend = new BackendProcess(join(dist, 'backend.js'));
 
+/** Opens or raises the window. @param route a hash route such as `#/link?…`, or empty to stay on the current screen */
 function showWindow(route: string): void {
   if (window === null || window.isDestroyed()) {
     window = openWindow(join(dist, 'preload.cjs'), route);
@@ -30,9 +31,11 @@ function showWindow(route: string): void {
 }
 
 function openLink(link: string | undefined): void {
-  showWindow((link === undefined ? null : parseDeepLink(link)) ?? '');
+  const route = link === undefined ? null : parseDeepLink(link);
+  showWindow(route ?? '');
 }
 
+/** Installs the `quorate` command on the PATH, and reports the result in a dialog. */
 async function addCommand(appPackage: DesktopPackage): Promise<void> {
   try {
     const detail = `It is ${await installCommand(appPackage)}.`;
@@ -56,7 +59,7 @@ function start(): void {
   // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
   // be opened.
   app.on('activate', () => showWindow(''));
-  openLink(earlyLink ?? findDeepLinkArgument(process.argv));
+  openLink(linkBeforeReady ?? findDeepLinkArgument(process.argv));
 }
 
 protocol.registerSchemesAsPrivileged([
@@ -76,7 +79,7 @@ else {
   app.on('open-url', (event, link) => {
     event.preventDefault();
     if (app.isReady()) openLink(link);
-    else earlyLink = link;
+    else linkBeforeReady = link;
   });
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin') app.quit();

@@ -6,7 +6,7 @@ import { Menu, type MenuItemConstructorOptions } from 'electron';
  */
 export function installMenu(platform: NodeJS.Platform, showAbout: () => void, addCommand: (() => void) | null): void {
   const about: MenuItemConstructorOptions = { label: 'About Quorate', click: showAbout };
-  const command: MenuItemConstructorOptions[] =
+  const installCommandItems: MenuItemConstructorOptions[] =
     addCommand === null ? [] : [{ label: 'Install the quorate Command…', click: addCommand }, { type: 'separator' }];
   const template: MenuItemConstructorOptions[] = [
     ...(platform === 'darwin'
@@ -16,7 +16,7 @@ export function installMenu(platform: NodeJS.Platform, showAbout: () => void, ad
             submenu: [
               about,
               { type: 'separator' },
-              ...command,
+              ...installCommandItems,
               { role: 'hide' },
               { role: 'hideOthers' },
               { type: 'separator' },
@@ -24,7 +24,7 @@ export function installMenu(platform: NodeJS.Platform, showAbout: () => void, ad
             ],
           } satisfies MenuItemConstructorOptions,
         ]
-      : [{ label: '&File', submenu: [...command, { role: 'quit' }] } satisfies MenuItemConstructorOptions]),
+      : [{ label: '&File', submenu: [...installCommandItems, { role: 'quit' }] } satisfies MenuItemConstructorOptions]),
     { role: 'editMenu' },
     {
       label: '&View',

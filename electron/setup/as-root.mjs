@@ -15,8 +15,9 @@ export const canBeRoot = () => process.platform === 'linux' && (isRoot() || isOn
 export const formatRootCommand = (command) => (isRoot() ? command : `sudo ${command}`);
 
 /**
- * Lets sudo prompt for the password if it needs one, so that the next commands run without a prompt.
- * @throws SetupError if sudo refuses, or if there is no terminal to ask in
+ * Lets sudo prompt for the password if it needs one, so that the next commands run without a prompt. `sudo -n` never
+ * prompts, and `sudo -v` only prompts.
+ * @throws SetupError with the exit code 3 if sudo refuses, or if there is no terminal to ask in
  */
 export async function becomeRoot() {
   if (isRoot() || spawnSync('sudo', ['-n', 'true'], { stdio: 'ignore' }).status === 0) return;

@@ -7,7 +7,7 @@ import { runForOutput, SetupError } from './say.mjs';
  * packages that can bootstrap it (with the user's permission), and tries again.
  * @param {string} root the project's top folder
  * @param {Buffer | null} tar a Debian root file system that `early-base.mjs` has already bootstrapped
- * @throws SetupError with what was tried
+ * @throws SetupError with what was tried. Its exit code is 130 after Ctrl-C, otherwise 1
  */
 export async function ensureBaseImage(root, tar = null) {
   let { tag, error } = await runPrepareBase(root, tar);

@@ -11,20 +11,20 @@ const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'x
  * Starts the web server and prints its address. Resolves to the server's exit code when it exits.
  * @param {string} root the project's top folder
  * @param {readonly string[]} args the arguments of the server
- * @param {boolean} opens whether to open the address in the default browser
+ * @param {boolean} shouldOpen whether to open the address in the default browser
  */
-export async function runInBrowser(root, args, opens) {
+export async function runInBrowser(root, args, shouldOpen) {
   const server = spawn(process.execPath, [join(root, 'dist', 'serve.js'), ...args], {
     ...ownProcessGroupOptions,
     stdio: ['inherit', 'pipe', 'inherit'],
   });
-  const folder = opens ? createPrivateFolder(root) : null;
+  const redirectFolder = shouldOpen ? createPrivateFolder(root) : null;
   const lines = createInterface({ input: server.stdout }).on('line', (line) => process.stdout.write(`${line}\n`));
-  if (folder !== null) lines.once('line', (url) => openInBrowser(url, folder));
+  if (redirectFolder !== null) lines.once('line', (url) => openInBrowser(url, redirectFolder));
   try {
     return await waitForChildExit(server);
   } finally {
-    if (folder !== null) rmSync(folder, { recursive: true, force: true });
+    if (redirectFolder !== null) rmSync(redirectFolder, { recursive: true, force: true });
   }
 }
 

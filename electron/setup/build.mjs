@@ -35,12 +35,12 @@ const commonSources = inRoot('package-lock.json', 'electron/setup/build.mjs');
  * Builds those parts of the app (backend, renderer, node programs) whose sources have changed. Returns a remark such as
  * `built backend`.
  * @param {import('./say.mjs').Run} run wraps the build, e.g. to print its duration; only called if something is stale
- * @param {readonly string[]} later the names of parts to leave out
+ * @param {readonly string[]} skippedParts the names of parts to leave out
  * @throws SetupError if this user may not write to the folder
  */
-export function ensureBuild(run = (_title, work) => work(), later = []) {
+export function ensureBuild(run = (_title, work) => work(), skippedParts = []) {
   return withLock(root, async () => {
-    const stale = listStaleParts().filter(({ name }) => !later.includes(name));
+    const stale = listStaleParts().filter(({ name }) => !skippedParts.includes(name));
     if (stale.length === 0) return 'up to date';
     assertProjectWritable(root);
     return run('Building', async () => {
@@ -53,6 +53,10 @@ export function ensureBuild(run = (_title, work) => work(), later = []) {
   });
 }
 
+/**
+ * Lists the parts that must be built again. For each part, `work` builds it, `print` is the fingerprint of its sources
+ * now, and `stamp` is the file that stores the fingerprint of the last build.
+ */
 function listStaleParts() {
   const cache = join(root, 'node_modules', '.cache', 'quorate');
   const parts = [

@@ -23,21 +23,29 @@ export const describeJoiningDockerGroup = () =>
  */
 export function engineTraces() {
   const runtime = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
-  const atHome = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);
-  return [dockerSocket, '/run/podman', `${runtime}/docker.sock`, `${runtime}/podman`, ...atHome];
+  const homePaths = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);
+  return [dockerSocket, '/run/podman', `${runtime}/docker.sock`, `${runtime}/podman`, ...homePaths];
 }
 
 /** Whether this machine certainly has no container engine. If false, only the built app can tell whether it has one. */
 export const hasNoTraceOfEngine = () =>
   !['docker', 'dockerd', 'podman'].some(isOnPath) && !process.env.DOCKER_CONFIG && !engineTraces().some(existsSync);
 
-/** Returns `docker.io`, and the packages that it only recommends but needs on this system. */
+/**
+ * Returns `docker.io`, and the packages that it only recommends but needs on this system. From Debian 13, the `docker`
+ * command is a package of its own. Debian's testing and unstable releases have no version number.
+ */
 function dockerPackages() {
-  const system = readSystemFile('/etc/os-release');
-  const version = /^VERSION_ID="?(\d+)/m.exec(system)?.[1];
-  const hasOwnCli = /^ID=debian$/m.test(system) && (version === undefined || Number(version) >= 13);
+  const osRelease = readSystemFile('/etc/os-release');
+  const version = /^VERSION_ID="?(\d+)/m.exec(osRelease)?.[1];
+  const hasSeparateCliPackage = /^ID=debian$/m.test(osRelease) && (version === undefined || Number(version) >= 13);
   const hasAppArmor = readSystemFile('/sys/module/apparmor/parameters/enabled').startsWith('Y');
-  return ['docker.io', ...(hasOwnCli ? ['docker-cli'] : []), 'ca-certificates', ...(hasAppArmor ? ['apparmor'] : [])];
+  return [
+    'docker.io',
+    ...(hasSeparateCliPackage ? ['docker-cli'] : []),
+    'ca-certificates',
+    ...(hasAppArmor ? ['apparmor'] : []),
+  ];
 }
 
 /**

@@ -29,6 +29,7 @@ const tryDocker = (...args) =>
  * @returns {Promise<Buffer | null>} the tar archive from mmdebstrap; null if the image was pulled, or after a failure
  */
 export async function beginBaseImage() {
+  // Wait up to a minute for the daemon to respond.
   for (const deadline = Date.now() + 60_000; !(await tryDocker('version')); await delay(200))
     if (Date.now() > deadline) return null;
   if (await tryDocker('pull', 'debian:trixie-slim')) return null;

@@ -19,12 +19,14 @@ export async function prepareCaptureFile(
   signal: AbortSignal,
   onWait: () => void,
 ): Promise<() => Promise<ByteOutput>> {
-  const refuse = (thrown: unknown): never => {
+  const throwInvalidPath = (thrown: unknown): never => {
     throw thrown instanceof LabError || signal.aborted ? thrown : createWriteError(path, thrown, 'input/invalid');
   };
-  const check = async () => {
+  const checkAndCreateOpener = async () => {
     const stats = await stat(path).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT' || path === '' || /[\\/]$/.test(path)) throw error;
+      // A missing file will be created. An empty path, or a path that ends in a slash, cannot name a file.
+      const canNameFile = path !== '' && !/[\\/]$/.test(path);
+      if (error.code !== 'ENOENT' || !canNameFile) throw error;
       return null;
     });
     if (stats?.isDirectory() === true) throw new Error('it is a folder');
@@ -33,13 +35,14 @@ export async function prepareCaptureFile(
       return () => Promise.resolve(output);
     }
     if (stats !== null) await access(path, constants.W_OK);
-    if (stats?.isFile() === false) return () => openFile(path, path).catch(refuse);
+    // A device, such as /dev/null, is written directly.
+    if (stats?.isFile() === false) return () => openFile(path, path).catch(throwInvalidPath);
     const realPath = stats === null ? path : await realpath(path);
     await access(dirname(realPath), constants.W_OK);
-    return () =>
-      openFile(stats === null ? path : `${realPath}.${randomUUID().slice(0, 8)}.part`, realPath).catch(refuse);
+    if (stats === null) return () => openFile(path, realPath).catch(throwInvalidPath);
+    return () => openFile(`${realPath}.${randomUUID().slice(0, 8)}.part`, realPath).catch(throwInvalidPath);
   };
-  return check().catch(refuse);
+  return checkAndCreateOpener().catch(throwInvalidPath);
 }
 
 /** Opens `writePath`. If the capture succeeds, closing the output moves that file to `targetPath`. */
@@ -49,19 +52,23 @@ async function openFile(writePath: string, targetPath: string): Promise<ByteOutp
     await file.close();
     throw new Error('it is a terminal');
   }
-  const fail = (thrown: unknown): never => {
+  const throwWriteFailure = (thrown: unknown): never => {
     throw createWriteError(writePath, thrown, 'command/failed');
   };
   return {
-    write: (bytes) => file.writeFile(bytes).then(() => true, fail),
+    write: (bytes) => file.writeFile(bytes).then(() => true, throwWriteFailure),
     close: async (succeeded) => {
-      await file.close().catch(fail);
-      if (succeeded && writePath !== targetPath) await replaceFile(targetPath, writePath).catch(fail);
+      await file.close().catch(throwWriteFailure);
+      if (succeeded && writePath !== targetPath) await replaceFile(targetPath, writePath).catch(throwWriteFailure);
       return succeeded ? targetPath : writePath;
     },
   };
 }
 
+/**
+ * Moves the finished file at `writePath` over the file at `path`. `FileDrafts` does the move, and cleans up when it is
+ * closed.
+ */
 function replaceFile(path: string, writePath: string): Promise<void> {
   const drafts = new FileDrafts();
   drafts.adopt(Buffer.from(writePath), Buffer.from(path));

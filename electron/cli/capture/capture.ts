@@ -37,11 +37,12 @@ export async function runCaptureCommand(
 ): Promise<number> {
   const parsedRequest = parseCaptureRequest(nodes, filter, options);
   const { signal } = cli;
-  const { pcap, lists } = chooseOutputs(cli, options);
+  const { pcapTarget, shouldList } = chooseOutputs(cli, options);
   const request = { ...parsedRequest, nodes: [...(await resolveNodeArguments(cli, lab, parsedRequest.nodes))] };
   const stdout = createStreamOutput(cli.stdout, signal);
-  const onWait = () => printNote(cli, `Waiting for a reader of ${pcap}.`);
-  const openFile = pcap === null || pcap === '-' ? null : await prepareCaptureFile(pcap, signal, onWait);
+  const onWait = () => printNote(cli, `Waiting for a reader of ${pcapTarget}.`);
+  const isPcapToFile = pcapTarget !== null && pcapTarget !== '-';
+  const openFile = isPcapToFile ? await prepareCaptureFile(pcapTarget, signal, onWait) : null;
   const say = (line: string) => printNote(cli, line);
   const session = await withSidecarBuildProgress(cli, () => cli.openCapture(lab, request, { signal, onNote: say }));
   const stop = () => void session.stop();
@@ -50,11 +51,12 @@ export async function runCaptureCommand(
   let file: ByteOutput | null = null;
   let succeeded = false;
   try {
-    file = (await openFile?.()) ?? (pcap === '-' ? stdout : null);
+    file = (await openFile?.()) ?? (pcapTarget === '-' ? stdout : null);
     say(`Capturing ${describeCaptureScope(request)}. Ctrl-C ends it.`);
-    const conversations = await writePackets(session, { file, list: lists ? stdout : null, isJson: cli.json });
+    const conversations = await writePackets(session, { file, list: shouldList ? stdout : null, isJson: cli.json });
     const end = await session.stop();
-    // A capture that was cut short before its first packet must not replace an existing file.
+    // The reason `gone` means that the nodes have disappeared. If that happens before the first packet, the empty
+    // capture must not replace an existing file.
     succeeded = end.reason !== 'failed' && (end.reason !== 'gone' || session.packets > 0);
     if (!cli.json && conversations.length > 0) say(['', ...formatConversations(conversations), ''].join('\n'));
     const summary = `Captured ${formatPacketCount(session.packets)} (${formatByteSize(session.bytes)}).`;
@@ -62,26 +64,34 @@ export async function runCaptureCommand(
     return end.reason === 'failed' || end.reason === 'gone' ? 1 : 0;
   } finally {
     await session.stop();
-    const saved = (await file?.close(succeeded)) ?? null;
-    if (saved?.endsWith('.part') === true && !succeeded) say(`${pcap} is unchanged. What was captured is in ${saved}.`);
+    const savedPath = (await file?.close(succeeded)) ?? null;
+    // An existing file is only replaced on success. Until then, the packets go to a `.part` file beside it.
+    if (savedPath?.endsWith('.part') === true && !succeeded)
+      say(`${pcapTarget} is unchanged. What was captured is in ${savedPath}.`);
   }
 }
 
 /**
- * Decides where the packets go. `pcap` is a path, `-` for stdout, or null for no pcap; `lists` is whether they are
- * listed on stdout.
+ * Decides where the packets go.
+ * @returns in `pcapTarget` a path, `-` for stdout, or null for no pcap; in `shouldList` whether the packets are listed
+ *   on stdout
  * @throws LabError 'input/invalid'
  */
-function chooseOutputs(cli: CliContext, { write, list }: CaptureOptions): { pcap: string | null; lists: boolean } {
+function chooseOutputs(
+  cli: CliContext,
+  { write, list }: CaptureOptions,
+): { pcapTarget: string | null; shouldList: boolean } {
   const isListRequested = list === true || cli.json;
-  const pcap = write === '/dev/stdout' ? '-' : (write ?? (isListRequested || cli.stdout.isTTY ? null : '-'));
-  if (pcap === '-' && (isListRequested || cli.stdout.isTTY)) {
+  const canStdoutTakePcap = !isListRequested && !cli.stdout.isTTY;
+  const defaultTarget = canStdoutTakePcap ? '-' : null;
+  const pcapTarget = write === '/dev/stdout' ? '-' : (write ?? defaultTarget);
+  if (pcapTarget === '-' && !canStdoutTakePcap) {
     const message = isListRequested
       ? 'A list and pcap cannot both go to stdout.'
       : 'pcap is binary, and stdout is a terminal.';
     throw new LabError('input/invalid', message, { field: 'write', fix: 'Use `-w FILE`, or a pipe.' });
   }
-  return { pcap, lists: isListRequested || pcap === null };
+  return { pcapTarget, shouldList: isListRequested || pcapTarget === null };
 }
 
 /**
@@ -110,6 +120,7 @@ async function writePackets(
 }
 
 function formatPacket({ micros, from, to, service, bytes, text }: PacketRow): string {
+  // The time of day in UTC with microseconds, e.g. `14:03:07.000512`.
   const time = `${new Date(micros / 1000).toISOString().slice(11, 19)}.${String(micros % 1e6).padStart(6, '0')}`;
   return `${time}  ${`${from} > ${to}`.padEnd(15)}  ${service.padEnd(10)} ${String(bytes).padStart(5)}  ${text}`;
 }
@@ -119,9 +130,9 @@ function formatConversations(conversations: readonly CaptureConversation[]): rea
   const rows = shown.map(({ from, to, service, encrypted, packets, bytes }) => {
     return [from, to, encrypted ? `${service} (encrypted)` : service, String(packets), formatByteSize(bytes)];
   });
-  const more = conversations.length - shown.length;
+  const omittedCount = conversations.length - shown.length;
   return [
     ...formatTable([['FROM', 'TO', 'SERVICE', 'PACKETS', 'SIZE'], ...rows]),
-    ...(more > 0 ? [`and ${more} more`] : []),
+    ...(omittedCount > 0 ? [`and ${omittedCount} more`] : []),
   ];
 }

@@ -23,7 +23,11 @@ export const formatChallengeTask = ({ lab, recipe, level, seed, report, goals }:
 /** Formats the result of a check: one row per goal, with whether it is met and what was observed. */
 export const formatChallengeGoals = (goals: readonly ChallengeGoalView[]): string[] =>
   formatTable(
-    goals.map(({ isMet, text, seen }) => [isMet === null ? 'unknown' : isMet ? 'yes' : 'no', `${text}. ${seen}`]),
+    goals.map(({ isMet, text, seen }) => {
+      const description = `${text}. ${seen}`;
+      if (isMet === null) return ['unknown', description];
+      return [isMet ? 'yes' : 'no', description];
+    }),
   );
 
 /** Formats one hint under a numbered heading. */
@@ -39,7 +43,7 @@ export const formatChallengeHint = ({ kind, lines }: ChallengeHintView): string[
 export function formatChallengeEnding({ ending, state }: ChallengeView): string[] {
   if (ending === null) return [];
   const typedCommands = formatTable(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
-  const repairCommands = ending.causes.flatMap((one) => one.repair);
+  const repairCommands = ending.causes.flatMap((cause) => cause.repair);
   // After giving up, the repair is left out here, because the last hint already shows it.
   const repair =
     state === 'given-up'

@@ -33,9 +33,10 @@ export async function runChallengeCommand(
   options: ChallengeOptions,
 ): Promise<void> {
   const { again, name, level, seed, on } = options;
-  if (target === undefined && [again, name, level, seed, on].every((one) => one === undefined))
-    return listChallenges(cli);
+  const hasNoOptions = [again, name, level, seed, on].every((option) => option === undefined);
+  if (target === undefined && hasNoOptions) return listChallenges(cli);
   if (target !== undefined && !isPathArgument(target) && cli.recipes.get(target) === undefined) {
+    // The name is not a recipe. The user may have typed the name of a challenge's lab instead.
     const existingChallenge = await awaitFirstValue(cli, 'challenge', { lab: target }, { what: 'the challenge' });
     if (existingChallenge !== null)
       throw new LabError('input/invalid', `${target} is the lab of a challenge, not a recipe.`, {
@@ -48,6 +49,7 @@ export async function runChallengeCommand(
   printNote(cli, 'Writing data, and breaking something.');
   const view = await waitForSetUp(cli, lab).catch(async (error: unknown) => {
     const destroying = await cli.client.call('lab.destroy', { lab });
+    // A fresh signal lets the removal finish even after Ctrl-C.
     await followRun({ ...cli, signal: new AbortController().signal }, destroying.runId, { keep: true, lines: false });
     throw error;
   });
@@ -57,6 +59,9 @@ export async function runChallengeCommand(
   printNote(cli, `Then: \`quorate challenge check ${lab}\`. There are also \`hint\` and \`give-up\`.`);
 }
 
+/**
+ * Starts the deploy of a new challenge, or with `--again` restarts an existing challenge. Returns the lab and the run.
+ */
 async function requestChallenge(cli: CliContext, target: string | undefined, options: ChallengeOptions) {
   const { again, name, level, on } = options;
   if (again !== undefined && target === undefined) {
@@ -70,6 +75,7 @@ async function requestChallenge(cli: CliContext, target: string | undefined, opt
       fix: '`quorate challenge` lists the recipes.',
     });
   const seed = options.seed === undefined ? undefined : parseOptionAmount('seed', options.seed, seedLimits);
+  // Wait until the backend has searched for an engine.
   await cli.client.call('engine.look', {});
   const review = isPathArgument(target) ? await reviewRecipeFolder(cli, target) : null;
   const recipe = review === null ? { recipe: target } : { recipe: review.name, recipeVersion: review.hash };

@@ -9,7 +9,7 @@ import { fromModelKey, type JsonKeys } from '../../core/public-json/keys.ts';
 import { entityKeys, labJsonKeys, nextActionKeys, verdictKeys } from '../../core/public-json/lab.ts';
 import type { LabInspection } from '../labs/inspection.ts';
 
-/** A lab in `quorate list`: its summary, plus the verdict, which requires querying its nodes. */
+/** A lab in `quorate list`: its summary, plus the headline (`verdict`), which requires querying its nodes. */
 export type ListedLab = LabSummary & { readonly verdict: VerdictSummary };
 
 /** The keys that `--json` prints for a version of a recipe folder, with the type of each. */

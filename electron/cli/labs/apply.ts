@@ -40,6 +40,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   const nameArgs = options.name === undefined ? [] : ['--name', options.name];
   const formatCommand = (verb: string, ...more: readonly string[]) =>
     `\`${formatShellLine(['quorate', verb, path, ...nameArgs, ...more])}\``;
+  // The hash of the recipe version that the file names now, if the lab uses a different version.
   let otherVersion: string | undefined;
   const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (given) => {
     const pinned = await pinLabRecipeVersion(cli, given, path);
@@ -56,17 +57,22 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   const currentLab = await readPresentLab(cli, lab);
   if (currentLab === null)
     throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: formatCommand('deploy') });
-  // If the file gives no node count, keep the lab's. The recipe's default could remove nodes that nobody asked to
-  // remove.
+  // If the file gives no node count, keep the lab's count, without the nodes that its actions have added. The recipe's
+  // default could remove nodes that nobody asked to remove.
   const nodes = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
   const desiredRequest = readRequest({ ...input, nodes }, { recipes, taken: [] });
   const { info } = getRequestedRecipe(desiredRequest, { recipes });
-  const on =
+  // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
+  const engineTarget =
     currentLab.request.on ??
     currentLab.found.nodes[0]?.place?.name ??
     (await cli.client.call('engine.look', {})).engine ??
     '';
-  const changes = diffLabAgainstFile({ ...currentLab, request: { ...currentLab.request, on } }, desiredRequest, info);
+  const changes = diffLabAgainstFile(
+    { ...currentLab, request: { ...currentLab.request, on: engineTarget } },
+    desiredRequest,
+    info,
+  );
   const versionCaveat = otherVersion === undefined ? '' : ', apart from the version of its recipe';
   printResult(cli, 'apply', { lab, ...changes, otherVersion }, () => formatChanges(lab, changes, versionCaveat));
   if (otherVersion !== undefined)
@@ -78,7 +84,8 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
     throw new LabError('input/invalid', `${lab} cannot be changed in this way. Nothing was changed.`, {
       fix: `To delete it with its data, and deploy it again: ${formatCommand('deploy', '--replace')}`,
     });
-  if (options.dryRun || changes.add + changes.remove.length + changes.actions.length === 0) return;
+  const changeCount = changes.add + changes.remove.length + changes.actions.length;
+  if (options.dryRun || changeCount === 0) return;
   await assertDeployFinished(cli, lab);
   const [firstAction] = changes.actions;
   if (currentLab.applied.interrupted && firstAction !== undefined && options.interrupted === undefined)
@@ -100,9 +107,12 @@ function formatChanges(
   { needsReplace, add, remove, actions }: LabFileDiff,
   versionCaveat: string,
 ): readonly string[] {
-  const value = (one: Setting | null) => (one === null ? 'nothing' : truncateUserInput(JSON.stringify(one)));
+  const formatValue = (value: Setting | null) =>
+    value === null ? 'nothing' : truncateUserInput(JSON.stringify(value));
   const lines = [
-    ...needsReplace.map((one) => `! ${one.key}: ${value(one.lab)} in the lab, ${value(one.file)} in the file`),
+    ...needsReplace.map(
+      (setting) => `! ${setting.key}: ${formatValue(setting.lab)} in the lab, ${formatValue(setting.file)} in the file`,
+    ),
     ...(add === 0 ? [] : [`+ add ${add} ${plural(add, 'node', 'nodes')}`]),
     ...remove.map((node) => `- remove ${node}`),
     ...actions.map((action) => `+ run ${formatActionLine(action).replaceAll(/\s+/g, ' ')}`),
@@ -139,24 +149,30 @@ async function applyChanges(
   const skipsFirst = applied.interrupted === true && options.interrupted === 'skip';
   const lab = request.name;
   let { seq } = applied;
-  const store = (next: Omit<AppliedActions, 'seq'>) => writeAppliedActions(cli.engine, lab, { ...next, seq: ++seq });
+  // Each stored record of the progress gets the next sequence number.
+  const storeProgress = (progress: Omit<AppliedActions, 'seq'>) => {
+    seq++;
+    return writeAppliedActions(cli.engine, lab, { ...progress, seq });
+  };
   for (let added = 0; added < changes.add; added++)
     await followQuietly(cli, await startAction(cli, lab, { do: memberActions.add.id, with: {} }, options));
   for (const on of changes.remove)
     await followQuietly(cli, await startAction(cli, lab, { do: memberActions.remove.id, on, with: {} }, options));
   let { actions } = applied;
   for (const [index, action] of changes.actions.entries()) {
-    if (index > 0 || !skipsFirst) {
-      await store({ actions, interrupted: true });
+    const isSkipped = index === 0 && skipsFirst;
+    if (!isSkipped) {
+      // Stored in advance, so that the mark remains if this process dies during the action.
+      await storeProgress({ actions, interrupted: true });
       const run = await startAction(cli, lab, action, options).catch(async (error: unknown) => {
         // The action was refused before its first command ran, so it does not count as interrupted.
-        await store({ actions });
+        await storeProgress({ actions });
         throw error;
       });
       await followQuietly(cli, run);
     }
     actions = [...actions, action];
-    await store({ actions });
+    await storeProgress({ actions });
   }
 }
 
@@ -190,17 +206,22 @@ async function pinLabRecipeVersion(
   path: string,
 ): Promise<{ readonly input: RequestInput; readonly otherVersion?: string }> {
   const recipes = withBaseDirectory(cli.recipes, resolve(dirname(path)));
+  // The recipe that the file names, or null if that recipe cannot be loaded.
   const fileRecipe = new ErrorCollector().of(() => findRecipe(input.recipe, { recipes }), null);
-  if (input.name === undefined || (fileRecipe !== null && fileRecipe.version === undefined)) return { input };
+  // Only recipe folders have versions.
+  const isBuiltInRecipe = fileRecipe !== null && fileRecipe.version === undefined;
+  if (input.name === undefined || isBuiltInRecipe) return { input };
   const currentLab = await readPresentLab(cli, input.name);
   if (currentLab?.request.recipeVersion === undefined) return { input };
   const { recipe, recipeVersion } = currentLab.request;
-  if ((fileRecipe?.info.kind ?? (isRecipePath(input.recipe) ? recipe : input.recipe)) !== recipe) return { input };
+  // A folder that cannot be loaded is assumed to be the lab's recipe.
+  const fileRecipeName = fileRecipe?.info.kind ?? (isRecipePath(input.recipe) ? recipe : input.recipe);
+  if (fileRecipeName !== recipe) return { input };
   // Called for its side effect: it loads the lab's recipe version, so that this process can find it by its hash.
   getLabRecipe(cli.recipes, currentLab.request, currentLab.found);
-  const other =
+  const otherVersionField =
     fileRecipe?.version === undefined || fileRecipe.version === recipeVersion
       ? {}
       : { otherVersion: fileRecipe.version };
-  return { input: { ...input, recipe, recipeVersion }, ...other };
+  return { input: { ...input, recipe, recipeVersion }, ...otherVersionField };
 }

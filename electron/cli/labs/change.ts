@@ -27,6 +27,7 @@ const actionResults: Readonly<Record<NodeAction, string>> = {
   reconnect: 'reconnected to its networks',
 };
 
+/** Whether the recipe has an action with which the user promotes a standby. */
 const hasManualPromotion = ({ actions }: RecipeInfo) => actions.some(({ promotes }) => promotes !== undefined);
 
 /**
@@ -41,31 +42,34 @@ export async function runNodeActionCommand(
   options: { readonly force?: true } = {},
 ): Promise<void> {
   await requireEngine(cli);
-  const withHint = (error: unknown): never => {
+  const rethrowWithHint = (error: unknown): never => {
     throw action === 'reconnect' && nodeArg !== undefined ? withSnapshotHint(error, lab, nodeArg) : error;
   };
-  const node = await resolveNodeArgument(cli, lab, nodeArg).catch(withHint);
+  const node = await resolveNodeArgument(cli, lab, nodeArg).catch(rethrowWithHint);
   const nodes = node === undefined ? await listLabNodeNames(cli, lab) : [node];
+  // The nodes' states before the action. Only the text output needs them.
   const labNodes = cli.json ? [] : (await cli.engine.list(lab)).nodes;
-  const nodesBefore = labNodes.filter((one) => nodes.includes(one.node));
+  const nodesBefore = labNodes.filter((labNode) => nodes.includes(labNode.node));
   await warnOfSecondPrimary(cli, action, lab, nodes);
-  const forced = options.force === true ? { force: true } : {};
-  if (node === undefined && (action === 'stop' || action === 'start' || action === 'restart'))
-    await cli.client.call('lab.act', { lab, action, ...forced });
+  const forceField = options.force === true ? { force: true } : {};
+  const isLabWideAction = node === undefined && (action === 'stop' || action === 'start' || action === 'restart');
+  if (isLabWideAction) await cli.client.call('lab.act', { lab, action, ...forceField });
   else
-    await waitForAll(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forced }))).catch(
-      withHint,
-    );
+    await waitForAll(
+      nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forceField })),
+    ).catch(rethrowWithHint);
   const describeResult = (name: string) =>
     describeNoChange(
       action,
-      nodesBefore.find((one) => one.node === name),
+      nodesBefore.find((labNode) => labNode.node === name),
     ) ?? actionResults[action];
   printResult(cli, 'node-change', { lab, nodes, action: toReleasedVerb(action) }, () =>
     nodes.map((name) => `${lab} ${name}: ${describeResult(name)}`),
   );
   if (action !== 'start' && action !== 'restart') return;
-  for (const { node: name } of nodesBefore.filter((one) => one.state !== 'created' && isNodeDisconnected(one)))
+  // Starting a node does not undo a cut. A node in the state `created` has never run, so it does not count as cut.
+  const disconnectedNodes = nodesBefore.filter((labNode) => labNode.state !== 'created' && isNodeDisconnected(labNode));
+  for (const { node: name } of disconnectedNodes)
     printNote(cli, `${name} is still disconnected: \`quorate reconnect ${lab} ${name}\` connects it.`);
 }
 
@@ -157,6 +161,7 @@ export async function runFinishCommand(
 }
 
 function parseFromOption(text: string): number {
+  // A whole number from 1 to 9999.
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
   throw new LabError('input/invalid', `"${text}" is not a position in the list of actions.`, {
     field: 'from',
@@ -184,7 +189,7 @@ export async function warnOfSecondPrimary(
   if (!isReturnAction(action)) return;
   const labObjects = await cli.engine.list(lab);
   const isDownOrDisconnected = labObjects.nodes.some(
-    (one) => nodes.includes(one.node) && (one.state !== 'running' || isNodeDisconnected(one)),
+    (labNode) => nodes.includes(labNode.node) && (labNode.state !== 'running' || isNodeDisconnected(labNode)),
   );
   if (!isDownOrDisconnected && action !== 'restart') return;
   const info = findLabRecipe(cli.recipes, readRequestOrGuess(lab, labObjects), labObjects)?.info;
@@ -192,13 +197,14 @@ export async function warnOfSecondPrimary(
   if (info === undefined || !hasManualPromotion(info)) return;
   try {
     const view = await cli.client.call('lab.inspect', { lab, usage: false, warnings: false }, cli.signal);
-    const second = findSecondPrimaryRisk(view, action, nodes, info.actions);
-    if (second === null) return;
-    printNote(cli, `warning: ${second.caution}`);
-    const repair = info.actions.find(({ repairs }) => repairs === 'old primary')?.id;
-    const [node, another] = second.nodes;
-    if (repair !== undefined && node !== undefined && another === undefined)
-      printNote(cli, `To end the split: ${quoteRemedy(lab, { do: 'action', action: repair, node })}`);
+    const risk = findSecondPrimaryRisk(view, action, nodes, info.actions);
+    if (risk === null) return;
+    printNote(cli, `warning: ${risk.caution}`);
+    const repairAction = info.actions.find(({ repairs }) => repairs === 'old primary')?.id;
+    // The repair is only suggested if there is exactly one old primary.
+    const [node, another] = risk.nodes;
+    if (repairAction !== undefined && node !== undefined && another === undefined)
+      printNote(cli, `To end the split: ${quoteRemedy(lab, { do: 'action', action: repairAction, node })}`);
   } catch (thrown) {
     const { code, message } = toWireError(thrown);
     if (code === 'cancelled') throw thrown;

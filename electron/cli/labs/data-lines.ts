@@ -23,27 +23,34 @@ export const formatDataPreview = (lab: string, name: string, preview: DataPrevie
 
 /** Formats the findings of a data load or save: what is left out, the notes, and the errors. */
 export function formatDataFindings({ leftOut, notes, errors }: Findings): readonly string[] {
-  const errorGroup = (losesData: boolean, maxLines: number) => {
+  const formatErrorGroup = ({ losesData, maxLines }: { losesData: boolean; maxLines: number }) => {
     const lines = errors.filter((error) => error.losesData === losesData).map((error) => `  ${formatDataError(error)}`);
-    const more = lines.length > maxLines ? [`  and ${lines.length - maxLines} more, which \`--json\` lists`] : [];
+    const overflowNote =
+      lines.length > maxLines ? [`  and ${lines.length - maxLines} more, which \`--json\` lists`] : [];
     return lines.length === 0
       ? []
-      : [`${formatDataErrorCount(lines.length, losesData)}:`, ...lines.slice(0, maxLines), ...more];
+      : [`${formatDataErrorCount(lines.length, losesData)}:`, ...lines.slice(0, maxLines), ...overflowNote];
   };
+  const harmlessErrors = formatErrorGroup({ losesData: false, maxLines: maxHarmlessErrors });
+  const dataLossErrors = formatErrorGroup({ losesData: true, maxLines: Infinity });
   return [
     ...withLabel(
       'Left out',
       leftOut.map(({ what, why }) => `${what}. ${why}`),
     ),
     ...withLabel('Notes', notes),
-    ...withLabel('Errors', [...errorGroup(false, maxHarmlessErrors), ...errorGroup(true, Infinity)]),
+    ...withLabel('Errors', [...harmlessErrors, ...dataLossErrors]),
   ];
 }
 
+/** Indents the lines, and puts the label in front of the first line. */
 const withLabel = (label: string, lines: readonly string[]): readonly string[] =>
   lines.map((line, index) => `  ${(index === 0 ? `${label}:` : '').padEnd(11)}${line}`);
 
-/** Returns the findings that appeared during the load itself and were not in its preview. */
+/**
+ * Returns the findings that appeared during the load itself. Each list of the result starts with the findings of the
+ * preview.
+ */
 export const getFindingsAfterPreview = (preview: Findings, result: Findings): Findings => ({
   leftOut: result.leftOut.slice(preview.leftOut.length),
   notes: result.notes.slice(preview.notes.length),

@@ -18,7 +18,10 @@ const chunkBytes = 90 * 1024;
  */
 export async function listDataSource(root: string, signal: AbortSignal): Promise<DataSource> {
   const entries: DataEntry[] = [];
-  const add = async (path: string, relative: string): Promise<void> => {
+  // `relative` is the path below the root, and is empty for the root itself.
+  const addEntries = async (path: string, relative: string): Promise<void> => {
+    // Only the root may be a pipe or a device. Inside a folder, such entries are skipped.
+    const isRoot = relative === '';
     try {
       signal.throwIfAborted();
       const stats = await stat(path);
@@ -26,16 +29,17 @@ export async function listDataSource(root: string, signal: AbortSignal): Promise
       if (stats.isDirectory()) {
         entries.push({ path: relative, bytes: 0, read: null });
         const names = (await readdir(path)).filter((name) => name !== '.git');
-        for (const name of names.toSorted()) await add(join(path, name), `${relative}/${name}`);
-      } else if (stats.isFile() || relative === '')
+        for (const name of names.toSorted()) await addEntries(join(path, name), `${relative}/${name}`);
+      } else if (stats.isFile() || isRoot)
         entries.push({ path: relative, bytes: stats.size, read: () => readBase64Chunks(path, signal) });
     } catch (error) {
       throw toReadError(path, error, signal);
     }
   };
-  await add(root, '');
+  await addEntries(root, '');
   // A shell passes `<(COMMAND)` as a path such as /dev/fd/63.
-  const name = /^\/(?:dev|proc\/self)\/fd\//.test(root) ? 'pipe' : basename(resolve(root)) || 'folder';
+  const isShellPipe = /^\/(?:dev|proc\/self)\/fd\//.test(root);
+  const name = isShellPipe ? 'pipe' : basename(resolve(root)) || 'folder';
   return { name, entries };
 }
 

@@ -31,12 +31,13 @@ export async function loadData(
     { lab, add, sources },
     async (preview, id) => {
       progress.clear();
-      // Errors that lose data are not shown here, and there is no prompt: `data.load` refuses such files and lists
-      // those errors itself.
+      // If the preview has errors that lose data, `data.load` refuses the files and lists those errors itself, unless
+      // `--ignore-errors` is given. So those errors are not shown here, and the user is not prompted.
       const errors = preview.errors.filter(({ losesData }) => ignoreErrors || !losesData);
       for (const line of formatDataPreview(lab, name, { ...preview, errors }, add)) printNote(cli, line);
       const question = add ? `Add this data to ${lab}?` : `Replace this data of ${lab}?`;
-      if (errors.length === preview.errors.length) await requireConsent(cli, options, question, 'Nothing was changed.');
+      const willBeRefused = errors.length !== preview.errors.length;
+      if (!willBeRefused) await requireConsent(cli, options, question, 'Nothing was changed.');
       const { runId } = await cli.client.call('data.load', { id, ignoreErrors });
       const { loaded } = await followRun(cli, runId, {
         keep: true,

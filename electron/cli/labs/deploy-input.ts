@@ -46,42 +46,47 @@ export async function readDeployInput(
   options: DeployInputOptions,
   pin = (input: RequestInput) => Promise.resolve(input),
 ): Promise<DeployInput> {
-  const path = isPathArgument(target) && !isRecipeFolder(target) ? target : null;
-  if (!isPathArgument(target) && isFolder(target) && ![...cli.recipes.keys()].includes(target))
+  const labFilePath = isPathArgument(target) && !isRecipeFolder(target) ? target : null;
+  // A folder must be written as a path: `./my-recipe` rather than `my-recipe`.
+  const isBareFolderName = !isPathArgument(target) && isFolder(target) && ![...cli.recipes.keys()].includes(target);
+  if (isBareFolderName)
     throw new LabError('input/unknown', `There is no recipe "${target}".`, {
       field: 'recipe',
       fix: `For the folder of this name: \`quorate deploy ./${target}\``,
     });
-  const file = path === null ? null : readLabFile(await readFile(cli, path, 'the lab file'));
+  const labFile = labFilePath === null ? null : readLabFile(await readFile(cli, labFilePath, 'the lab file'));
   const fileSettings = await readSettingFiles(cli, options.setFile);
-  const mergedInput = await pin(withOptions(file?.input ?? { recipe: target }, options, fileSettings));
-  const baseFolder = resolve(path === null ? '' : dirname(path));
+  const mergedInput = await pin(withOptions(labFile?.input ?? { recipe: target }, options, fileSettings));
+  const baseFolder = resolve(labFilePath === null ? '' : dirname(labFilePath));
+  // Applying the options to an empty input shows which fields they set.
   const { settings = {}, ...optionFields } = withOptions({ recipe: '' }, options, fileSettings);
   /** The fields that options have set. Errors in them have no position in the lab file. */
-  const elsewhere = [
+  const fieldsFromOptions = [
     ...Object.keys(optionFields).filter((field) => field !== 'recipe'),
     ...Object.keys(settings).map((key) => `settings.${key}`),
   ];
-  const toValidationError = (mistakes: readonly ValidationError[]) =>
-    combineValidationErrors(attachSettingFiles(mistakes, options.setFile), path);
-  if (file !== null) {
-    const mistakes = checkLabFile(
-      file,
+  const toValidationError = (validationErrors: readonly ValidationError[]) =>
+    combineValidationErrors(attachSettingFiles(validationErrors, options.setFile), labFilePath);
+  if (labFile !== null) {
+    const validationErrors = checkLabFile(
+      labFile,
       { recipes: withBaseDirectory(cli.recipes, baseFolder), taken: [] },
-      { input: file.input && mergedInput, elsewhere },
+      // `file.input` is missing if the file could not be parsed.
+      { input: labFile.input && mergedInput, elsewhere: fieldsFromOptions },
     );
-    if (mistakes.length > 0) throw toValidationError(mistakes);
+    if (validationErrors.length > 0) throw toValidationError(validationErrors);
   }
-  const isInFolder = file === null ? isPathArgument(target) : isRecipePath(mergedInput.recipe);
-  const review = isInFolder ? await reviewRecipeFolder(cli, resolve(baseFolder, mergedInput.recipe)) : null;
+  const usesRecipeFolder = labFile === null ? isPathArgument(target) : isRecipePath(mergedInput.recipe);
+  const review = usesRecipeFolder ? await reviewRecipeFolder(cli, resolve(baseFolder, mergedInput.recipe)) : null;
   const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
-  const locate = (error: unknown) => {
+  const addErrorLocation = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
-    return toValidationError(file?.locate(flattenErrors(error), elsewhere) ?? flattenErrors(error));
+    return toValidationError(labFile?.locate(flattenErrors(error), fieldsFromOptions) ?? flattenErrors(error));
   };
-  return { input, review, addErrorLocation: locate };
+  return { input, review, addErrorLocation: addErrorLocation };
 }
 
+/** Reads a text file, and prints the reader's note about it, if any. @param what names the file in an error message */
 async function readFile(cli: CliContext, path: string, what: string, field?: string): Promise<string> {
   const read = await readTextFile(path, what, field);
   if (read.note !== null) printNote(cli, `${path}: ${read.note}`);
@@ -96,24 +101,24 @@ async function readSettingFiles(
   cli: CliContext,
   setFile: readonly string[],
 ): Promise<NonNullable<RequestInput['settings']>> {
-  const read = setFile.map(async (text) => {
+  const pendingEntries = setFile.map(async (text) => {
     const [key, path] = parseSettingOption(text, 'set-file');
     return [key, await readFile(cli, path, `\`${key}\` from`, `settings.${key}`)] as const;
   });
-  return Object.fromEntries(await Promise.all(read));
+  return Object.fromEntries(await Promise.all(pendingEntries));
 }
 
 /** Adds the file name to the validation errors of settings that came from `--set-file`. */
 function attachSettingFiles(
-  mistakes: readonly ValidationError[],
+  validationErrors: readonly ValidationError[],
   setFile: readonly string[],
 ): readonly ValidationError[] {
   const files = new Map(
     setFile.map((text) => parseSettingOption(text, 'set-file')).map(([key, path]) => [`settings.${key}`, path]),
   );
-  return mistakes.map((one) => {
-    const file = files.get(one.field ?? '');
-    return file === undefined ? one : { ...one, file };
+  return validationErrors.map((error) => {
+    const file = files.get(error.field ?? '');
+    return file === undefined ? error : { ...error, file };
   });
 }
 

@@ -42,7 +42,10 @@ export async function runDeployCommand(cli: CliContext, target: string, options:
  * which no backend call would ask for approval.
  */
 async function trustFolder(cli: CliContext, { review }: DeployInput, options: ApprovalOptions): Promise<void> {
-  if (review !== null) return void (await approveRecipeReview(cli, review, options));
+  if (review !== null) {
+    await approveRecipeReview(cli, review, options);
+    return;
+  }
   throw new LabError('input/invalid', '`--trust` needs the folder of a recipe.', {
     field: 'trust',
     fix: '`quorate deploy ./FOLDER --trust`',
@@ -82,6 +85,7 @@ async function destroyExistingLab(cli: CliContext, deployInput: DeployInput, opt
       field: 'name',
       fix: '`--name LAB`',
     });
+  // The request is checked without its name, which the old lab still has.
   await withErrorLocation(deployInput, () =>
     withApproval(cli, options, () => cli.client.call('lab.check', unnamedInput)),
   );

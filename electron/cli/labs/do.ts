@@ -35,21 +35,24 @@ export async function doAction(
   await requireEngine(cli);
   const actions = await listLabActions(cli, lab);
   if (action === undefined) return printResult(cli, 'actions', actions, () => formatActionList(lab, actions));
-  const info = actions.find(({ id }) => id === action);
-  if (info === undefined) throw unknownAction(lab, action, actions);
+  const actionInfo = actions.find(({ id }) => id === action);
+  if (actionInfo === undefined) throw createUnknownActionError(lab, action, actions);
   // For a lab-wide action the node argument is passed on unresolved, because the backend refuses any node.
-  const node = info.on === 'lab' ? nodeArg : await resolveNodeArgument(cli, lab, nodeArg);
+  const node = actionInfo.on === 'lab' ? nodeArg : await resolveNodeArgument(cli, lab, nodeArg);
   const settings = Object.fromEntries(options.set.map((text) => parseSettingOption(text)));
   const request = { lab, action, ...(node === undefined ? {} : { node }), settings };
-  const isForAll = info.forAll !== undefined && node === undefined;
+  // An action with `forAll` runs on each node in turn if no node is named.
+  const runsOnAllNodes = actionInfo.forAll !== undefined && node === undefined;
   const caution =
-    info.warns && !isForAll ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
+    actionInfo.warns && !runsOnAllNodes ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
   if (caution !== null) printNote(cli, `warning: ${caution}`);
-  const question = `${actionTitle(info, isForAll ? 'all nodes' : (node ?? null))}? ${info.loses ?? ''}`.trimEnd();
-  if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
-  if (info.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
+  const question =
+    `${actionTitle(actionInfo, runsOnAllNodes ? 'all nodes' : (node ?? null))}? ${actionInfo.loses ?? ''}`.trimEnd();
+  if (actionInfo.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
+  // Repairing a server starts it, so it can bring back an old primary just as a restart can.
+  if (actionInfo.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
   const { runId } = await cli.client.call('lab.action', request);
-  if (isForAll) return followExperiment(cli, runId);
+  if (runsOnAllNodes) return followExperiment(cli, runId);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
   printResult(cli, 'do', run, () => formatTranscript(run));
   if (action === recoverQuorumId) printNote(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
@@ -62,7 +65,7 @@ export async function listLabActions(cli: CliContext, lab: string): Promise<read
   return card.actions;
 }
 
-function unknownAction(lab: string, action: string, actions: readonly ActionInfo[]): LabError {
+function createUnknownActionError(lab: string, action: string, actions: readonly ActionInfo[]): LabError {
   const actionIds = actions.map(({ id }) => id);
   const suggestion = didYouMean(action, actionIds);
   const availability = actionIds.length === 0 ? 'its recipe has none' : `available: ${actionIds.join(', ')}`;

@@ -49,42 +49,46 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
   const { lab, fault, target, restored, remedy } = drill;
   if (restored || remedy.length === 0) return;
   const problem = fault === 'process' ? `The server on ${target.node} is down` : `${target.node} is still broken`;
-  const action = undoCommands[fault];
-  const instructions =
-    action !== null && remedy.every(({ on }) => on === 'engine')
-      ? `${problem}: \`quorate ${action} ${lab} ${target.node}\` brings it back.`
-      : [
-          `${problem}. Run these commands to bring it back${willReturnActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
-          ...remedy.map(({ on, line }) => `  ${on}$ ${line}`),
-        ].join('\n');
+  const undoCommand = undoCommands[fault];
+  // If the repair has only engine commands, and none inside a node, one `quorate` command does it all.
+  const hasSingleUndoCommand = undoCommand !== null && remedy.every(({ on }) => on === 'engine');
+  const instructions = hasSingleUndoCommand
+    ? `${problem}: \`quorate ${undoCommand} ${lab} ${target.node}\` brings it back.`
+    : [
+        `${problem}. Run these commands to bring it back${willReturnActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
+        ...remedy.map(({ on, line }) => `  ${on}$ ${line}`),
+      ].join('\n');
   printNote(cli, instructions);
-  if (cli.json || !cli.stdin.isTTY || !cli.stderr.isTTY || !(await askYesOrNo(cli, 'Bring it back now?'))) return;
+  const isInteractive = !cli.json && cli.stdin.isTTY && cli.stderr.isTTY;
+  if (!isInteractive || !(await askYesOrNo(cli, 'Bring it back now?'))) return;
   const started = await cli.client.call('drill.repair', { runId });
   await followRun(cli, started.runId, { keep: false, lines: false });
 }
 
 /** Formats the result of a drill. Times are in seconds after the fault. */
 export function formatDrillResult(drill: DrillView): readonly string[] {
-  const { fault, target, way, database, at, laps, writes, canary, outcome, left, path } = drill;
+  // `way` is the route of the canary's writes, `laps` are the milestones of the recovery, `left` describes the
+  // canary's rows that could not be removed, and `path` is the result of pings between two workloads.
+  const { fault, target, way, database, at: faultAt, laps, writes, canary, outcome, left, path } = drill;
   const role = target.led ? `leads ${database}` : `does not lead ${database}`;
-  const when = at === null ? '' : `, ${new Date(at).toISOString()}`;
-  const over = way === undefined ? '' : ` over ${way}`;
+  const when = faultAt === null ? '' : `, ${new Date(faultAt).toISOString()}`;
+  const routeText = way === undefined ? '' : ` over ${way}`;
+  const longestGap =
+    writes.longestGap === null
+      ? ''
+      : `; longest time without an acknowledged write: ${formatAsSeconds(writes.longestGap)}`;
   return [
-    `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${over}`,
+    `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${routeText}`,
     ...laps.map(({ ms, title }) => `${formatAsSeconds(ms).padStart(9)}  ${title}`),
     formatOutcome(drill),
-    `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${
-      writes.longestGap === null
-        ? ''
-        : `; longest time without an acknowledged write: ${formatAsSeconds(writes.longestGap)}`
-    }`,
+    `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${longestGap}`,
     ...formatLostWrites(drill),
     ...(writes.unacknowledged === null || writes.unacknowledged === 0
       ? []
       : [
           `${writes.unacknowledged} ${writes.unacknowledged === 1 ? 'write exists that was' : 'writes exist that were'} never acknowledged.`,
         ]),
-    ...(path === null || at === null
+    ...(path === null || faultAt === null
       ? []
       : [
           `Data path during the drill: ${path.answered} of ${path.sent} pings from ${path.from} to ${path.to} were answered.`,
@@ -102,6 +106,7 @@ export function formatDrillResult(drill: DrillView): readonly string[] {
 function formatLostWrites({ writes: { lost }, clients = [] }: DrillView): readonly string[] {
   if (lost === null) return ['It is unknown whether acknowledged writes were lost, because they could not be checked.'];
   if (lost.length === 0) return ['No acknowledged write was lost.'];
+  // A lost write of the canary has no `node`. `n` is the write's number in its series.
   const canaryLosses = lost.flatMap(({ node, n, ms }) => (node === undefined ? [`${n} (${formatAsSeconds(ms)})`] : []));
   const clientLosses = clients.flatMap(({ node, acknowledged }) => {
     const times = lost.flatMap((write) => (write.node === node ? [formatAsSeconds(write.ms)] : []));

@@ -68,12 +68,15 @@ export async function followExperiment(cli: CliContext, runId: string, options: 
     finishedRun = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (finishedRun = run) });
   } finally {
     const view = finishedRun?.experiment;
-    // Prefer the stored report, which alone has every operation. If it could not be stored, the run's view says so.
+    // Prefer the stored report, because only that report has every read and write. If storing it failed, the run's view
+    // is shown, which reports the failure.
     const fetchStoredReport = () => cli.client.call('experiment.report', { id: view?.id ?? '' }).catch(() => null);
     if (view !== undefined && view.verdict !== null)
       await showExperimentReport(cli, (await fetchStoredReport()) ?? view, options);
   }
-  return finishedRun.experiment?.verdict === 'kept' && finishedRun.experiment.left.length === 0 ? 0 : 1;
+  // The verdict `kept` means that no acknowledged write was lost. `left` lists what could not be cleaned up.
+  const hasPassed = finishedRun.experiment?.verdict === 'kept' && finishedRun.experiment.left.length === 0;
+  return hasPassed ? 0 : 1;
 }
 
 /**
@@ -92,6 +95,7 @@ async function resolveSource(name: string | undefined, seed: string | undefined)
     );
   if (seed !== undefined) return { seed: requireAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') };
   if (name === undefined) return null;
+  // A name with a dot or a slash is a path. A plain name is a file only if it exists and is no built-in experiment.
   const isFile = /[./\\]/.test(name) || (existsSync(name) && !listBuiltInExperimentPaths().has(name));
   if (!isFile) return { shipped: name };
   const { text } = await readTextFile(name, 'the experiment');

@@ -21,10 +21,12 @@ export async function exportLab(cli: CliContext, lab: string): Promise<void> {
   const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
   const file = { ...labFile, recipe: folder ?? labFile.recipe };
   printResult(cli, 'export', file, () => [formatLabFile(file).replace(/\n$/, '')]);
+  // `changed` is a sentence about the lab's recipe version, set if a new lab would get a different version.
   const folderHasLabVersion =
     folder !== undefined && findFolderVersion(recipes, folder) === currentLab.request.recipeVersion;
   if (changed !== undefined && !folderHasLabVersion)
     printNote(cli, `warning: ${changed} A lab from this file does not get it.`);
+  // Validate the exported file as a deploy would.
   try {
     readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, taken: [] });
   } catch (error) {

@@ -24,8 +24,8 @@ export async function runFilesCommand(
   const node = await resolveNodeArgument(cli, lab, options.node);
   const { documents } = await cli.client.call('lab.documents', { lab });
   const selected = documents
-    .filter((one) => name === undefined || one.name === name)
-    .filter((one) => node === undefined || one.node === node);
+    .filter((document) => name === undefined || document.name === name)
+    .filter((document) => node === undefined || document.node === node);
   if (selected.length === 0) throw createNoMatchError(lab, documents, name, node);
   const isFiltered = name !== undefined || node !== undefined;
   printResult(cli, 'files', selected, () =>
@@ -44,11 +44,11 @@ function formatYamlStream(documents: readonly LabDocument[]): readonly string[] 
 function createNoMatchError(lab: string, documents: readonly LabDocument[], name?: string, node?: string): LabError {
   if (documents.length === 0)
     return new LabError('input/invalid', `${lab} was deployed without files.`, { field: 'lab' });
-  const nodes = [...new Set(documents.flatMap((one) => one.node ?? []))];
+  const nodes = [...new Set(documents.flatMap((document) => document.node ?? []))];
   const message = name === undefined ? `${lab} has no files for a node "${node}".` : `${lab} has no file "${name}".`;
   const fix =
     name === undefined
       ? `Nodes with files: ${nodes.join(', ')}.`
-      : `Files: ${documents.map((one) => one.name).join(', ')}.`;
+      : `Files: ${documents.map((document) => document.name).join(', ')}.`;
   return new LabError('input/unknown', message, { field: name === undefined ? 'node' : 'file', fix });
 }

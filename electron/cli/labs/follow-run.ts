@@ -16,21 +16,23 @@ const maxOutputLines = 20;
 
 /**
  * Follows a run (a deploy, an action, a drill and so on) until it finishes, and returns its final view. Prints progress
- * to stderr, or events as JSON lines to stdout if both `--json` and `lines` are set. Ctrl-C cancels the run and waits
- * until everything that it created is removed. A run that fails is undone, or left as it is if `keep` is set.
+ * to stderr. Ctrl-C cancels the run, and waits until everything that the run created is removed.
  * @throws LabError the error of the run; 'cancelled'
  */
 export async function followRun(
   cli: CliContext,
   runId: string,
   options: {
+    /** Whether a failed run is left as it is, rather than undone. */
     readonly keep: boolean;
+    /** Whether, with `--json`, the run's events are printed to stdout as JSON lines instead of the progress. */
     readonly lines: boolean;
     /** Called with a run that failed or was cancelled, before its error is thrown. */
     readonly failed?: (run: RunView) => void;
   },
 ): Promise<RunView> {
   const reporter = cli.json && options.lines ? createJsonLinesReporter(cli) : createProgressReporter(cli);
+  // Whether this process has already told the backend to cancel, keep or undo the run.
   let hasDecided = false;
   // The error that made the run fail. It is remembered here because the view of an undone run has only the errors of
   // the undo.
@@ -45,19 +47,20 @@ export async function followRun(
       printNote(cli, 'Cancelling.');
       decide('run.cancel', reject);
     };
-    const finish = (act: () => void) => {
+    const finish = (settle: () => void) => {
       unsubscribe();
       cli.signal.removeEventListener('abort', cancel);
-      act();
+      settle();
     };
     unsubscribe = cli.client.subscribe(
       'run',
       { runId },
-      (next) => {
-        if (next.state === 'failed') cause ??= next.error;
-        reporter(next, cause);
-        if (isOver(next) || (next.state === 'failed' && hasDecided)) finish(() => resolve(next));
-        else if (next.state === 'failed') decide(options.keep ? 'run.keep' : 'run.undo', reject);
+      (view) => {
+        if (view.state === 'failed') cause ??= view.error;
+        reporter(view, cause);
+        // A run that is still `failed` after the decision has nothing left to wait for.
+        if (isOver(view) || (view.state === 'failed' && hasDecided)) finish(() => resolve(view));
+        else if (view.state === 'failed') decide(options.keep ? 'run.keep' : 'run.undo', reject);
       },
       (error) => finish(() => reject(fromWireError(error ?? connectionLostError))),
     );
@@ -74,7 +77,10 @@ export async function followRun(
   );
 }
 
-/** Describes the state that a cancelled run has left. A drill itself reports the rows that it could not remove. */
+/**
+ * Describes the state that a cancelled run has left. If a drill could not remove the canary's rows, `drill.left`
+ * reports that.
+ */
 const describeCancellation = ({ kind, drill }: RunView): string =>
   drill?.left == null ? cancellationMessages[kind] : `Cancelled; the broken node was brought back. ${drill.left}`;
 
@@ -101,22 +107,23 @@ type Reporter = (run: RunView, cause: WireError | undefined) => void;
 
 /** Creates a reporter that prints a line for each finished step. On a terminal, it also shows the current step. */
 function createProgressReporter(cli: CliContext): Reporter {
-  const reported = new Map<string, StepView['state']>();
+  const reportedStates = new Map<string, StepView['state']>();
   return (run) => {
     setStatusLine(cli.stderr, '');
     for (const [index, step] of run.steps.entries()) {
-      if (reported.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
-      reported.set(step.id, step.state);
+      if (reportedStates.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
+      reportedStates.set(step.id, step.state);
       for (const line of formatStep(step, formatStepPosition(run, index))) printNote(cli, line);
     }
-    const current = run.steps.findIndex((step) => step.state === 'running');
-    const step = run.steps[current];
+    const runningIndex = run.steps.findIndex((step) => step.state === 'running');
+    const step = run.steps[runningIndex];
     if (!step) return;
-    const line = `… ${formatStepPosition(run, current)} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
+    const line = `… ${formatStepPosition(run, runningIndex)} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
     setStatusLine(cli.stderr, line);
   };
 }
 
+/** Formats a step's position as `3/7`, or as `3` if the run adds steps while it runs, so that the total is unknown. */
 const formatStepPosition = ({ addsSteps, steps }: RunView, index: number) =>
   addsSteps ? `${index + 1}` : `${index + 1}/${steps.length}`;
 
@@ -144,28 +151,28 @@ function formatStep(step: StepView, position: string): string[] {
 
 /** Creates a reporter that prints each change of a step as a JSON line, in the format of the lab's events. */
 function createJsonLinesReporter(cli: CliContext): Reporter {
-  const reported = new Map<string, StepView['state']>();
-  let state: RunView['state'] | null = null;
+  const reportedStates = new Map<string, StepView['state']>();
+  let previousState: RunView['state'] | null = null;
   const write = (run: RunView, action: string, at: number | null, attributes: LabEvent['attributes']) => {
     const timestamp = new Date(at ?? Date.now()).toISOString();
     const event: LabEvent = { timestamp, type: 'run', action, actor_id: run.id, actor_name: run.title, attributes };
     cli.write(`${formatJsonOutput('event', event)}\n`);
   };
   return (run, cause) => {
-    if (state === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: toPublicRunKind(run.kind) });
+    if (previousState === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: toPublicRunKind(run.kind) });
     for (const step of run.steps) {
-      if (reported.get(step.id) === step.state || step.state === 'todo') continue;
-      reported.set(step.id, step.state);
+      if (reportedStates.get(step.id) === step.state || step.state === 'todo') continue;
+      reportedStates.set(step.id, step.state);
       const { id, title, on, note: remark } = step;
       const at = step.state === 'running' ? step.startedAt : step.endedAt;
       write(run, 'step', at, { step: id, title, on, state: step.state, ...(remark === '' ? {} : { note: remark }) });
     }
-    if (run.state !== state && isOver(run)) {
+    if (run.state !== previousState && isOver(run)) {
       const error = run.error ?? cause;
       const errorAttributes: LabEvent['attributes'] = error ? { error: error.code, message: error.message } : {};
       write(run, 'end', run.endedAt, { lab: run.lab, state: run.state, ...errorAttributes });
     }
-    state = run.state;
+    previousState = run.state;
   };
 }
 

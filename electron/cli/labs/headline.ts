@@ -39,9 +39,11 @@ export const formatHeadlineText = ({ text, detail }: Pick<Verdict, 'text' | 'det
 export function formatHeadlineWithRepairs({ headline, repairs }: HeadlineWithRepairs): string[] {
   return [
     formatHeadlineText(headline),
-    ...repairs.flatMap(({ command, remedy }, index) => [
-      `  ${index === 0 ? 'fix' : ' or'}: ${remedy.do === 'type' && remedy.node === undefined ? 'on any member, ' : ''}${command}`,
-      ...('caution' in remedy ? [`       ${remedy.caution}`] : []),
-    ]),
+    ...repairs.flatMap(({ command, remedy }, index) => {
+      const label = index === 0 ? 'fix' : ' or';
+      // A remedy of the kind `type` is a command that the user types in a node's shell.
+      const location = remedy.do === 'type' && remedy.node === undefined ? 'on any member, ' : '';
+      return [`  ${label}: ${location}${command}`, ...('caution' in remedy ? [`       ${remedy.caution}`] : [])];
+    }),
   ];
 }

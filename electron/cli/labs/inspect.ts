@@ -46,6 +46,7 @@ export async function runInspectCommand(cli: CliContext, lab: string): Promise<v
  * engine to report on the recipe's image.
  */
 async function getRecipe(cli: CliContext, { name: lab, request }: LabView): Promise<LabRecipe> {
+  // Only recipe folders have a version.
   const builtIn = request.recipeVersion === undefined ? findLabRecipe(cli.recipes, request) : undefined;
   if (builtIn !== undefined) return { card: { ...builtIn.info, image: 'unknown' } };
   return cli.client.call('lab.recipe', { lab }, cli.signal);
@@ -55,8 +56,11 @@ function formatInspection(view: LabInspection): string[] {
   const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
   const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
+  // The state of a challenge's lab is concealed, since it would give the fault away.
+  const state = view.concealed ? 'challenge' : view.state;
+  const engineTarget = view.place === undefined ? '' : `, on ${view.place}`;
   return [
-    `${view.name} (${view.recipeTitle}), ${view.concealed ? 'challenge' : view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
+    `${view.name} (${view.recipeTitle}), ${state}${engineTarget}`,
     ...formatHeadlineWithRepairs(view),
     ...formatRecipeCaveats(view.recipe),
     '',
@@ -95,7 +99,7 @@ const formatConnection = ({ title, forward, commands }: LabConnection): string[]
 function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabView, 'request'>): string[] {
   if (clientCheck === undefined) return [];
   const { from, address, works } = clientCheck;
-  // Not every product can try a write without committing it.
+  // A recipe folder only has a probe, because not every product can try a write without committing it.
   if (request.recipeVersion !== undefined)
     return [`  The recipe's probe from ${from} to ${address} ${works ? 'works' : 'fails'} (it writes nothing).`];
   return [`  A client on ${from} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];
@@ -130,17 +134,19 @@ function formatNonVotingDatabase(database: DatabaseView): string[] {
       ['  NODE', 'ROLE', 'FROM', 'BEHIND', 'STATUS'],
       ...database.replicas.map((replica) => {
         const { answers, sync } = replica;
-        const following = getReplicationStatus(replica, database);
+        const replication = getReplicationStatus(replica, database);
         const status =
-          following?.state === 'outOfSync' ? `not in sync: ${following.why}` : describeReplicaStatus(replica);
+          replication?.state === 'outOfSync' ? `not in sync: ${replication.why}` : describeReplicaStatus(replica);
+        const showsLag = answers && replication?.state !== 'outOfSync' && sync !== undefined;
+        // The tables that are excluded from replication.
+        const exclusions =
+          sync === undefined || sync.exclude.length === 0 ? [] : [`without ${sync.exclude.join(', ')}`];
         return [
           `  ${replica.node}`,
           describeReplicaRole(replica),
           answers ? (sync?.from ?? '') : '',
-          answers && following?.state !== 'outOfSync' && sync !== undefined ? formatReplicaLag(sync) : '',
-          [status, ...(sync === undefined || sync.exclude.length === 0 ? [] : [`without ${sync.exclude.join(', ')}`])]
-            .filter((part) => part !== '')
-            .join('; '),
+          showsLag ? formatReplicaLag(sync) : '',
+          [status, ...exclusions].filter((part) => part !== '').join('; '),
         ];
       }),
     ]),
@@ -167,8 +173,8 @@ function describeReplicaRole(replica: Replica): string {
 }
 
 /**
- * Describes a replica's status. If it does not respond, its term and index are stale, so the time of its last response
- * is shown instead. A stopped server has no such time.
+ * Describes a replica's status. For an unresponsive replica it returns the time of the last response instead, because
+ * the term and index are then stale. A stopped server has no such time.
  */
 function describeReplicaStatus({ answers, kind, status, impaired, observedAt }: Replica): string {
   if (answers || kind === 'stopped' || observedAt === null) return status ?? impaired?.message ?? '';
@@ -180,8 +186,8 @@ function describeReplicaStatus({ answers, kind, status, impaired, observedAt }: 
  * differ.
  */
 function formatMembers({ members, nodes }: LabView): string[] {
-  const answers = ({ name, node: on = name }: MemberView) => {
-    const node = nodes.find((one) => one.name === on);
+  const formatResponds = ({ name, node: nodeName = name }: MemberView) => {
+    const node = nodes.find((candidate) => candidate.name === nodeName);
     if (node === undefined) return '';
     return node.answers.answers ? 'yes' : 'no';
   };
@@ -190,12 +196,14 @@ function formatMembers({ members, nodes }: LabView): string[] {
     member.address,
     member.role,
     reportedStatus(member),
-    answers(member),
+    formatResponds(member),
     member.failureDomain ?? '',
     member.message ?? '',
   ]);
   const headings = ['MEMBER', 'ADDRESS', 'ROLE', 'STATUS', 'RESPONDS', 'FAILURE DOMAIN', 'MESSAGE'];
-  const isShown = (_: string, column: number) => column < 4 || rows.some((row) => row[column] !== '');
+  // The columns after STATUS are only shown if some member has a value in them.
+  const requiredColumns = 4;
+  const isShown = (_: string, column: number) => column < requiredColumns || rows.some((row) => row[column] !== '');
   return formatTable([headings, ...rows].map((row) => row.filter(isShown)));
 }
 
@@ -215,15 +223,17 @@ function reportedStatus({ status, answers, observedAt }: MemberView): string {
 function formatEntities(entities: readonly EntityView[]): string[] {
   if (entities.length === 0) return [];
   const listLocations = ({ state, on }: EntityView) =>
-    on.map((one) =>
-      one.state === null || (on.length === 1 && one.state === state) ? one.node : `${one.node} ${one.state}`,
-    );
+    on.map((location) => {
+      const repeatsEntityState = on.length === 1 && location.state === state;
+      return location.state === null || repeatsEntityState ? location.node : `${location.node} ${location.state}`;
+    });
   return [
     '',
     ...formatTable([
       ['KIND', 'NAME', 'STATE', 'ON'],
       ...entities.map((entity) => [entity.kind, entity.name, entity.state ?? '', listLocations(entity).join(', ')]),
     ]),
+    // The facts that explain an object's state are printed below the table.
     ...entities.flatMap(({ name, facts }) =>
       facts
         .filter(({ explains }) => explains === true)

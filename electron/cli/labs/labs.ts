@@ -18,8 +18,8 @@ export async function fetchLabSummaries(cli: CliContext): Promise<readonly LabSu
 }
 
 /**
- * Adds the state and the verdict to a lab's summary. They require querying the nodes, since the engine does not know
- * them. Returns null if the lab was destroyed in the meantime.
+ * Adds the state and the headline (`verdict`) to a lab's summary. Both require querying the nodes, since the engine
+ * does not know them. Returns null if the lab was destroyed in the meantime.
  */
 async function addVerdict(cli: CliContext, lab: LabSummary): Promise<ObservedLab | null> {
   const unobserved = { ...lab, verdict: summariseVerdict(lab) };
@@ -44,22 +44,25 @@ export async function runListCommand(cli: CliContext): Promise<void> {
   const summaries = await fetchLabSummaries(cli);
   const formatRows = (labs: readonly LabRow[]) => formatLabTable(labs, !isNarrow(cli.stdout));
   const rowsSoFar: (LabRow | null)[] = [...summaries];
-  const draft = cli.json ? () => undefined : createDraftWriter(cli.stdout);
-  const fillIn = async (lab: LabSummary, index: number) => {
-    const observedLab = (rowsSoFar[index] = await addVerdict(cli, lab));
-    draft(formatRows(rowsSoFar.filter((other) => other !== null)));
+  // A draft is a provisional table that the terminal shows until the result is complete. No lines erase it.
+  const showDraft = cli.json ? () => undefined : createDraftWriter(cli.stdout);
+  const observeAndRedraw = async (lab: LabSummary, index: number) => {
+    const observedLab = await addVerdict(cli, lab);
+    rowsSoFar[index] = observedLab;
+    showDraft(formatRows(rowsSoFar.filter((other) => other !== null)));
     return observedLab;
   };
-  draft(formatRows(summaries));
-  const pending = summaries.map(fillIn);
+  showDraft(formatRows(summaries));
+  const pending = summaries.map(observeAndRedraw);
   // After Ctrl+C or an error, the provisional table stays on the screen.
   await waitForAll(pending);
   const labs = (await Promise.all(pending)).filter((lab) => lab !== null);
-  draft([]);
+  showDraft([]);
   printResult(cli, 'list', labs, () => formatRows(labs));
 }
 
 type ObservedLab = LabSummary & { readonly verdict: VerdictSummary };
+/** A row of the table. `verdict` is missing until the lab's nodes have responded. */
 type LabRow = LabSummary & { readonly verdict?: VerdictSummary };
 
 /**

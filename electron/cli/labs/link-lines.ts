@@ -16,9 +16,12 @@ export function formatLinkFaults(links: readonly LabLink[], now = Date.now()): s
   const networksByLine = new Map<string, readonly string[]>();
   for (const [index, link] of links.entries()) {
     const reverseIndex = indexByKey.get(toKey(link, link.to, link.from));
-    if (reverseIndex !== undefined && reverseIndex < index) continue;
-    const line = `${reverseIndex === undefined ? `${link.from} to` : `between ${link.from} and`} ${link.to}${describeEffect(link)}`;
+    const isSymmetric = reverseIndex !== undefined;
+    // The line of the opposite direction already covers this fault.
+    if (isSymmetric && reverseIndex < index) continue;
+    const ends = isSymmetric ? `between ${link.from} and ${link.to}` : `${link.from} to ${link.to}`;
+    const line = `${ends}${describeEffect(link)}`;
     networksByLine.set(line, [...(networksByLine.get(line) ?? []), link.network]);
   }
-  return [...networksByLine].map(([line, roles]) => `link in ${formatList(roles)}, ${line}`);
+  return [...networksByLine].map(([line, networks]) => `link in ${formatList(networks)}, ${line}`);
 }

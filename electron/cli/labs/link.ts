@@ -28,7 +28,7 @@ export async function runLinkCommand(
   const links = [{ from, to }, ...reverseDirection].map((pair) => ({ ...pair, ...fault }));
   const input = {
     lab,
-    links: links.map((one) => ({ ...one, ...pickNetwork(options) })),
+    links: links.map((link) => ({ ...link, ...pickNetwork(options) })),
     ...parseFaultDuration(options),
     ...pickForce(options),
   };
@@ -36,7 +36,7 @@ export async function runLinkCommand(
   const { links: faults } = await withSidecarBuildProgress(cli, () => cli.client.call('links.set', input, cli.signal));
   const durationText = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
   printResult(cli, 'link', { lab, links, faults }, () =>
-    links.map((one) => `${lab} ${describeLinkInput(one)}${durationText}`),
+    links.map((link) => `${lab} ${describeLinkInput(link)}${durationText}`),
   );
 }
 
@@ -100,6 +100,7 @@ const pickNetwork = ({ network }: { readonly network?: string }) => (network ===
 export async function withSidecarBuildProgress<T>(cli: CliContext, call: () => Promise<T>): Promise<T> {
   await requireEngine(cli);
   let isBuilding = false;
+  // The topic sends the latest line of the build's output, such as `Step 2/5 : RUN …`, or null while nothing is built.
   const unsubscribe = cli.client.subscribe('netImage', {}, (line) => {
     if (line !== null && !isBuilding) printNote(cli, 'Building the image quorate/net. This happens once.');
     if (line !== null && /^Step /i.test(line)) printNote(cli, `  ${line.slice(0, 100)}`);

@@ -37,20 +37,22 @@ export async function runTraceCommand(
     },
     cli.signal,
   );
-  const { simulation, hops, answer, headline, sent } = result;
+  // `sent` is the result of the real packet of `--send`, or null if none was sent.
+  const { simulation, hops, answer: replyHops, headline, sent } = result;
   const formatHops = (path: readonly TraceHop[]) =>
     formatTable(path.map((hop) => [marks[hop.state], hop.name, describeHopKind(hop), hop.text]));
+  const formatReply = () => {
+    if (replyHops.length === 0) return [];
+    if (findStoppingHop(replyHops) === undefined) return ['The answer gets back.'];
+    return ['The answer:', ...formatHops(replyHops)];
+  };
   printResult(cli, 'trace', result, () => [
     ...(options.verbose && simulation !== null ? [`${simulation.node}$ ${simulation.command}`, simulation.output] : []),
     ...formatHops(hops),
-    ...(answer.length === 0
-      ? []
-      : findStoppingHop(answer) === undefined
-        ? ['The answer gets back.']
-        : ['The answer:', ...formatHops(answer)]),
+    ...formatReply(),
     `${headline} (simulated).`,
     ...(sent === null ? [] : [sent.text]),
-    ...listTraceWarnings([...hops, ...answer]),
+    ...listTraceWarnings([...hops, ...replyHops]),
     ...(result.rulesMayDiffer ? ['`--rules` checks whether the rules would let it through.'] : []),
   ]);
   return result.verdict === 'works' && (sent === null || sent.arrived === true) ? 0 : 1;
@@ -75,8 +77,8 @@ export async function runGraphCommand(cli: CliContext, lab: string, format: stri
   await requireEngine(cli);
   const network = await cli.client.call('network.inspect', { lab }, cli.signal);
   if (!network.northbound.answers) printNote(cli, 'The Northbound has no quorum, so this may be out of date.');
-  const drawn = buildNetworkGraph(network);
-  printResult(cli, 'graph', { ...drawn, network }, () => [
-    format === 'mermaid' ? renderMermaid(drawn) : renderDot(drawn),
+  const graph = buildNetworkGraph(network);
+  printResult(cli, 'graph', { ...graph, network }, () => [
+    format === 'mermaid' ? renderMermaid(graph) : renderDot(graph),
   ]);
 }

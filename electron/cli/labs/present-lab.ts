@@ -24,6 +24,7 @@ export interface DeployedLabState extends CurrentLab {
 export async function readPresentLab(cli: CliContext, lab: string): Promise<DeployedLabState | null> {
   await requireEngine(cli);
   const labObjects = await cli.engine.list(lab);
+  // `missing` has a message for each engine that could not be listed, in which case the lab may be incomplete.
   if (labObjects.missing.length > 0) throw new LabError('engine/unreachable', labObjects.missing.join('\n'));
   if (labObjects.nodes.length + labObjects.networks.length === 0) return null;
   const request = readLabRequest(lab, labObjects);

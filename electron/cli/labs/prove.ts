@@ -46,6 +46,7 @@ export async function runProveCommand(
   await requireConsent(cli, options, `Prove "${preview.headline}" on ${lab}?`, 'Nothing was changed.');
   const { runId } = await cli.client.call('lab.prove', { ...request, limit: timeoutSeconds });
   const printProof = (proof: ProofView) => printResult(cli, 'prove', proof, () => formatProofResult(proof));
+  // A proof that failed is still printed if it has tested a node or changed the lab.
   const failed = ({ proof }: RunView) => {
     if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)
       printProof(proof);
@@ -54,11 +55,13 @@ export async function runProveCommand(
   if (proof === undefined) throw new LabError('internal', 'The run has no result of a proof.');
   printProof(proof);
   if (proof.judgement === null) printNote(cli, 'No node could be tried, so nothing is proved.');
+  // `too-careful` means that the lab survived more than its headline promised.
   return proof.judgement === 'right' || proof.judgement === 'too-careful' ? 0 : 1;
 }
 
 /** Formats a proof: a table with a row per node, the overall result, and what the proof has changed in the lab. */
 export function formatProofResult(proof: ProofView): readonly string[] {
+  // `changes` is null until the lab has been compared with its state before the proof.
   const { lab, headline, trials, skipped, changes } = proof;
   const rows = trials.map((trial) => {
     const { predicted, happened, seconds, judgement } = formatTrialCells(trial);
@@ -74,6 +77,6 @@ export function formatProofResult(proof: ProofView): readonly string[] {
     ...(changes === null ? [] : describeProofRestore(proof)),
     ...(changes === null || changes.length === 0
       ? []
-      : ['What is different now:', ...changes.map((one) => `  ${one}`)]),
+      : ['What is different now:', ...changes.map((change) => `  ${change}`)]),
   ];
 }

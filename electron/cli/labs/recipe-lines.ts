@@ -14,6 +14,7 @@ export interface InspectedRecipe {
 
 /** Extracts what `quorate inspect` reports about a lab's recipe. Returns undefined for a built-in recipe. */
 export function toInspectedRecipe({ card, ...caveats }: LabRecipe): InspectedRecipe | undefined {
+  // Without a card, the recipe cannot be read, and only the caveats are known.
   if (card === null) return caveats;
   return card.version === undefined ? undefined : { version: card.version, ...caveats };
 }
@@ -23,8 +24,10 @@ export function toInspectedRecipe({ card, ...caveats }: LabRecipe): InspectedRec
  * status scripts.
  */
 export function formatRecipeCaveats({ version, problem, changed }: InspectedRecipe = {}): readonly string[] {
+  // A recipe that ships with Quorate needs no caveat, unless its test has failed.
+  const isTrusted = version?.origin === 'shipped' && version.test?.passed !== false;
   return [
-    ...(version === undefined || (version.origin === 'shipped' && version.test?.passed !== false)
+    ...(version === undefined || isTrusted
       ? []
       : [`Version ${shortHash(version.hash)} of its recipe ${describeRecipeTestStatus(version)}.`]),
     ...[problem ?? [], changed ?? []].flat().map(escapeControlCharacters),

@@ -37,7 +37,7 @@ export async function runReportCommand(cli: CliContext, ids: readonly string[], 
   const experiments =
     firstReport === undefined
       ? await awaitFirstValue(cli, 'experiments', {}, { what: 'the experiments' })
-      : reports.flatMap((one) => toStoredExperiment(one) ?? []);
+      : reports.flatMap((report) => toStoredExperiment(report) ?? []);
   printResult(cli, 'reports', experiments, () =>
     experiments.length === 0 ? ['No experiment has run yet.'] : formatExperimentComparison(experiments),
   );
@@ -84,7 +84,7 @@ const formatWithUpperCaseHeadings = ([headings = [], ...rows]: readonly (readonl
 
 /** Formats the report of an experiment as text. The verdict comes last, so that it stays visible on a terminal. */
 export function formatExperimentReport(view: ExperimentView): readonly string[] {
-  const { id, title, lab, recipe, settings, seed, duration, faults, left } = view;
+  const { id, title, lab, recipe, settings, seed, duration, faults, left: leftoverNotes } = view;
   const context = [recipe, ...settings, ...(seed === undefined ? [] : [`seed ${seed}`])].join(', ');
   return [
     `${title} on ${lab} (${context}), ${formatExperimentDuration(duration)}, report ${id}`,
@@ -93,28 +93,28 @@ export function formatExperimentReport(view: ExperimentView): readonly string[] 
     ...formatWithUpperCaseHeadings(clientTable(view)),
     '',
     ...listExperimentFindings(view),
-    ...left,
+    ...leftoverNotes,
     `${describeExperimentVerdict(view)?.replace(/\.$/, '')}.`,
   ].map(escapeControlCharacters);
 }
 
 /** Formats a table that compares experiments, with a row for each. */
 export function formatExperimentComparison(experiments: readonly StoredExperiment[]): readonly string[] {
-  const time = (ms: number | null) => (ms === null ? '-' : formatExperimentDuration(ms));
+  const formatDuration = (ms: number | null) => (ms === null ? '-' : formatExperimentDuration(ms));
   return formatTable([
     ['ID', 'EXPERIMENT', 'LAB', 'RECIPE', 'ACKNOWLEDGED', 'LOST', 'WITHOUT WRITES', 'MEDIAN', 'OLDEST READ'],
-    ...experiments.map((one) => [
-      one.id,
+    ...experiments.map((experiment) => [
+      experiment.id,
       escapeControlCharacters(
-        `${one.name}${one.seed === undefined ? '' : ` ${one.seed}`}${one.complete ? '' : ' (ended early)'}`,
+        `${experiment.name}${experiment.seed === undefined ? '' : ` ${experiment.seed}`}${experiment.complete ? '' : ' (ended early)'}`,
       ),
-      one.lab,
-      [one.recipe, ...one.settings].join(' '),
-      String(one.acknowledged),
-      one.verdict === 'unknown' ? 'unknown' : String(one.lost),
-      time(one.withoutWrites),
-      time(one.latency),
-      time(one.maxAge),
+      experiment.lab,
+      [experiment.recipe, ...experiment.settings].join(' '),
+      String(experiment.acknowledged),
+      experiment.verdict === 'unknown' ? 'unknown' : String(experiment.lost),
+      formatDuration(experiment.withoutWrites),
+      formatDuration(experiment.latency),
+      formatDuration(experiment.maxAge),
     ]),
   ]);
 }

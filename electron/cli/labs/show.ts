@@ -24,14 +24,15 @@ export async function runRecipesCommand(cli: CliContext, name?: string): Promise
   const { kind } = info;
   const matchingCards = isPathArgument(name)
     ? [{ ...info, image: 'unknown' as const }]
-    : cards.filter((one) => one.kind === kind);
+    : cards.filter((card) => card.kind === kind);
   for (const card of matchingCards)
     printResult(cli, 'recipe', card, () => [
+      // The settings and actions are left out of the card, because they follow with their help.
       ...formatRecipeCard({ ...card, parameters: [], actions: [] }),
       ...(card.parameters.length === 0
         ? []
         : ['', `Settings (\`quorate deploy ${isPathArgument(name) ? name : kind}\`):`]),
-      ...card.parameters.flatMap((one) => [...formatParameters([one]), `      ${one.help}`]),
+      ...card.parameters.flatMap((parameter) => [...formatParameters([parameter]), `      ${parameter.help}`]),
       ...(card.actions.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
       ...card.actions.flatMap((action) => formatActionHelp(action).map((line) => `  ${line}`)),
     ]);
@@ -84,17 +85,22 @@ export function formatActionHelp(action: ActionInfo): string[] {
 }
 
 /** Returns the arguments that run an action after `quorate do LAB`. */
-const formatUsage = (action: ActionInfo) =>
-  `${action.id}${action.on !== 'node' ? '' : action.forAll === undefined ? ' NODE' : ' [NODE]'}`;
+function formatUsage(action: ActionInfo): string {
+  if (action.on !== 'node') return action.id;
+  // An action with `forAll` runs on all nodes if none is named.
+  return action.forAll === undefined ? `${action.id} NODE` : `${action.id} [NODE]`;
+}
 
 /** Formats a line for each setting, in the form in which it is typed. */
 function formatParameters(parameters: readonly Parameter[]): string[] {
-  return parameters.map(
-    (parameter) =>
-      `  --set ${parameter.key}=${formatAllowedValues(parameter)}  ${parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title}`,
-  );
+  return parameters.map((parameter) => {
+    // A title that only repeats the key is replaced by the first sentence of the help.
+    const description = parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title;
+    return `  --set ${parameter.key}=${formatAllowedValues(parameter)}  ${description}`;
+  });
 }
 
+/** Formats the values that a setting accepts, with the default in brackets, e.g. `1..9 (3)`. */
 function formatAllowedValues(parameter: Parameter): string {
   switch (parameter.type) {
     case 'integer':

@@ -36,10 +36,18 @@ export async function listSnapshots(cli: CliContext, lab: string | undefined): P
   printResult(cli, 'snapshots', snapshots, () => {
     if (snapshots.length === 0)
       return [`There are no snapshots. \`quorate snapshot take ${lab ?? 'LAB'}\` saves a lab.`];
-    const rows = snapshots.map((one) => [
-      ...[one.lab, one.name, one.takenAt === 0 ? '' : `${new Date(one.takenAt).toISOString().slice(0, 19)}Z`],
-      ...[String(one.nodes.length), formatDiskSize(one.bytes), getRemark(one)],
-    ]);
+    const rows = snapshots.map((snapshot) => {
+      // A time of 0 means that the time is unknown.
+      const takenAt = snapshot.takenAt === 0 ? '' : `${new Date(snapshot.takenAt).toISOString().slice(0, 19)}Z`;
+      return [
+        snapshot.lab,
+        snapshot.name,
+        takenAt,
+        String(snapshot.nodes.length),
+        formatDiskSize(snapshot.bytes),
+        getRemark(snapshot),
+      ];
+    });
     return formatTable([['LAB', 'SNAPSHOT', 'TAKEN', 'NODES', 'SIZE', ''], ...rows]);
   });
 }
@@ -63,8 +71,9 @@ export async function restoreSnapshot(
   const snapshot = await findSnapshot(cli, lab, name);
   if (currentLab !== undefined && snapshot !== undefined) {
     const since = new Date(snapshot.takenAt).toLocaleString('en-GB');
-    const added = currentLab.nodes.filter((node) => !snapshot.nodes.some((saved) => saved.name === node.name));
-    const addedNodesText = added.length === 0 ? '' : `, and ${added.map((node) => node.name).join(', ')}, added since`;
+    const addedNodes = currentLab.nodes.filter((node) => !snapshot.nodes.some((saved) => saved.name === node.name));
+    const addedNodesText =
+      addedNodes.length === 0 ? '' : `, and ${addedNodes.map((node) => node.name).join(', ')}, added since`;
     const question = `Restore ${lab} to ${name}? This discards all changes since ${since}${addedNodesText}.`;
     await requireConsent(cli, options, question, 'Nothing was changed.');
   }

@@ -13,8 +13,9 @@ import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
 import { findNeededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 
 /**
- * Runs `quorate validate`: checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every
- * error and warning with its line. Returns the exit code, which is 2 if there is an error.
+ * Runs `quorate validate`: checks a lab file, a preseed (a set-up file of LXD or Incus), a walkthrough, an experiment
+ * or a recipe, and prints every error and warning with its line. Returns the exit code, which is 2 if there is an
+ * error.
  * @param name a file, a recipe folder, or the name of a built-in walkthrough or experiment
  */
 export async function runValidateCommand(cli: CliContext, name: string): Promise<number> {
@@ -28,7 +29,7 @@ export async function runValidateCommand(cli: CliContext, name: string): Promise
   );
   const { kind, problems, warnings = [], notes } = checked;
   const file = basename(path);
-  if (!cli.json) for (const one of notes) printNote(cli, `${file}: ${one}`);
+  if (!cli.json) for (const note of notes) printNote(cli, `${file}: ${note}`);
   printResult(cli, 'validate', { file: path, kind, problems, warnings, notes }, () => [
     ...formatWalkthroughProblems(file, problems, warnings),
     ...(problems.length > 0 ? [] : [`${file}: ${describeValidFile(cli, checked)}`]),
@@ -36,6 +37,7 @@ export async function runValidateCommand(cli: CliContext, name: string): Promise
   return problems.length > 0 ? 2 : 0;
 }
 
+/** Returns the path of the built-in walkthrough or experiment with this name, or the name itself if there is none. */
 async function resolveBuiltInPath(name: string): Promise<string> {
   return (await listShippedWalkthroughs()).includes(name)
     ? resolveWalkthroughPath(name)

@@ -18,17 +18,21 @@ export async function retryCommandUntilSuccess(
   cli: CliContext,
   lab: string,
   { node, command }: CommandGoal,
-  waiting: WaitControl,
+  control: WaitControl,
 ): Promise<boolean> {
-  const { signal, once, onUnmet } = waiting;
-  let lastRole = '';
+  const { signal, once, onUnmet } = control;
+  // If the node is named by a role such as `leader`, each attempt reports which node has the role. Print only changes.
+  let lastRoleSentence = '';
   const onRole = (sentence: string) => {
-    if (sentence !== lastRole) printNote(cli, (lastRole = sentence));
+    if (sentence === lastRoleSentence) return;
+    lastRoleSentence = sentence;
+    printNote(cli, sentence);
   };
   const shell = new LabShell(lab, { ...cli, onRole });
   onUnmet('The command has not finished.');
   for (;;) {
     try {
+      // `fill` replaces the placeholders in the command.
       const result = await shell.exec(node, shell.fill({ text: command }), { timeout: timingsMs.run, signal });
       signal.throwIfAborted();
       if (result.exitCode === 0) return true;

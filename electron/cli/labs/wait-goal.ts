@@ -51,6 +51,7 @@ export function parseWaitGoal(
   if (typeof condition === 'string') throw createGoalError(condition);
   if (condition.kind === 'view') throwIfInvalid(validateConditionPath(condition, { nodes: [], recipe: null, recipes }));
   else {
+    // `bare` is the command without its comments. `missing` names what is unclosed, such as a quote.
     const { bare, missing } = scanShell(condition.command);
     if (bare.trim() === '') throw createGoalError('This command is only a comment.');
     if (missing !== null) throw createGoalError(`This command lacks ${missing}.`);
@@ -78,8 +79,10 @@ export function checkWaitGoal(goal: WaitGoal, view: LabView, recipes: Catalogue)
   return goal.kind === 'view' ? (detectUnlikelyCondition(goal, lab)?.join(' ') ?? null) : null;
 }
 
-function throwIfInvalid(why: ProblemText | null): void {
-  if (why !== null) throw createGoalError(why[0], why[1]);
+function throwIfInvalid(problem: ProblemText | null): void {
+  if (problem === null) return;
+  const [message, fix] = problem;
+  throw createGoalError(message, fix);
 }
 
 /**
@@ -90,8 +93,9 @@ export function explainUnmetGoal(goal: ViewGoal, view: LabView): string | null {
   if (goal.kind === 'view') {
     const { state, message } = evaluateViewCondition(goal, view);
     if (state !== 'done') return message;
-    const countsOnAbsence = goal.path[0]?.name === 'warnings' && (goal.not || goal.compare !== null);
-    return view.unsettled === true && countsOnAbsence ? 'Some checks have not finished.' : null;
+    // A negated goal or a comparison on `warnings` can be true only because a warning has not appeared yet.
+    const reliesOnAbsentWarnings = goal.path[0]?.name === 'warnings' && (goal.not || goal.compare !== null);
+    return view.unsettled === true && reliesOnAbsentWarnings ? 'Some checks have not finished.' : null;
   }
   const why = explainUnhealthy(view);
   return why === null ? null : `${why}. Headline: ${formatHeadlineText(computeVerdict(view, view.at))}.`;

@@ -36,7 +36,7 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
   let lastSeen = 'Nothing has responded yet.';
   const deadline = new AbortController();
   const timer = timeoutSeconds === 0 ? undefined : setTimeout(() => deadline.abort(), timeoutSeconds * 1000);
-  const waiting: WaitControl = {
+  const control: WaitControl = {
     signal: AbortSignal.any([cli.signal, deadline.signal]),
     once: timeoutSeconds === 0,
     onUnmet: (reason) => (lastSeen = reason),
@@ -45,10 +45,14 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
   let view: LabView | null = null;
   let isDone = false;
   try {
-    if (goal.kind === 'command') isDone = await retryCommandUntilSuccess(cli, lab, goal, waiting);
-    else isDone = (view = await watchUntilDone(cli, lab, goal, waiting)) !== null;
+    if (goal.kind === 'command') isDone = await retryCommandUntilSuccess(cli, lab, goal, control);
+    else {
+      view = await watchUntilDone(cli, lab, goal, control);
+      isDone = view !== null;
+    }
   } catch (error) {
     if (cli.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    // A timeout is reported below, since `isDone` is still false.
     if (!deadline.signal.aborted) throw error;
   } finally {
     clearTimeout(timer);
@@ -69,6 +73,9 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
 /**
  * Observes the lab until it reaches the goal, and returns that view. Returns null if only one check was requested and
  * it failed.
+ * It alternates between two steps: inspecting the lab, which is authoritative, and waiting for the subscription to
+ * publish a view that reaches the goal. If the goal depends on warnings, such a view is confirmed by another
+ * inspection.
  */
 async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { signal, once, onUnmet }: WaitControl) {
   const isReached = (view: LabView) => {
@@ -80,14 +87,16 @@ async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { si
   // about to appear.
   const inspectLab = () => cli.client.call('lab.inspect', { lab, usage: false }, signal);
   const dependsOnWarnings = goal.kind === 'healthy' || ['warnings', 'verdict'].includes(goal.path[0]?.name ?? '');
-  let newest: LabView | null = null;
+  let newestView: LabView | null = null;
   let onReached: (view: LabView) => void = () => {};
   let unsubscribe = () => {};
+  // Subscribes to the lab's views, and rejects on abort or when the subscription ends.
   const interrupted = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')), { once: true });
     const onView = (view: LabView) => {
-      newest = view;
+      newestView = view;
       if (!isReached(view)) return;
+      // This reason is shown if the timeout comes before the view is confirmed.
       onUnmet('The condition seemed to hold, but not all checks had finished.');
       onReached(view);
     };
@@ -97,19 +106,19 @@ async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { si
   });
   try {
     for (;;) {
-      const settled = await Promise.race([inspectLab(), interrupted]);
-      if (isReached(settled)) return settled;
+      const inspectedView = await Promise.race([inspectLab(), interrupted]);
+      if (isReached(inspectedView)) return inspectedView;
       if (once) return null;
       // Inspect again, because the goal can be reached without a new view being published, when the last check
       // finishes.
-      if (settled.unsettled === true && dependsOnWarnings) continue;
+      if (inspectedView.unsettled === true && dependsOnWarnings) continue;
       const reached = new Promise<LabView>((resolve) => {
         onReached = resolve;
         // A view that reaches the goal may have arrived while `lab.inspect` was in flight.
-        if (newest !== null && newest.at > settled.at && isReached(newest)) resolve(newest);
+        if (newestView !== null && newestView.at > inspectedView.at && isReached(newestView)) resolve(newestView);
       });
-      const next = await Promise.race([reached, interrupted]);
-      if (!dependsOnWarnings) return next;
+      const publishedView = await Promise.race([reached, interrupted]);
+      if (!dependsOnWarnings) return publishedView;
     }
   } finally {
     unsubscribe();

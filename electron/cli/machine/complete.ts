@@ -9,9 +9,10 @@ import { fetchLabSummaries } from '../labs/labs.ts';
 export interface CompletableCommand {
   readonly name: string;
   readonly options: readonly string[];
-  /** The kind of each argument. The last one repeats if `variadic`. */
+  /** The kind of each argument. The last argument repeats if `variadic` is set. */
   readonly arguments: readonly ('lab' | 'node' | 'action' | 'recipe' | 'shell' | 'snapshot' | 'verb' | 'other')[];
   readonly variadic: boolean;
+  /** The subcommands. */
   readonly verbs: readonly CompletableCommand[];
 }
 
@@ -31,32 +32,36 @@ export async function listCompletions(
 ): Promise<readonly string[]> {
   const current = argv.at(-1) ?? '';
   const preceding = argv.slice(0, -1);
-  const verb = verbs.find((candidate) => candidate.name === preceding[0]);
-  if (!verb) return preceding.length === 0 ? verbs.map(({ name }) => name) : [];
-  if (verb.verbs.length > 0) return listCompletions(cli, verb.verbs, argv.slice(1));
+  const command = verbs.find((candidate) => candidate.name === preceding[0]);
+  if (!command) return preceding.length === 0 ? verbs.map(({ name }) => name) : [];
+  if (command.verbs.length > 0) return listCompletions(cli, command.verbs, argv.slice(1));
   if (preceding.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
-  if (current.startsWith('-')) return verb.options;
+  if (current.startsWith('-')) return command.options;
+  // The arguments after the command's name, without options and without the values of `--set` and `--set-file`.
   const positionals = preceding
     .slice(1)
-    .filter((word, index, all) => !word.startsWith('-') && !['--set', '--set-file'].includes(all[index - 1] ?? ''));
-  const position = verb.variadic ? Math.min(positionals.length, verb.arguments.length - 1) : positionals.length;
-  const argument = verb.arguments[position];
+    .filter((arg, index, all) => !arg.startsWith('-') && !['--set', '--set-file'].includes(all[index - 1] ?? ''));
+  const position = command.variadic ? Math.min(positionals.length, command.arguments.length - 1) : positionals.length;
+  const argument = command.arguments[position];
   const takesNode =
     nodeOptions.includes(preceding.at(-1) ?? '') ||
-    (['link', 'partition'].includes(verb.name) && argument !== undefined);
+    (['link', 'partition'].includes(command.name) && argument !== undefined);
+  // The first argument is the lab, so a node can only come after it.
   const kind = position > 0 && takesNode ? 'node' : argument;
   if (kind === 'recipe') {
     const cards = await cli.client.call('recipe.list', {});
-    const origins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[verb.name];
+    // `recipe remove`, `show` and `test` only take recipe folders of these origins. Other commands take any recipe.
+    const origins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[command.name];
     return cards.filter(({ version }) => origins?.includes(version?.origin ?? '') ?? true).map((card) => card.kind);
   }
-  if (verb.name === 'experiment' && position === 1) {
+  const isExperimentArgument = command.name === 'experiment' && position === 1;
+  if (isExperimentArgument) {
     // Without candidates, the shell completes the names of files.
     const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);
     return names.filter((name) => name.startsWith(current));
   }
   if (kind === 'shell') return shells;
-  if (verb.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
+  if (command.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
     // Labs that were destroyed can have snapshots, too.
     const snapshots = await cli.client.call('snapshot.list', kind === 'lab' ? {} : { lab: positionals[0] ?? '' });
     return [...new Set(snapshots.map(({ lab, name }) => (kind === 'lab' ? lab : name)))];
@@ -66,10 +71,10 @@ export async function listCompletions(
   if (kind === 'lab') return labs.map((lab) => lab.name);
   const lab = labs.find(({ name }) => name === positionals[0]);
   if (lab === undefined) return [];
-  const actions = verb.arguments.includes('action') ? await listLabActions(cli, lab.name) : [];
+  const actions = command.arguments.includes('action') ? await listLabActions(cli, lab.name) : [];
   if (kind === 'action') return actions.map(({ id }) => id);
-  const isForLab = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
-  if (isForLab) return [];
+  const isLabWideAction = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
+  if (isLabWideAction) return [];
   const { card } = await cli.client.call('lab.recipe', { lab: lab.name });
   return [...lab.nodes.map((node) => node.name), ...listRoleNames(card?.databases ?? [])];
 }
@@ -114,6 +119,7 @@ complete -c quorate -a '(__quorate)'
 
 /** Converts the subcommands of a Commander command to the form that completion needs. Each alias gets its own entry. */
 export function listCompletableCommands(parent: Command): CompletableCommand[] {
+  // Commands that start with `__`, such as `__complete`, are internal.
   return parent.commands
     .filter((command) => !command.name().startsWith('__'))
     .flatMap((command) => [command.name(), ...command.aliases()].map((name) => ({ command, name })))

@@ -22,13 +22,13 @@ export async function runDoctorCommand(
   const health = await cli.client.call('engine.look', {});
   const cards = await cli.client.call('recipe.list', {});
   const images = cards.map(({ kind, image }) => ({ recipe: kind, image }));
-  const ready = health.state === 'ready';
-  const targets = ready ? await cli.client.call('engine.places', { check: true }) : [];
+  const isReady = health.state === 'ready';
+  const targets = isReady ? await cli.client.call('engine.places', { check: true }) : [];
   const otherTargets = targets.filter(({ isDefault }) => !isDefault);
-  const removed = ready && options.clean ? await cli.client.call('image.removeOld', {}) : [];
+  const removed = isReady && options.clean ? await cli.client.call('image.removeOld', {}) : [];
   const forgotten = options.clean ? await cli.client.call('engine.forget', {}) : [];
-  const oldImages = ready ? await cli.client.call('image.old', {}) : [];
-  const snapshots = ready ? await cli.client.call('snapshot.list', {}) : [];
+  const oldImages = isReady ? await cli.client.call('image.old', {}) : [];
+  const snapshots = isReady ? await cli.client.call('snapshot.list', {}) : [];
   const kernels = await checkKernelSupport(cli, targets, options.links === true);
   const optionalKeys = {
     ...(otherTargets.length === 0 ? {} : { places: targets }),
@@ -39,6 +39,7 @@ export async function runDoctorCommand(
     ...otherTargets.flatMap(formatEngineTarget),
     ...kernels.flatMap(formatKernelSupport),
     ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
+    // `why` says why an image could not be removed, and is empty on success.
     ...removed.filter(({ why }) => why === '').map(({ tag }) => `removed ${tag}`),
     ...forgotten.map((lab) => `forgot ${lab}, whose engine was removed`),
     ...oldImages.map(formatOldImage),
@@ -70,6 +71,7 @@ function formatSnapshotUsage(snapshots: readonly Snapshot[]): string[] {
 function formatEngineTarget({ name, health }: EngineTargetInfo): string[] {
   if (health === undefined) return [];
   return [
+    // For virtual machines, the health's own message is shown even if they are ready.
     `--on ${name}: ${health.state === 'ready' && health.engine !== 'vm' ? 'ready' : health.message}`,
     ...(health.fix === '' ? [] : [`  fix: ${health.fix}`]),
     ...formatHealthNotes(health),

@@ -20,22 +20,25 @@ const featureLabels: Readonly<Record<KernelCheck['ability'], string>> = {
 
 /**
  * Tests the kernel of each container engine that is ready.
- * @param build whether to build the sidecar image if it is missing
+ * @param shouldBuild whether to build the sidecar image if it is missing
  */
 export async function checkKernelSupport(
   cli: CliContext,
   targets: readonly EngineTargetInfo[],
-  build: boolean,
+  shouldBuild: boolean,
 ): Promise<readonly KernelSupport[]> {
   const kernels: KernelSupport[] = [];
   for (const { name: place, health } of targets) {
     if (health?.state !== 'ready' || health.engine === 'vm' || health.engine === 'incus') continue;
-    const call = () => cli.client.call('links.check', { on: place, build }, cli.signal);
-    const checks = await (build ? withSidecarBuildProgress(cli, call) : call()).catch((thrown: unknown) => {
-      const { code, message: why } = toWireError(thrown);
-      if (code === 'cancelled' || code.startsWith('image/')) throw thrown;
-      return kernelAbilities.map((ability) => ({ ability, works: false, why }));
-    });
+    const checkLinks = () => cli.client.call('links.check', { on: place, build: shouldBuild }, cli.signal);
+    const checks = await (shouldBuild ? withSidecarBuildProgress(cli, checkLinks) : checkLinks()).catch(
+      (thrown: unknown) => {
+        const { code, message: why } = toWireError(thrown);
+        if (code === 'cancelled' || code.startsWith('image/')) throw thrown;
+        // Any other failure is reported as the reason why none of the features works.
+        return kernelAbilities.map((ability) => ({ ability, works: false, why }));
+      },
+    );
     kernels.push({ place, checks });
   }
   return kernels;

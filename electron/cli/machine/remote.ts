@@ -51,21 +51,20 @@ export async function runRemoteRemoveCommand(
   if (remote === undefined) {
     const names = registered.map((one) => one.name);
     const suggestion = didYouMean(name, names);
+    const fix = suggestion === null ? `Remotes: ${names.join(', ')}.` : `Did you mean ${suggestion}?`;
     throw new LabError('input/unknown', `There is no remote named "${name}".`, {
       field: 'name',
-      ...(names.length === 0
-        ? {}
-        : { fix: suggestion === null ? `Remotes: ${names.join(', ')}.` : `Did you mean ${suggestion}?` }),
+      ...(names.length === 0 ? {} : { fix }),
     });
   }
   const question = `Remove ${name}? Its labs stay in the cluster, but this computer loses its access.`;
   await requireConsent(cli, options, question, 'Nothing was removed.');
-  const failure = await removeRemote(remotes, remote);
+  const revocationFailure = await removeRemote(remotes, remote);
   // Forget the remote's labs, which would otherwise be listed as unreachable from now on.
   await new LabStore(join(getStateFolder(thisHost()), 'engines')).forget(toEngineTargetName(remote));
   printResult(cli, 'removed', { removed: name }, () => [`removed ${name}`]);
-  if (failure === null) return;
-  printNote(cli, `The cluster still has the certificate: ${failure}`);
+  if (revocationFailure === null) return;
+  printNote(cli, `The cluster still has the certificate: ${revocationFailure}`);
   printNote(
     cli,
     `  fix: an administrator can remove it: incus config trust remove ${getCertificateFingerprint(remote).slice(0, 12)}`,

@@ -4,12 +4,13 @@ import { startCopyProgram, type CopyEndpoint } from '../../engines/nodes/copy-pr
 import { createInvalidCopyError, type LocalCopyTarget } from './copy-target.ts';
 
 /**
- * Copies a file or a folder out of a node for `quorate cp`: runs the `send-files` program there, and passes its frames
- * to `target`, which it closes afterwards.
+ * Copies a file or a folder out of a node for `quorate cp`. It runs the `send-files` program there, whose output is a
+ * sequence of frames: messages that each have a type letter, a number and content. The frames are passed to `target`,
+ * which is closed afterwards.
  * @throws LabError, and the errors of `node:fs`
  */
 export async function copyOutOfNode(
-  place: CopyEndpoint,
+  endpoint: CopyEndpoint,
   path: string,
   target: LocalCopyTarget,
   signal: AbortSignal,
@@ -19,7 +20,7 @@ export async function copyOutOfNode(
   const output = new Readable({ objectMode: true, signal, read: () => resume() });
   // The `for await` loop below receives the error.
   output.on('error', () => undefined);
-  const program = await startCopyProgram(place, 'send-files', [path], (attached) => {
+  const program = await startCopyProgram(endpoint, 'send-files', [path], (attached) => {
     resume = () => attached.resume();
     attached.onData((bytes) => {
       if (!output.destroyed && !output.push(bytes)) attached.pause();
@@ -28,19 +29,22 @@ export async function copyOutOfNode(
   // Ends the stream after the output that is still buffered.
   const endOutput = () => void output.push(null);
   program.ended.then(endOutput, endOutput);
-  const frames: [type: string, number: number, content: Buffer][] = [];
-  const reader = new FrameReader((...frame) => frames.push(frame), 'B');
+  const pendingFrames: [type: string, number: number, content: Buffer][] = [];
+  // Frames of type `B` carry the bytes of a file, and may be delivered in pieces.
+  const reader = new FrameReader((...frame) => pendingFrames.push(frame), 'B');
   try {
     for await (const chunk of output as AsyncIterable<Uint8Array>) {
       const nonFrameOutput = reader.feed(chunk);
-      for (const frame of frames.splice(0)) {
+      for (const frame of pendingFrames.splice(0)) {
         signal.throwIfAborted();
         await target.receiveFrame(...frame);
-        if (frame[0] === 'E') return;
+        const isEndOfCopy = frame[0] === 'E';
+        if (isEndOfCopy) return;
       }
       // If the engine cannot start the program, it sends its error message instead.
       if (nonFrameOutput !== null) throw createInvalidCopyError(JSON.stringify(nonFrameOutput.slice(0, 200)));
     }
+    // The output ended without the final frame. If the program failed, this throws its error.
     await program.ended;
     throw createInvalidCopyError('only a part');
   } finally {

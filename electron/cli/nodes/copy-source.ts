@@ -18,8 +18,9 @@ const zeros = Buffer.alloc(65_536);
 const slash = Buffer.from('/');
 
 /**
- * The sending side of `quorate cp` into a node: reads local files and sends them as frames.
- * `resources/node-programs/send-files.pl` applies the same rules when a node is the source.
+ * The sending side of `quorate cp` into a node: reads local files and sends them as frames. A frame is a message with a
+ * type letter: `D` a folder, `F` a file, `B` bytes of that file, `Z` a hole (a run of zeros) in it, `L` a symbolic
+ * link, `P` a named pipe. `resources/node-programs/send-files.pl` applies the same rules when a node is the source.
  */
 export class LocalCopySource {
   constructor(
@@ -43,11 +44,11 @@ export class LocalCopySource {
         for (const name of names)
           await this.send(joinBytePath(path, name), isRoot ? name : Buffer.concat([relative, slash, name]));
       } else if (isRoot) throw createFsError(path, 'Neither a file nor a folder');
-      else if (stats.isSymbolicLink())
-        await this.#sendFrame(
-          encodeCopyFrame('L', 0, Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')])),
-        );
-      else if (stats.isFIFO()) await this.#sendFrame(encodeCopyFrame('P', getMode(stats), relative));
+      else if (stats.isSymbolicLink()) {
+        // The link's path and its target are separated by a zero byte.
+        const content = Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')]);
+        await this.#sendFrame(encodeCopyFrame('L', 0, content));
+      } else if (stats.isFIFO()) await this.#sendFrame(encodeCopyFrame('P', getMode(stats), relative));
       else if (stats.isSocket()) this.remarks.note(`${path.toString()} is a socket, and was left out.`);
       else this.remarks.skip(`${path.toString()} is a device.`);
     } catch (error) {
@@ -66,17 +67,16 @@ export class LocalCopySource {
       const before = fs.fstatSync(fd);
       const { size } = before;
       await this.#sendFrame(encodeCopyFrame('F', getMode(before), relative));
-      // A compressing file system also reports fewer blocks, so this only decides whether to scan for holes.
+      // A file with fewer blocks than its size needs may have holes. A compressing file system also reports fewer
+      // blocks, so this only decides whether to scan for holes.
       const isSparse = before.blocks * 512 < size;
+      // `sendLarge` sends the start of a large file by a faster method. The remaining bytes follow as frames.
       const sentBytes = isSparse
         ? 0
         : await this.into.sendLarge(size, (start, end) => readChunks(fd, start, end, chunkBytes));
-      for (const bytes of readChunks(
-        fd,
-        sentBytes,
-        size || Infinity,
-        isSparse || size === 0 ? zeros.length : chunkBytes,
-      )) {
+      const endOffset = size === 0 ? Infinity : size;
+      const maxChunkBytes = isSparse || size === 0 ? zeros.length : chunkBytes;
+      for (const bytes of readChunks(fd, sentBytes, endOffset, maxChunkBytes)) {
         const isHole = isSparse && bytes.equals(zeros.subarray(0, bytes.length));
         await this.#sendFrame(isHole ? encodeCopyFrame('Z', bytes.length) : encodeCopyFrame('B', 0, bytes));
       }
@@ -96,9 +96,15 @@ export class LocalCopySource {
   }
 }
 
-/** Returns the permission bits to send. Windows has no search (execute) permission on folders, so it is added there. */
-const getMode = (stats: fs.Stats) =>
-  stats.isDirectory() ? (stats.mode & 0o1777) | (process.platform === 'win32' ? 0o111 : 0) : stats.mode & 0o777;
+/**
+ * Returns the permission bits to send, with the sticky bit for a folder. Windows has no search (execute) permission on
+ * folders, so it is added there.
+ */
+function getMode(stats: fs.Stats): number {
+  if (!stats.isDirectory()) return stats.mode & 0o777;
+  const searchBits = process.platform === 'win32' ? 0o111 : 0;
+  return (stats.mode & 0o1777) | searchBits;
+}
 
 /** Reads a byte range of a file in chunks, and stops early if the file is shorter. All chunks reuse the same buffer. */
 function* readChunks(fd: number, start: number, end: number, maxChunkBytes: number): Generator<Buffer> {

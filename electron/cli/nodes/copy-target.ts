@@ -8,7 +8,7 @@ import type { CopyRemarks } from './copy-source.ts';
 
 /**
  * The final path of an entry of the copy. If the entry is inside a new folder, `draft` is its temporary path until the
- * copy is complete.
+ * copy is complete. Otherwise `draft` is null.
  */
 interface Destination {
   readonly path: Buffer;
@@ -16,17 +16,18 @@ interface Destination {
 }
 
 /**
- * Matches the names from a node that are refused because they could lead out of the target. On Windows, a backslash or
- * a colon could do so too.
+ * Matches the names from a node that are refused because they could lead out of the target: an empty name, `.`, `..`,
+ * and a name with a zero byte. On Windows, a backslash or a colon could do so too.
  */
 const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\.{0,2}$|\0/;
 
 /**
- * The receiving side of `quorate cp` out of a node: writes the frames of a copy (`nodes/copy-frames.ts`) to this
- * computer, as `cp -r` does. Files are written to temporary paths, and moved into place at the end. The node is not
- * trusted: it does not choose the name of the copy, and an entry is only accepted in a folder that came before it, so
- * never through a link that the node has sent. `resources/node-programs/receive-files.pl` applies the same rules when a
- * node is the target.
+ * The receiving side of `quorate cp` out of a node: writes the frames of a copy (messages with a type letter, a number
+ * and content) to this computer, as `cp -r` does. Files are written to temporary paths, called drafts, and moved into
+ * place at the end.
+ * The node is not trusted. It does not choose the name of the copy. An entry is only accepted in a folder that the node
+ * has sent before, and therefore never through a link. `resources/node-programs/receive-files.pl` applies the same
+ * rules when a node is the target.
  */
 export class LocalCopyTarget {
   readonly #drafts = new FileDrafts();
@@ -37,7 +38,9 @@ export class LocalCopyTarget {
    * end.
    */
   readonly #restrictedFolders: { readonly path: Buffer; readonly mode: number }[] = [];
+  /** The regular file that is being written, and the offset (`at`) of the next write. */
   #file: { readonly fd: number; at: number } | null = null;
+  /** The existing pipe or device that is being written instead of a regular file. */
   #sink: ByteOutput | null = null;
   #hasRoot = false;
   /** The local path of the latest entry, for error messages. */
@@ -56,6 +59,7 @@ export class LocalCopyTarget {
   /**
    * Processes one frame: `D` a folder, `F` a file, `L` a symbolic link, `P` a named pipe, `B` (a piece of) a file's
    * bytes, `Z` a hole, `N` a note, `S` a skipped entry. `E` ends the copy, and moves everything into place.
+   * @param number the length of a hole, or the mode of a folder, file or pipe
    * @throws LabError, and the errors of `node:fs`
    */
   async receiveFrame(type: string, number: number, content: Buffer): Promise<void> {
@@ -65,14 +69,15 @@ export class LocalCopyTarget {
     if (type === 'S') return this.remarks.skip(content.toString());
     await this.#endFile(true);
     if (type === 'E') return this.#moveIntoPlace();
-    const end = type === 'L' ? content.indexOf(0) : content.length;
-    const relative = content.toString('latin1', 0, end);
+    // The content is the entry's relative path. For a link, a zero byte and the link's target follow.
+    const pathEnd = type === 'L' ? content.indexOf(0) : content.length;
+    const relative = content.toString('latin1', 0, pathEnd);
     const destination = this.#resolveDestination(type, relative);
     this.current = destination.path;
     const existing = destination.draft === null ? fs.lstatSync(destination.path, { throwIfNoEntry: false }) : undefined;
     if (type === 'D') this.#folders.set(relative, this.#addFolder(destination, existing, number & 0o1777));
     else if (type === 'F') await this.#addFile(destination, existing, number & 0o777);
-    else if (type === 'L') this.#addLink(destination, existing, content.subarray(end + 1));
+    else if (type === 'L') this.#addLink(destination, existing, content.subarray(pathEnd + 1));
     else if (type === 'P') this.#addPipe(destination, existing, number & 0o777);
     else throw createInvalidCopyError(`a frame of the type ${type}`);
   }
@@ -87,6 +92,7 @@ export class LocalCopyTarget {
       this.#hasRoot = true;
       return { path: this.#resolveRoot(type), draft: null };
     }
+    // Splits `a/b/c` into `a/b` and `c`.
     const [, parent = '', name = ''] = /^(?:(.+)\/)?([^/]+)$/s.exec(relative) ?? [];
     const folder = this.#folders.get(parent);
     if (folder === undefined || unsafeNamePattern.test(name))
@@ -108,9 +114,11 @@ export class LocalCopyTarget {
     if (existing?.isDirectory() === true) return { path, draft: null };
     if (existing !== undefined) throw createFsError(path, 'Cannot overwrite a file or a link with a folder');
     const createdPath = draft ?? this.#drafts.createForNewFile(path);
+    // The owner needs full access while the folder is being filled.
     fs.mkdirSync(createdPath, mode | 0o700);
-    const denied = 0o700 & ~mode;
-    if (denied !== 0) this.#restrictedFolders.unshift({ path, mode: fs.statSync(createdPath).mode & 0o7777 & ~denied });
+    const deniedOwnerBits = 0o700 & ~mode;
+    if (deniedOwnerBits !== 0)
+      this.#restrictedFolders.unshift({ path, mode: fs.statSync(createdPath).mode & 0o7777 & ~deniedOwnerBits });
     return { path, draft: createdPath };
   }
 
@@ -119,19 +127,20 @@ export class LocalCopyTarget {
       this.#file = { fd: fs.openSync(draft ?? this.#drafts.createForNewFile(path), 'wx', mode), at: 0 };
       return;
     }
-    const real = fs.statSync(path, { throwIfNoEntry: false });
-    if (real === undefined) throw createFsError(path, 'Not writing through a dangling link');
-    if (real.isDirectory()) throw createFsError(path, 'Cannot overwrite a folder with a file');
-    if (real.isFile()) this.#file = { fd: fs.openSync(this.#drafts.createForExistingFile(path), 'wx', 0o600), at: 0 };
+    const resolvedStats = fs.statSync(path, { throwIfNoEntry: false });
+    if (resolvedStats === undefined) throw createFsError(path, 'Not writing through a dangling link');
+    if (resolvedStats.isDirectory()) throw createFsError(path, 'Cannot overwrite a folder with a file');
+    if (resolvedStats.isFile())
+      this.#file = { fd: fs.openSync(this.#drafts.createForExistingFile(path), 'wx', 0o600), at: 0 };
     else this.#sink = await this.openSink(path);
   }
 
-  #addLink({ path, draft }: Destination, existing: fs.Stats | undefined, text: Buffer): void {
+  #addLink({ path, draft }: Destination, existing: fs.Stats | undefined, linkTarget: Buffer): void {
     if (existing !== undefined && !existing.isFile() && !existing.isSymbolicLink())
       throw createFsError(path, 'Only a file can be replaced by a link');
     const createdPath = draft ?? this.#drafts.createForNewFile(path, { isLink: true });
     try {
-      fs.symlinkSync(text, createdPath);
+      fs.symlinkSync(linkTarget, createdPath);
     } catch (error) {
       // Windows needs a privilege for links, and some file systems have none.
       if (!hasFsErrorCode(error, 'EPERM', 'ENOTSUP')) throw error;
@@ -144,8 +153,11 @@ export class LocalCopyTarget {
     if (existing !== undefined) throw createFsError(path, 'Cannot overwrite it with a pipe');
     const createdPath = draft ?? this.#drafts.createForNewFile(path);
     // Node.js cannot create a named pipe itself, nor pass `mkfifo` an argument that is not UTF-8.
-    const isText = Buffer.from(createdPath.toString()).equals(createdPath);
-    if (!isText || spawnSync('mkfifo', ['-m', (mode & 0o755).toString(8), '--', createdPath.toString()]).status !== 0)
+    const isValidUtf8 = Buffer.from(createdPath.toString()).equals(createdPath);
+    if (
+      !isValidUtf8 ||
+      spawnSync('mkfifo', ['-m', (mode & 0o755).toString(8), '--', createdPath.toString()]).status !== 0
+    )
       this.#skip(createdPath, `${path.toString()} is a pipe, which cannot be made there.`);
   }
 
@@ -163,7 +175,11 @@ export class LocalCopyTarget {
   }
 
   async #addHole(length: number): Promise<void> {
-    if (this.#file !== null) return fs.ftruncateSync(this.#file.fd, (this.#file.at += length));
+    if (this.#file !== null) {
+      this.#file.at += length;
+      return fs.ftruncateSync(this.#file.fd, this.#file.at);
+    }
+    // A pipe or a device cannot have holes, so it gets the zeros.
     const zeros = Buffer.alloc(65_536);
     for (let remainingBytes = length; remainingBytes > 0; remainingBytes -= zeros.length)
       await this.#addBytes(zeros.subarray(0, remainingBytes));

@@ -50,20 +50,22 @@ export async function runCopyCommand(
   const request = parseCopyPaths(from, to);
   const { engine, signal } = cli;
   assertEngineReady(await cli.detectEngine());
-  const place = { engine, node: await resolveRunningNode(cli, lab, request.node), user: options.user };
+  const endpoint = { engine, node: await resolveRunningNode(cli, lab, request.node), user: options.user };
   const skipped: string[] = [];
   const note = (text: string) => void cli.stderr.write(`${escapeControlCharacters(text)}\n`);
   const remarks: CopyRemarks = { note, skip: (text) => void skipped.push(escapeControlCharacters(text)) };
-  const open = (path: Buffer) =>
+  const openSink = (path: Buffer) =>
     openSpecialFile(path, signal, () => note(`Waiting for a reader of ${path.toString()}.`));
   const name = getCopyName(request.remote, posix.basename(request.remote));
-  const target = request.direction === 'out' ? new LocalCopyTarget(request.local, name, remarks, open) : null;
+  // Only a copy out of the node has a local target.
+  const target = request.direction === 'out' ? new LocalCopyTarget(request.local, name, remarks, openSink) : null;
   try {
     await (target === null
-      ? copyIn(place, request, remarks, signal)
-      : copyOutOfNode(place, request.remote, target, signal));
+      ? copyIn(endpoint, request, remarks, signal)
+      : copyOutOfNode(endpoint, request.remote, target, signal));
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    // Only errors of `node:fs` are converted. A full disk or an I/O error is a failure; any other one is invalid input.
     if (error instanceof LabError || !(error instanceof Error && 'code' in error)) throw error;
     const code = hasFsErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG', 'EIO', 'EPIPE')
       ? 'command/failed'
@@ -80,22 +82,25 @@ export async function runCopyCommand(
 }
 
 async function copyIn(
-  place: CopyEndpoint,
+  endpoint: CopyEndpoint,
   { remote, local }: CopyRequest,
   remarks: CopyRemarks,
   signal: AbortSignal,
 ): Promise<void> {
   // Fail on a missing source before anything is started in the node.
   statSync(local);
-  const into = await InboundCopy.start(place, { path: remote, name: getCopyName(local, basename(resolve(local))) });
-  const cancel = () => void into.cancel();
+  const inboundCopy = await InboundCopy.start(endpoint, {
+    path: remote,
+    name: getCopyName(local, basename(resolve(local))),
+  });
+  const cancel = () => void inboundCopy.cancel();
   signal.addEventListener('abort', cancel);
   try {
     signal.throwIfAborted();
-    await new LocalCopySource(into, remarks).send(Buffer.from(local));
-    await into.end();
+    await new LocalCopySource(inboundCopy, remarks).send(Buffer.from(local));
+    await inboundCopy.end();
   } catch (error) {
-    await into.cancel();
+    await inboundCopy.cancel();
     throw error;
   } finally {
     signal.removeEventListener('abort', cancel);
@@ -103,11 +108,11 @@ async function copyIn(
 }
 
 /**
- * Returns the name that the copy gets. As with `cp`, `folder/.` means the contents of that folder, for which the name
- * is `.`.
+ * Returns the name that the copy gets. As with `cp`, a path that ends in `.` or `..`, such as `folder/.`, means the
+ * contents of that folder. The name is then `.`.
  */
-const getCopyName = (typed: string, name: string): string =>
-  name === '' || /(^|[/\\])\.\.?[/\\]*$/.test(typed) ? '.' : name;
+const getCopyName = (typedPath: string, name: string): string =>
+  name === '' || /(^|[/\\])\.\.?[/\\]*$/.test(typedPath) ? '.' : name;
 
 /** Parses the two paths of `quorate cp`, exactly one of which must be `NODE:PATH`. @throws LabError 'input/invalid' */
 export function parseCopyPaths(from: string, to: string): CopyRequest {

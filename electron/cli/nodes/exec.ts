@@ -37,6 +37,7 @@ export async function runExecCommand(
   if (argv.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });
   assertEngineReady(await cli.detectEngine());
   const node = await resolveRunningNode(cli, lab, nodeName);
+  // If the lab has a challenge, its summary lists the commands that the user has typed.
   await recordChallengeCommand(getStateFolder(thisHost()), lab, {
     at: Date.now(),
     node: node.node,

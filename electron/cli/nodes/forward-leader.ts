@@ -19,33 +19,35 @@ export interface LeaderRoute {
 
 /**
  * Creates the route for `quorate forward LAB leader PORT`, which follows the leader across failovers. Resolves when the
- * current leader can be reached, or is known to be unreachable.
+ * current leader can be reached, or is known to be unreachable. The input's `word` is the role as typed, e.g.
+ * `primary`.
+ * @param pipes the tunnels to the nodes
  * @param onRefused called with a message for each client that timed out waiting for a leader
  * @throws LabError 'input/*'
  */
 export async function followLeader(
   cli: CliContext,
-  { lab, word, port }: { readonly lab: string; readonly word: string; readonly port: number },
+  { lab, word: roleName, port }: { readonly lab: string; readonly word: string; readonly port: number },
   pipes: NodePipes,
   onRefused: (message: string) => void,
 ): Promise<LeaderRoute> {
   const inspected = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
-  const database = selectForwardedDatabase(inspected, word, port);
-  const waiting = new Map<Socket, NodeJS.Timeout>();
-  const connected = new Set<Socket>();
+  const database = selectForwardedDatabase(inspected, roleName, port);
+  const waitingClients = new Map<Socket, NodeJS.Timeout>();
+  const connectedClients = new Set<Socket>();
   let leader = findForwardedLeader(inspected, database);
   /** The node to which the open connections go. It is unchanged during an election, while `leader` is null. */
   let connectedNode: string | null = null;
 
   const stopWaiting = (client: Socket) => {
-    clearTimeout(waiting.get(client));
-    waiting.delete(client);
+    clearTimeout(waitingClients.get(client));
+    waitingClients.delete(client);
   };
   const connectWaitingClients = () => {
     if (leader === null || pipes.findObstacle(leader) !== null) return;
-    for (const client of waiting.keys()) {
+    for (const client of waitingClients.keys()) {
       stopWaiting(client);
-      connected.add(client);
+      connectedClients.add(client);
       pipes.connect(leader, port, client);
     }
   };
@@ -60,7 +62,7 @@ export async function followLeader(
     if (node !== null && node !== connectedNode) {
       connectedNode = node;
       printNote(cli, `${node} leads.`);
-      for (const client of connected) resetConnection(client);
+      for (const client of connectedClients) resetConnection(client);
       void pipes.open(node);
     }
     connectWaitingClients();
@@ -74,10 +76,10 @@ export async function followLeader(
   );
   return {
     connect: (client) => {
-      waiting.set(client, setTimeout(onClientTimeout, leaderTimeoutMs, client));
+      waitingClients.set(client, setTimeout(onClientTimeout, leaderTimeoutMs, client));
       client.once('close', () => {
         stopWaiting(client);
-        connected.delete(client);
+        connectedClients.delete(client);
       });
       connectWaitingClients();
     },

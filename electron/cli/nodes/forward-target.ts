@@ -15,8 +15,8 @@ export interface PortMapping {
 
 /** Parses `PORT[:LOCAL]`. A local port of 0 means any free one. @throws LabError 'input/invalid' */
 export function parsePortArgument(text: string): Omit<PortMapping, 'node'> {
-  const [, first, second = first] = /^(\d{1,5})(?::(\d{1,5}))?$/.exec(text) ?? [];
-  const [port, local] = [Number(first), Number(second)];
+  const [, portText, localText = portText] = /^(\d{1,5})(?::(\d{1,5}))?$/.exec(text) ?? [];
+  const [port, local] = [Number(portText), Number(localText)];
   if (port >= 1 && port <= 65_535 && local <= 65_535) return { port, local };
   throw new LabError('input/invalid', `"${text}" is not a port.`, {
     field: 'port',
@@ -34,24 +34,28 @@ export function mapPorts(
   ports: readonly Omit<PortMapping, 'node'>[],
   isAll: boolean,
 ): PortMapping[] {
+  // 3 for `node-3`, and 0 for a node with another kind of name.
   const getNodeNumber = (node: string) => Number(/^node-(\d+)$/.exec(node)?.[1] ?? 0);
   const unnumberedNodes = nodes.filter((node) => getNodeNumber(node) === 0).toSorted();
-  const highest = Math.max(0, ...nodes.map(getNodeNumber));
-  const getPortOffset = (node: string) =>
-    isAll ? (getNodeNumber(node) || highest + unnumberedNodes.indexOf(node) + 1) - 1 : 0;
+  const highestNumber = Math.max(0, ...nodes.map(getNodeNumber));
+  // The position of a node, counted from 1. Unnumbered nodes follow the highest numbered node.
+  const getPosition = (node: string) => getNodeNumber(node) || highestNumber + unnumberedNodes.indexOf(node) + 1;
+  const getPortOffset = (node: string) => (isAll ? getPosition(node) - 1 : 0);
   const sorted = nodes.toSorted((a, b) => getPortOffset(a) - getPortOffset(b));
   const mappings = ports.flatMap(({ port, local }) =>
     sorted.map((node) => ({ node, port, local: local === 0 ? 0 : local + getPortOffset(node) })),
   );
   const describe = ({ node, port }: PortMapping) => `${port} of ${node}`;
-  for (const one of mappings) {
-    const first = mappings.find(({ local }) => local === one.local) ?? one;
-    const fix = `Choose another one with ${one.port}:LOCAL, or any free one with ${one.port}:0.`;
+  for (const mapping of mappings) {
+    const firstOnSamePort = mappings.find(({ local }) => local === mapping.local) ?? mapping;
+    const fix = `Choose another one with ${mapping.port}:LOCAL, or any free one with ${mapping.port}:0.`;
     const refuse = (message: string) => new LabError('input/invalid', message, { field: 'port', fix });
-    if (one.local > 65_535)
-      throw refuse(`Port ${describe(one)} would get the local port ${one.local}, which is too large.`);
-    if (one.local !== 0 && first !== one)
-      throw refuse(`Ports ${describe(first)} and ${describe(one)} would both get the local port ${one.local}.`);
+    if (mapping.local > 65_535)
+      throw refuse(`Port ${describe(mapping)} would get the local port ${mapping.local}, which is too large.`);
+    if (mapping.local !== 0 && firstOnSamePort !== mapping)
+      throw refuse(
+        `Ports ${describe(firstOnSamePort)} and ${describe(mapping)} would both get the local port ${mapping.local}.`,
+      );
   }
   return mappings;
 }
@@ -69,10 +73,12 @@ export function selectForwardedDatabase(view: LabView, roleName: string, port: n
   const leaderPorts = matches.flatMap(({ short, ports }) =>
     ports?.clients === undefined ? [] : `${ports.clients} (${short})`,
   );
-  const choice = matches.map((one) => `\`${qualifyRoleName(one, roleName)}\``).join(' or ');
+  const choice = matches.map((database) => `\`${qualifyRoleName(database, roleName)}\``).join(' or ');
+  const choiceHint = matches.length === 0 ? '' : `, or choose the database with ${choice}`;
+  const portsHint = leaderPorts.length === 0 ? '' : ` Ports with a leader: ${leaderPorts.join(', ')}.`;
   throw new LabError('input/invalid', `No database of ${view.name} has a leader for port ${port}.`, {
     field: 'port',
-    fix: `Name a node${matches.length === 0 ? '' : `, or choose the database with ${choice}`}.${leaderPorts.length === 0 ? '' : ` Ports with a leader: ${leaderPorts.join(', ')}.`}`,
+    fix: `Name a node${choiceHint}.${portsHint}`,
   });
 }
 

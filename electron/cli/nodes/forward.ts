@@ -33,17 +33,19 @@ export async function runForwardCommand(
   const ports = [...new Set(requestedPorts.map(({ port }) => port))];
   await requireEngine(cli);
   const followsLeader = await isLeaderRole(cli, lab, nodeArg);
+  // The leader's role and `all` stay as typed. Any other argument is resolved to one node now.
   const [target = nodeArg] =
     followsLeader || nodeArg === allNodesArgument ? [] : await resolveNodeArguments(cli, lab, [nodeArg], ports[0]);
   const nodes = followsLeader ? [nodeArg] : await listTargetNodes(cli, lab, target);
   const mappings = mapPorts(nodes, requestedPorts, target === allNodesArgument);
   const onRefused = withoutRepeats((message) => printNote(cli, message));
+  // A pipe is the tunnel that carries all forwarded connections to one node.
   const pipes = new NodePipes(cli.engine, lab, ports).on('refused', onRefused);
-  const leaders = new Map<number, LeaderRoute>();
+  const leaderRoutesByPort = new Map<number, LeaderRoute>();
   const forwards = mappings.map(({ node, port, local }): Forward => {
     const listener = new LocalPort(
       local,
-      (client) => (followsLeader ? leaders.get(port)?.connect(client) : pipes.connect(node, port, client)),
+      (client) => (followsLeader ? leaderRoutesByPort.get(port)?.connect(client) : pipes.connect(node, port, client)),
       (message) => printNote(cli, message),
     );
     return { node, port, local, listener };
@@ -51,8 +53,9 @@ export async function runForwardCommand(
   try {
     if (followsLeader)
       for (const port of ports)
-        leaders.set(port, await followLeader(cli, { lab, word: nodeArg, port }, pipes, onRefused));
+        leaderRoutesByPort.set(port, await followLeader(cli, { lab, word: nodeArg, port }, pipes, onRefused));
     else await Promise.all(nodes.map((node) => pipes.open(node)));
+    // A single node must be reachable at the start. An obstacle is a sentence that says why it is not.
     const obstacle = followsLeader || target === allNodesArgument ? null : pipes.findObstacle(target);
     if (obstacle !== null) throw new LabError('node/not-running', obstacle);
     for (const { listener, port } of forwards) await listener.open(port);
@@ -64,11 +67,11 @@ export async function runForwardCommand(
       pipes.on('change', updateListeners);
       updateListeners();
     }
-    announce(cli, lab, followsLeader ? `the ${nodeArg}` : target, forwards);
+    printAddresses(cli, lab, followsLeader ? `the ${nodeArg}` : target, forwards);
     await watchLabUntilAborted(cli, lab, (summary) => pipes.updateRunningNodes(summary.nodes));
   } finally {
     pipes.close();
-    for (const route of leaders.values()) route.close();
+    for (const route of leaderRoutesByPort.values()) route.close();
     for (const { listener } of forwards) listener.close();
   }
 }
@@ -94,7 +97,8 @@ async function listTargetNodes({ engine }: CliContext, lab: string, target: stri
   return nodes.map(({ node }) => node);
 }
 
-function announce(cli: CliContext, lab: string, target: string, activeForwards: readonly Forward[]): void {
+/** Prints the local addresses: only the address for a single port of a single node, otherwise a table. */
+function printAddresses(cli: CliContext, lab: string, target: string, activeForwards: readonly Forward[]): void {
   const forwards = activeForwards.map(({ node, port, listener }) => ({ node, port, address: listener.address }));
   const [only] = forwards;
   if (only !== undefined && forwards.length === 1 && target !== allNodesArgument) {

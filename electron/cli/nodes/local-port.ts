@@ -77,6 +77,7 @@ export class LocalPort {
     this.#isReopening = true;
     const problem = await this.#listen();
     this.#isReopening = false;
+    // An obstacle may have appeared while the port was being opened.
     if (this.#obstacle !== null) return void this.#server.close();
     this.#reportState(problem === null ? 'accepts connections.' : `is not forwarded. ${problem}`);
     if (problem !== null) setTimeout(() => void this.#reopen(), retryIntervalMs).unref();
@@ -92,13 +93,16 @@ export class LocalPort {
       return null;
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      const why =
-        code === 'EADDRINUSE' ? 'is in use' : code === 'EACCES' ? 'needs root' : `cannot be used (${message})`;
-      return `Port ${this.local} of this computer ${why}.`;
+      const subject = `Port ${this.local} of this computer`;
+      if (code === 'EADDRINUSE') return `${subject} is in use.`;
+      if (code === 'EACCES') return `${subject} needs root.`;
+      return `${subject} cannot be used (${message}).`;
     }
   }
 
   #reportState(state: string): void {
-    if (state !== this.#lastReported) this.report(`${this.address} ${(this.#lastReported = state)}`);
+    if (state === this.#lastReported) return;
+    this.#lastReported = state;
+    this.report(`${this.address} ${state}`);
   }
 }

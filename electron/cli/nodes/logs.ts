@@ -37,6 +37,7 @@ export async function runLogsCommand(
         field: 'file',
         fix: `Available logs: ${files.join(', ')}.`,
       });
+    // `completeFrom` is the time from which no line is missing, or null if the logs are complete.
     const isTruncated = completeFrom !== null && completeFrom > (since ?? 0);
     const truncationNotes = isTruncated
       ? [`A log is too long, so lines before ${new Date(completeFrom).toISOString()} are missing.`]
@@ -44,9 +45,11 @@ export async function runLogsCommand(
     const texts = [...notes.map(({ text }) => text), ...truncationNotes];
     for (const text of texts) if (!printedNotes.includes(text)) printNote(cli, text);
     printedNotes = texts;
-    const width = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
+    const fileColumnWidth = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
     const shown = filterLogs(lines, { file, level, since });
-    cli.write(shown.map((line) => `${cli.json ? formatJsonOutput('log', line) : formatLine(line, width)}\n`).join(''));
+    cli.write(
+      shown.map((line) => `${cli.json ? formatJsonOutput('log', line) : formatLine(line, fileColumnWidth)}\n`).join(''),
+    );
   };
   let unsubscribe = () => {};
   try {
@@ -72,9 +75,9 @@ export async function runLogsCommand(
   }
 }
 
-function formatLine({ at, untimed, node, file, text }: LogLine, width: number): string {
+function formatLine({ at, untimed, node, file, text }: LogLine, fileColumnWidth: number): string {
   const time = new Date(at).toISOString();
-  return `${untimed ? ' '.repeat(time.length) : time} ${node} ${file.padEnd(width)}  ${text}`;
+  return `${untimed ? ' '.repeat(time.length) : time} ${node} ${file.padEnd(fileColumnWidth)}  ${text}`;
 }
 
 const ageRange = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit: true } as const;
@@ -86,10 +89,12 @@ const ageRange = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit
  */
 export function parseSinceOption(text: string, now: Millis): Millis {
   const age = parseAmount(text, ageRange);
+  // Matches `2026-01-31`, `2026-01-31T14:05…` and `2026-01-31 14:05…`.
   const isTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);
   // Add a time of day, because `Date.parse` takes a date alone as midnight in UTC rather than local time.
-  const time = text.length === 10 ? `${text}T00:00` : text.replace(' ', 'T');
-  const at = isTime ? Date.parse(time) : 'value' in age ? now - age.value : NaN;
+  const time = text.length === 'YYYY-MM-DD'.length ? `${text}T00:00` : text.replace(' ', 'T');
+  const atFromAge = 'value' in age ? now - age.value : NaN;
+  const at = isTime ? Date.parse(time) : atFromAge;
   if (!Number.isNaN(at)) return at;
   throw new LabError('input/invalid', `\`--since\` must be an age or a time, not "${text}".`, {
     field: 'since',

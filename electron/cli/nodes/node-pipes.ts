@@ -8,12 +8,15 @@ import { requireRunningNode } from '../../engines/nodes/running-node.ts';
 import { resetConnection } from './piped-connection.ts';
 import { buildPipeCommand, PortPipe } from './port-pipe.ts';
 
-/** The interval between attempts to restart `pipe.pl` in a node that the engine reports as running. */
+/** The interval between attempts to restart `pipe.pl`, the program that relays forwarded connections inside a node. */
 const retryIntervalMs = 1000;
-/** How long to wait for the first frame of `pipe.pl`, before the node's timeout factor is applied. */
+/** How long to wait for the first message of `pipe.pl`, before the node's timeout factor is applied. */
 const startTimeoutMs = 15_000;
 
-/** The state of the pipe to a node. `starting` applies only to the first attempt. `why` is a full sentence. */
+/**
+ * The state of the pipe (the tunnel) to a node. `starting` applies only to the first attempt. `why` is a full sentence.
+ * `listening` has the ports on which something listens in the node.
+ */
 type PipeState =
   | { readonly is: 'starting' }
   | { readonly is: 'down'; readonly why: string }
@@ -33,9 +36,9 @@ interface Events {
 export class NodePipes extends EventEmitter<Events> {
   readonly #states = new Map<string, PipeState>();
   /** The nodes in which `pipe.pl` is running or starting, with the pipe once there is one. */
-  readonly #active = new Map<string, PortPipe | null>();
-  readonly #retry = setInterval(() => this.#restart(), retryIntervalMs).unref();
-  #running: ReadonlySet<string> = new Set();
+  readonly #activePipes = new Map<string, PortPipe | null>();
+  readonly #retryTimer = setInterval(() => this.#restartMissingPipes(), retryIntervalMs).unref();
+  #runningNodes: ReadonlySet<string> = new Set();
   #isClosed = false;
 
   constructor(
@@ -55,9 +58,9 @@ export class NodePipes extends EventEmitter<Events> {
 
   /** Updates which nodes are running, so that restarts are only attempted in those. */
   updateRunningNodes(nodes: LabSummary['nodes']): void {
-    const previouslyRunning = this.#running;
-    this.#running = new Set(nodes.filter(({ state }) => state === 'running').map(({ name }) => name));
-    if ([...this.#running].some((node) => !previouslyRunning.has(node))) this.#restart();
+    const previouslyRunning = this.#runningNodes;
+    this.#runningNodes = new Set(nodes.filter(({ state }) => state === 'running').map(({ name }) => name));
+    if ([...this.#runningNodes].some((node) => !previouslyRunning.has(node))) this.#restartMissingPipes();
   }
 
   /** Returns a sentence that says why a node, or the given port of it, cannot be reached. Returns null if it can. */
@@ -79,23 +82,23 @@ export class NodePipes extends EventEmitter<Events> {
 
   close(): void {
     this.#isClosed = true;
-    clearInterval(this.#retry);
-    for (const pipe of this.#active.values()) pipe?.close();
+    clearInterval(this.#retryTimer);
+    for (const pipe of this.#activePipes.values()) pipe?.close();
   }
 
-  #restart(): void {
+  #restartMissingPipes(): void {
     for (const node of this.#states.keys())
-      if (this.#running.has(node) && !this.#active.has(node)) void this.#start(node);
+      if (this.#runningNodes.has(node) && !this.#activePipes.has(node)) void this.#start(node);
   }
 
   async #start(node: string): Promise<void> {
     if (this.#isClosed) return;
-    this.#active.set(node, null);
+    this.#activePipes.set(node, null);
     try {
       await this.#attach(node);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#active.delete(node);
+      this.#activePipes.delete(node);
       this.#setState(node, { is: 'down', why: error.message });
     }
   }
@@ -117,7 +120,7 @@ export class NodePipes extends EventEmitter<Events> {
         listening: (listening) => settle({ is: 'up', pipe, listening }),
         refused: (port, why) => this.emit('refused', `A connection to port ${port} of ${node} was reset: ${why}.`),
         ended: (why) => {
-          this.#active.delete(node);
+          this.#activePipes.delete(node);
           settle({
             is: 'down',
             why:
@@ -126,7 +129,7 @@ export class NodePipes extends EventEmitter<Events> {
         },
       });
       // The program may have exited already.
-      if (this.#active.has(node)) this.#active.set(node, pipe);
+      if (this.#activePipes.has(node)) this.#activePipes.set(node, pipe);
     });
   }
 

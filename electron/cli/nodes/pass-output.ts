@@ -9,15 +9,16 @@ export function pipeCommandOutput(
   stdout: NodeJS.WritableStream,
   stderr: NodeJS.WritableStream | null,
 ): void {
-  const slow = new Set<NodeJS.WritableStream>();
+  const blockedStreams = new Set<NodeJS.WritableStream>();
   const passTo = (stream: NodeJS.WritableStream) => (bytes: Uint8Array) => {
-    // Data that was already read still arrives after a pause.
-    if (stream.write(bytes) || slow.has(stream)) return;
-    slow.add(stream);
+    // Data that was already read still arrives after a pause, so the stream may be waiting for `drain` already.
+    const canTakeMore = stream.write(bytes);
+    if (canTakeMore || blockedStreams.has(stream)) return;
+    blockedStreams.add(stream);
     attached.pause();
     stream.once('drain', () => {
-      slow.delete(stream);
-      if (slow.size === 0) attached.resume();
+      blockedStreams.delete(stream);
+      if (blockedStreams.size === 0) attached.resume();
     });
   };
   attached.onData(passTo(stdout));

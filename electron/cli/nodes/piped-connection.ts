@@ -1,11 +1,14 @@
 import type { Socket } from 'node:net';
 
 const KiB = 1024;
-/** The most bytes that can be in flight in each direction of one connection. */
+/**
+ * The largest window. A window is the number of bytes that can be in flight (sent, but not yet acknowledged) in one
+ * direction of one connection.
+ */
 const maxWindowBytes = 256 * KiB;
 /**
  * The bytes that a connection can always have in flight to the server. This must exceed the amount after which
- * `pipe.pl` sends an acknowledgement.
+ * `pipe.pl`, the relay program in the node, sends an acknowledgement.
  */
 const minWindowBytes = 2 * KiB;
 /**
@@ -42,20 +45,25 @@ export function resetConnection(client: Socket): void {
 export class PipedConnection {
   /** The bytes that were read from the client and do not fit into the window yet. */
   #unsent: Buffer = Buffer.alloc(0);
+  /** The bytes that were sent to the node, and that it has not acknowledged yet. */
   #inFlightBytes = 0;
+  /** The bytes from the node that the client has received, and that have not been acknowledged to the node yet. */
   #unacknowledgedBytes = 0;
+  /** The client's input. `ending` means that the client has ended it, but the node has not been told yet. */
   #input: 'open' | 'ending' | 'ended' = 'open';
+  /** Whether the connection has been unregistered from the channel. */
   #isForgotten = false;
 
   /** @param client a paused socket with `allowHalfOpen` and an error listener */
   constructor(
-    private readonly carrier: PipeChannel,
+    private readonly channel: PipeChannel,
     private readonly id: number,
     readonly port: number,
     private readonly client: Socket,
   ) {
-    carrier.send('O', id, port);
-    carrier.send('A', id, maxWindowBytes);
+    channel.send('O', id, port);
+    // Grant the node its initial window.
+    channel.send('A', id, maxWindowBytes);
     client.on('data', (bytes: Buffer) => {
       this.#unsent = bytes;
       this.#sendPending();
@@ -67,7 +75,7 @@ export class PipedConnection {
     client.once('close', () => {
       // If both directions ended normally, do not abort: the server must still get the remaining bytes.
       if (this.#isForgotten || (client.readableEnded && client.writableFinished)) return;
-      carrier.send('C', id);
+      channel.send('C', id);
       this.#forget();
     });
     client.resume();
@@ -92,17 +100,17 @@ export class PipedConnection {
   #sendPending(): void {
     if (this.#isForgotten) return;
     // Use only a quarter of the free budget, so that a few stalled connections do not slow down the others.
-    const shareBytes = Math.floor((sharedWindowBytes - this.carrier.inFlightBytes) / 4);
+    const shareBytes = Math.floor((sharedWindowBytes - this.channel.inFlightBytes) / 4);
     const freeBytes = Math.min(maxWindowBytes, Math.max(minWindowBytes, shareBytes)) - this.#inFlightBytes;
     const piece = this.#unsent.subarray(0, Math.max(0, freeBytes));
     this.#unsent = this.#unsent.subarray(piece.length);
     this.#addInFlight(piece.length);
-    if (piece.length > 0) this.carrier.send('D', this.id, piece);
+    if (piece.length > 0) this.channel.send('D', this.id, piece);
     if (this.#unsent.length > 0) this.client.pause();
     else if (this.#input === 'open') this.client.resume();
     else if (this.#input === 'ending') {
       this.#input = 'ended';
-      this.carrier.send('E', this.id);
+      this.channel.send('E', this.id);
     }
   }
 
@@ -113,19 +121,20 @@ export class PipedConnection {
 
   #onDelivered(bytes: number): void {
     this.#unacknowledgedBytes += bytes;
+    // Acknowledge in batches of a quarter of the window.
     if (this.#isForgotten || this.#unacknowledgedBytes < maxWindowBytes / 4) return;
-    this.carrier.send('A', this.id, this.#unacknowledgedBytes);
+    this.channel.send('A', this.id, this.#unacknowledgedBytes);
     this.#unacknowledgedBytes = 0;
   }
 
   #addInFlight(bytes: number): void {
     this.#inFlightBytes += bytes;
-    this.carrier.inFlightBytes += bytes;
+    this.channel.inFlightBytes += bytes;
   }
 
   #forget(): void {
     this.#isForgotten = true;
     this.#addInFlight(-this.#inFlightBytes);
-    this.carrier.forget(this.id);
+    this.channel.forget(this.id);
   }
 }

@@ -11,7 +11,10 @@ import { PipedConnection, resetConnection, type PipeChannel } from './piped-conn
  */
 export const maxConnectionsPerNode = 512;
 
-/** Builds the command that starts `pipe.pl` in a node, for a {@link PortPipe} to talk to. */
+/**
+ * Builds the command that starts `pipe.pl`, the program that relays forwarded connections inside a node. Its arguments
+ * are the ports and the node's addresses.
+ */
 export const buildPipeCommand = (
   { attached }: Pick<FoundNode, 'attached'>,
   ports: readonly number[],
@@ -40,31 +43,32 @@ export interface PipeEvents {
  */
 export class PortPipe {
   readonly #connections = new Map<number, PipedConnection>();
-  readonly #carrier: PipeChannel;
+  readonly #channel: PipeChannel;
   #nextId = 1;
 
   constructor(
     private readonly attached: AttachedProcess,
     private readonly events: PipeEvents,
   ) {
-    this.#carrier = {
+    this.#channel = {
       inFlightBytes: 0,
       send: (type, id, content) =>
         attached.write(encodeFrame(type, id, typeof content === 'number' ? Buffer.from(String(content)) : content)),
       forget: (id) => void this.#connections.delete(id),
     };
     const reader = new FrameReader((type, id, bytes) => this.#receive(type, id, bytes));
-    let errors = '';
-    attached.onError((bytes) => (errors = (errors + Buffer.from(bytes).toString()).slice(-500)));
+    // The last 500 characters of the program's stderr.
+    let errorOutput = '';
+    attached.onError((bytes) => (errorOutput = (errorOutput + Buffer.from(bytes).toString()).slice(-500)));
     attached.onData((bytes) => {
       // An engine that cannot start the program prints the reason instead of frames.
       const nonFrameOutput = reader.feed(bytes);
       if (nonFrameOutput === null) return;
-      errors = nonFrameOutput;
+      errorOutput = nonFrameOutput;
       attached.endInput();
     });
     attached.onEnd((code) => {
-      events.ended(code === null ? null : errors.trim() || `exit code ${code}`);
+      events.ended(code === null ? null : errorOutput.trim() || `exit code ${code}`);
       for (const connection of this.#connections.values()) connection.break();
     });
   }
@@ -79,7 +83,7 @@ export class PortPipe {
       return this.events.refused(port, `the limit of ${maxConnectionsPerNode} connections to one node is reached`);
     }
     const id = this.#nextId++;
-    this.#connections.set(id, new PipedConnection(this.#carrier, id, port, client));
+    this.#connections.set(id, new PipedConnection(this.#channel, id, port, client));
   }
 
   /** Makes the program exit by closing its input. In a paused node, it exits once the node resumes. */
@@ -88,8 +92,10 @@ export class PortPipe {
   }
 
   #receive(type: string, id: number, bytes: Buffer): void {
+    // A frame of type `L` lists the ports on which something listens.
     if (type === 'L') return this.events.listening(new Set(bytes.toString().match(/\d+/g)?.map(Number)));
     const connection = this.#connections.get(id);
+    // A frame of type `F` says why the connection to the server has failed.
     if (type === 'F' && connection !== undefined) this.events.refused(connection.port, bytes.toString());
     connection?.receive(type, bytes);
   }

@@ -11,10 +11,11 @@ import { getCacheFilePath, checksumCacheSource, readCached, writeCached } from '
  * @returns null if no cache is to be used
  */
 export function getCodeCachePath(argv: readonly string[]): string | null {
-  const verb = argv.some((arg) => ['--help', '-h'].includes(arg)) ? 'help' : argv[0]?.replace(/^-+/, '');
+  // Leading dashes are dropped, so that `--version` gets the file `version`.
+  const subcommand = argv.some((arg) => ['--help', '-h'].includes(arg)) ? 'help' : argv[0]?.replace(/^-+/, '');
   // `serve` gets no cache, because the long-running server would hold in memory all the code that it has ever run.
-  if (verb === undefined || verb === 'serve' || !/^\w+$/.test(verb)) return null;
-  return getCacheFilePath(`${verb}-${process.arch}-${process.versions.v8}`);
+  if (subcommand === undefined || subcommand === 'serve' || !/^\w+$/.test(subcommand)) return null;
+  return getCacheFilePath(`${subcommand}-${process.arch}-${process.versions.v8}`);
 }
 
 /** The size of the header before the cached code. It holds the CPU time, in ms, of the command that wrote the cache. */
@@ -35,30 +36,30 @@ export function runWithCodeCache(filename: string, cachePath: string | null): ()
   const source = readAsFunction(filename);
   // The cache needs its own checksum, because V8 only compares the length of the source.
   const sourceChecksum = cachePath === null ? 0 : checksumCacheSource(source);
-  const bytes = cachePath === null ? null : readCached(cachePath, sourceChecksum);
+  const cacheBytes = cachePath === null ? null : readCached(cachePath, sourceChecksum);
   // Node.js stores a long Latin-1 string outside V8's heap, which spares a garbage collection.
   const wrapped = source.toString(isAscii(source) ? 'latin1' : 'utf8');
-  const script = new Script(wrapped, { filename, ...(bytes && { cachedData: bytes.subarray(headerBytes) }) });
+  const script = new Script(wrapped, { filename, ...(cacheBytes && { cachedData: cacheBytes.subarray(headerBytes) }) });
   const module = { exports: {} };
-  const run = script.runInThisContext() as (...given: unknown[]) => void;
-  run(module, module.exports, createRequire(filename), filename, dirname(filename));
-  const cachedCpuMs = bytes === null || script.cachedDataRejected === true ? null : bytes.readUInt32BE();
+  const moduleFunction = script.runInThisContext() as (...given: unknown[]) => void;
+  moduleFunction(module, module.exports, createRequire(filename), filename, dirname(filename));
+  const cachedCpuMs = cacheBytes === null || script.cachedDataRejected === true ? null : cacheBytes.readUInt32BE();
   return cachePath === null ? () => {} : createCacheSaver(cachePath, sourceChecksum, script, cachedCpuMs);
 }
 
 /**
- * Creates the function that saves the cache. It is outside `runScript`, where a closure would hold the source in
+ * Creates the function that saves the cache. It is outside `runWithCodeCache`, where a closure would hold the source in
  * memory.
- * @param cachedCpuMs null if no cache was used
+ * @param cachedCpuMs the CPU time stored in the cache, or null if no cache was used
  */
 const createCacheSaver =
   (file: string, sourceChecksum: number, script: Script, cachedCpuMs: number | null) => (): void => {
     const cpuMs = Math.round(process.cpuUsage().user / 1000);
     if (cachedCpuMs !== null && cpuMs <= cachedCpuMs * rewriteCpuFactor) return;
-    const head = Buffer.alloc(headerBytes);
+    const header = Buffer.alloc(headerBytes);
     // Without a cache, much of the time went into compiling. Storing 0 makes the next command store its own time.
-    head.writeUInt32BE(cachedCpuMs === null ? 0 : cpuMs);
-    writeCached(file, sourceChecksum, Buffer.concat([head, script.createCachedData()]));
+    header.writeUInt32BE(cachedCpuMs === null ? 0 : cpuMs);
+    writeCached(file, sourceChecksum, Buffer.concat([header, script.createCachedData()]));
   };
 
 /**
@@ -71,7 +72,11 @@ function readAsFunction(filename: string): Buffer {
   try {
     const bytes = Buffer.allocUnsafe(head.length + fstatSync(file).size + tail.length);
     let end = bytes.write(head);
-    for (let read = 1; read > 0; end += read) read = readSync(file, bytes, end, bytes.length - tail.length - end, null);
+    let bytesRead: number;
+    do {
+      bytesRead = readSync(file, bytes, end, bytes.length - tail.length - end, null);
+      end += bytesRead;
+    } while (bytesRead > 0);
     return bytes.subarray(0, end + bytes.write(tail, end));
   } finally {
     closeSync(file);

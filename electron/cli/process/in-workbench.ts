@@ -16,6 +16,7 @@ export async function runWithWorkbench<T>(
   command: (cli: CliContext, commands: typeof verbs) => Promise<T>,
   targets?: EngineTargets,
 ): Promise<T> {
+  // A command observes only the labs that it requests, and records no timeline of them.
   const workbench = createWorkbench({ scope: 'asked', keepsPast: false, targets });
   const [clientTransport, serverTransport] = createMemoryTransports();
   serveClient(serverTransport, workbench.handlers);

@@ -3,7 +3,7 @@ import type { ExperimentOptions } from '../labs/experiment.ts';
 import type { ReportOptions } from '../labs/report.ts';
 import { jsonOption, wantsJson, yesOption, type WithJsonOption, type CommandRunner } from './verb-parts.ts';
 
-const html = () => new Option('--html <file>', 'also save the report with its plot as one HTML file');
+const htmlOption = () => new Option('--html <file>', 'also save the report with its plot as one HTML file');
 
 /** Declares `quorate experiment` and `quorate report`, with their help texts. */
 export function addExperimentVerbs(program: Command, runner: CommandRunner): void {
@@ -18,7 +18,7 @@ export function addExperimentVerbs(program: Command, runner: CommandRunner): voi
     .option('--seed <number>', 'choose the faults at random; the same seed gives the same schedule')
     .option('--dry-run', 'only print the schedule')
     .option('--force', 'run it even if its faults or actions would erase data that the clients did not write')
-    .addOption(html())
+    .addOption(htmlOption())
     .addOption(yesOption())
     .addOption(jsonOption())
     .action((lab: string | undefined, name: string | undefined, options: WithJsonOption<ExperimentOptions>) =>
@@ -28,7 +28,7 @@ export function addExperimentVerbs(program: Command, runner: CommandRunner): voi
     .command('report')
     .description('show the report of an experiment again, or compare several')
     .argument('[id...]', 'the ids of the experiments; default: compare all')
-    .addOption(html())
+    .addOption(htmlOption())
     .addOption(jsonOption())
     .action((ids: readonly string[], options: WithJsonOption<ReportOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runReportCommand(cli, ids, options)),

@@ -30,6 +30,7 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
       .description(actionHelp[action])
       .argument('<lab>')
       .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);
+    // These actions bring a node back into the cluster.
     if (isReturnAction(action))
       command.option('--force', 'even if the other nodes would replicate its empty or stale data');
     if (action === 'stop') command.option('--force', 'even if some writes exist only in the memory of these nodes');

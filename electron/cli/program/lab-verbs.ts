@@ -51,6 +51,7 @@ export function addLabVerbs(program: Command, runner: CommandRunner): void {
       runner.withWorkbench(
         wantsJson(options),
         (cli, verbs) => verbs.runListCommand(cli),
+        // Shows the labs' names at once, while the backend is still loading.
         async (cli) => {
           if (!wantsJson(options)) await (await import('../labs/lab-names.ts')).showLabNamesDraft(cli);
         },

@@ -24,11 +24,12 @@ export function addMachineVerbs(program: Command, runner: CommandRunner): void {
     .description('print a completion script for bash, zsh or fish')
     .argument('<shell>')
     .action(async (name: string) => runner.print((await import('../machine/complete.ts')).getCompletionScript(name)));
+  // The completion scripts call this hidden command.
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')
     .action((argv: string[]) =>
-      runner.withWorkbench(false, async (cli, verbs) => {
+      runner.withWorkbench(/* json */ false, async (cli, verbs) => {
         const completions = await verbs.listCompletions(cli, verbs.listCompletableCommands(program), argv);
         cli.write(completions.map((word) => `${word}\n`).join(''));
       }),

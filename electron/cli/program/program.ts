@@ -42,7 +42,7 @@ export function createProgram(runner: CommandRunner, version: string): Command {
 export function listCommandTree(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
   return [
     { command, words },
-    ...command.commands.flatMap((one) => listCommandTree(one, `${words} ${one.name()}`.trim())),
+    ...command.commands.flatMap((subcommand) => listCommandTree(subcommand, `${words} ${subcommand.name()}`.trim())),
   ];
 }
 

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 
 /**
- * Command names that users know from other tools, each group with the `quorate` commands to suggest instead. Only those
- * that exist at the current level are suggested.
+ * Command names that users know from other tools, each group with the `quorate` commands to suggest instead. Only
+ * commands that exist at the current level are suggested. Both lists are separated by spaces.
  */
 const synonyms: readonly (readonly [words: string, meant: string])[] = [
   ['status ps ls labs', 'list inspect'],
@@ -33,12 +33,17 @@ export function configureUsageErrors(command: Command, path: string): void {
   command.configureOutput({ outputError: (text, write) => write(formatUsageError(text, command, path)) });
 }
 
+/**
+ * Reformats an error text of Commander, such as `error: unknown option '--nme'` with the second line
+ * `(Did you mean --name?)`, as a message and a `fix:` line.
+ */
 function formatUsageError(text: string, command: Command, path: string): string {
-  const [firstLine = '', hint] = text
+  const [firstLine = '', commanderHint] = text
     .replace(/^error: /, '')
     .trim()
     .split('\n');
   const unknownCommand = /^unknown command '(.*)'$/s.exec(firstLine)?.[1];
+  // Replaces Commander's single quotes with double quotes.
   const quoted = firstLine.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
   const message =
     unknownCommand === undefined
@@ -47,7 +52,8 @@ function formatUsageError(text: string, command: Command, path: string): string 
   const suggestions = unknownCommand === undefined ? [] : suggestCommands(unknownCommand, command);
   const commandHint =
     suggestions.length > 0 ? `Did you mean ${suggestions.map((one) => `\`${path} ${one}\``).join(' or ')}? ` : '';
-  const optionHint = unknownCommand === undefined && hint !== undefined ? `${hint.replaceAll(/[()]/g, '')} ` : '';
+  const optionHint =
+    unknownCommand === undefined && commanderHint !== undefined ? `${commanderHint.replaceAll(/[()]/g, '')} ` : '';
   return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${commandHint}${optionHint}${suggestAlternative(firstLine, command)}See \`${path} --help\`.\n`;
 }
 
@@ -89,7 +95,9 @@ function suggestCommands(typedName: string, command: Command): readonly string[]
   const commandNames = command.commands.map((one) => one.name()).filter((name) => !name.startsWith('__'));
   const equivalents = synonyms.find(([words]) => words.split(' ').includes(typedName))?.[1].split(' ') ?? [];
   const available = equivalents.filter((name) => commandNames.includes(name));
-  return available.length > 0 ? available : [didYouMean(typedName, commandNames) ?? []].flat();
+  if (available.length > 0) return available;
+  const similarName = didYouMean(typedName, commandNames);
+  return similarName === null ? [] : [similarName];
 }
 
 /** The options of `quorate deploy`, by the key that a lab file has for them. */
@@ -100,10 +108,12 @@ const optionsByField: Readonly<Record<string, string>> = { nodes: '--nodes', mem
  * `--set transport`. The backend names fields as lab files do.
  */
 export function withOptionNames(text: string, argv: readonly string[]): string {
-  const typed = argv.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
+  // The command line, with `--nodes=3` normalised to `--nodes 3`.
+  const commandLine = argv.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
   return text.replaceAll(/`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g, (match, setting?: string, key?: string) => {
     const names = setting === undefined ? [optionsByField[key ?? '']] : [`--set ${setting}`, `--set-file ${setting}`];
-    const name = names.find((one) => typed.includes(`${one}${setting === undefined ? ' ' : '='}`));
+    const valueSeparator = setting === undefined ? ' ' : '=';
+    const name = names.find((option) => commandLine.includes(`${option}${valueSeparator}`));
     return name === undefined ? match : `\`${name}\``;
   });
 }

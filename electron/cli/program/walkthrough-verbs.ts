@@ -55,7 +55,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<CommandRunner
     .option('--recipe <recipe>', 'the recipe of the lab that it runs in', 'ovn-raft')
     .option('--out <file>', 'write the walkthrough to this new file instead of printing it')
     .action((path: string, options: WalkthroughImportOptions) =>
-      runner.withWorkbench(false, (cli, verbs) => verbs.importWalkthrough(cli, path, options)),
+      runner.withWorkbench(/* json */ false, (cli, verbs) => verbs.importWalkthrough(cli, path, options)),
     );
   walkthrough
     .command('record')
@@ -63,6 +63,6 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<CommandRunner
     .argument('<lab>')
     .option('--out <file>', 'write the draft to this file instead of printing it')
     .action((lab: string, options: { out?: string }) =>
-      runner.withWorkbench(false, (cli, verbs) => verbs.recordWalkthrough(cli, lab, options)),
+      runner.withWorkbench(/* json */ false, (cli, verbs) => verbs.recordWalkthrough(cli, lab, options)),
     );
 }

@@ -28,7 +28,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .argument('<lab>')
     .argument('<node>', nodeHelp)
     .action((lab: string, node: string) =>
-      runner.withWorkbench(false, (cli, verbs) => verbs.runShellCommand(cli, lab, node)),
+      runner.withWorkbench(/* json */ false, (cli, verbs) => verbs.runShellCommand(cli, lab, node)),
     );
   program
     .command('exec')

@@ -11,11 +11,12 @@ import { formatRecipeReview } from './review-lines.ts';
  */
 export async function addRecipe(cli: CliContext, folder: string, options: ApprovalOptions): Promise<void> {
   const review = await reviewRecipeFolder(cli, resolve(folder));
-  const { name, hash, privileges } = await approveRecipeReview(cli, review, options, true);
+  const { name, hash, privileges } = await approveRecipeReview(cli, review, options, /* add */ true);
   const { replaces } = review;
   printResult(cli, 'recipe-add', { added: name, hash, ...(replaces === undefined ? {} : { replaces }) }, () => [name]);
   if (cli.json) return;
   if (replaces !== undefined) printNote(cli, `It replaces version ${shortHash(replaces)} for new labs.`);
+  // A recipe that needs rights over the host, and has not been granted them, can only run in virtual machines.
   const engineOption = privileges.some(({ level, allowed }) => level === 'host' && !allowed) ? ' --on vm' : '';
   printNote(cli, `Version ${shortHash(hash)} is added. Next: \`quorate deploy ${name}${engineOption}\``);
 }
@@ -26,6 +27,7 @@ export async function addRecipe(cli: CliContext, folder: string, options: Approv
  */
 export async function showRecipe(cli: CliContext, target: string): Promise<void> {
   const review = await reviewRecipeFolder(cli, target);
-  const state = review.origin === 'shipped' ? 'part of Quorate' : review.approved ? 'approved' : 'not approved';
+  const approvalState = review.approved ? 'approved' : 'not approved';
+  const state = review.origin === 'shipped' ? 'part of Quorate' : approvalState;
   printResult(cli, 'recipe-show', review, () => [...formatRecipeReview(review, 'all'), `It is ${state}.`]);
 }

@@ -19,8 +19,9 @@ export interface ApprovalOptions {
  * @throws LabError 'input/*' with all its validation errors
  */
 export async function reviewRecipeFolder(cli: CliContext, target: string): Promise<RecipeReview> {
-  const isNamed = !isPathArgument(target) && ([...cli.recipes.keys()].includes(target) || !isFolder(target));
-  return fetchReview(cli, isNamed ? { name: target } : { path: resolve(target) });
+  // A plain name counts as a path only if no recipe has that name and a folder does.
+  const isRecipeName = !isPathArgument(target) && ([...cli.recipes.keys()].includes(target) || !isFolder(target));
+  return fetchReview(cli, isRecipeName ? { name: target } : { path: resolve(target) });
 }
 
 async function fetchReview(cli: CliContext, source: RecipeSource): Promise<RecipeReview> {
@@ -31,7 +32,7 @@ async function fetchReview(cli: CliContext, source: RecipeSource): Promise<Recip
         ...createValidationError({ line, column }, 'recipe', message, fix),
         file,
       })),
-      null,
+      /* path of a lab file */ null,
     );
   for (const { file, line, column, message } of warnings)
     printNote(cli, `${file}:${line}:${column}: warning: ${message}`);
@@ -64,8 +65,9 @@ export async function approveRecipeReview(
   add = false,
 ): Promise<RecipeReview> {
   const { allow = [], trust } = options;
+  const grantsNothing = review.origin === 'shipped' || (allow.length === 0 && trust === undefined);
   if (!review.approved) await promptForApproval(cli, review, options);
-  else if (!add && (review.origin === 'shipped' || (allow.length === 0 && trust === undefined))) return review;
+  else if (!add && grantsNothing) return review;
   return cli.client.call('recipe.approve', { hash: review.hash, add, trustFolder: trust === true, allow: [...allow] });
 }
 
@@ -88,6 +90,7 @@ export async function withApproval<T>(cli: CliContext, options: ApprovalOptions,
   try {
     return await call();
   } catch (error) {
+    // Only an error about a missing approval names a recipe version.
     if (!(error instanceof LabError) || error.recipeVersion === undefined) throw error;
     await approveRecipeReview(cli, await fetchReview(cli, { hash: error.recipeVersion }), options);
     return call();

@@ -10,8 +10,8 @@ import { printResult, formatTable, type CliContext } from '../cli.ts';
  */
 export async function newRecipe(cli: CliContext, path: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
-  const reserved = cards.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
-  const written = await writeNewRecipe(path, reserved);
+  const reservedNames = cards.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
+  const written = await writeNewRecipe(path, reservedNames);
   const folder = formatShellLine([toPathArgument(written.folder)]);
   printResult(cli, 'recipe-new', written, () => [
     `Wrote ${written.files.join(' and ')} to ${folder}. The recipe works as it is: replace its commands with those of your product.`,

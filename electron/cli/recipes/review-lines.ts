@@ -10,7 +10,8 @@ import { plural } from '../../../shared/text/sentences.ts';
 export function formatRecipeReview(review: RecipeReview, shown: 'names' | 'changes' | 'all'): readonly string[] {
   const { name, title, hash, folder, earlier, files } = review;
   const isCompared = shown !== 'all' && earlier !== undefined;
-  const notShown = files.filter(({ text, change }) => text === null && !(isCompared && change === 'same'));
+  // A file has no text if it is binary or too long. That only matters if the file is new or has changed.
+  const unreadableFiles = files.filter(({ text, change }) => text === null && !(isCompared && change === 'same'));
   return [
     `${title} (${name}), version ${shortHash(hash)}${folder === undefined ? '' : `, from ${folder}`}`,
     ...(isCompared ? [`Compared with version ${shortHash(earlier.hash)}, which you have approved:`] : []),
@@ -20,9 +21,9 @@ export function formatRecipeReview(review: RecipeReview, shown: 'names' | 'chang
     review.partial
       ? 'Only the recipe.yaml that its lab carries is known. Its scripts run in new nodes, from an image that you have not seen built.'
       : 'Its Dockerfile runs in a build that can reach the network. Its scripts run in the nodes.',
-    ...(notShown.length === 0 || shown === 'names'
+    ...(unreadableFiles.length === 0 || shown === 'names'
       ? []
-      : [`WARNING: not shown, because binary or too long: ${notShown.map(({ path }) => path).join(', ')}.`]),
+      : [`WARNING: not shown, because binary or too long: ${unreadableFiles.map(({ path }) => path).join(', ')}.`]),
     ...formatPrivileges(review),
   ];
 }
@@ -32,13 +33,15 @@ function formatFile(file: ReviewedFile, shown: 'names' | 'changes' | 'all', isCo
   const state = isCompared ? `: ${change === 'same' ? 'unchanged' : change}` : '';
   const head = `── ${path} (${bytes} ${plural(bytes, 'byte', 'bytes')})${state}`;
   if (shown === 'names' || text === null || (isCompared && change === 'same')) return [head];
-  const lines = (isCompared ? difference : undefined) ?? text.replace(/\n$/, '').split('\n');
+  const diffLines = isCompared ? difference : undefined;
+  const lines = diffLines ?? text.replace(/\n$/, '').split('\n');
   // The bar prefix prevents a file's contents from imitating Quorate's own lines.
   return [head, ...lines.map((line) => `│ ${line}`.trimEnd())];
 }
 
 function formatPrivileges({ privileges }: RecipeReview): readonly string[] {
   if (privileges.length === 0) return ['Its nodes get no capabilities and no devices.'];
+  // The level `usual` needs no warning. The level `host` means that the privilege reaches beyond the containers.
   return [
     'Its nodes get:',
     ...privileges.flatMap(({ need, text, reason, level, allowed, isNew }) => [

@@ -12,7 +12,7 @@ const formatCheckName = ({ result, what }: CaseCheck): string => `  ${marks[resu
  * Whether a check's name needs a line of its own in the table. The name can quote a warning's advice, which can be many
  * commands.
  */
-const isLong = ({ what }: CaseCheck): boolean => what.length > 60;
+const hasLongName = ({ what }: CaseCheck): boolean => what.length > 60;
 
 /**
  * Formats a finished case of `quorate recipe test`: one line, and the details of each check that failed or gave a
@@ -38,16 +38,24 @@ export function formatTestCaseResult({ id, title, result, seconds, checks }: Cas
  * @param isRecorded whether a pass can be recorded, which is the case for recipe folders
  */
 export function formatRecipeTestReport(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
-  const ran = report.cases.filter(({ checks }) => checks.length > 0);
-  const rows = ran.flatMap(({ checks }) =>
-    checks.map((one) => [isLong(one) ? '' : formatCheckName(one), one.claimed, one.happened]),
+  const casesWithChecks = report.cases.filter(({ checks }) => checks.length > 0);
+  const rows = casesWithChecks.flatMap(({ checks }) =>
+    checks.map((check) => [hasLongName(check) ? '' : formatCheckName(check), check.claimed, check.happened]),
   );
-  const [heading = '', ...lines] = formatTable([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
-  const body = ran.flatMap(({ id, title, checks }) => [
+  // All checks are formatted as one table, so that their columns align. The lines are then handed out in order,
+  // each below the heading of its case.
+  const [heading = '', ...remainingLines] = formatTable([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
+  const body = casesWithChecks.flatMap(({ id, title, checks }) => [
     `${id}: ${title}`,
-    ...checks.flatMap((one) => [...(isLong(one) ? [formatCheckName(one)] : []), ...lines.splice(0, 1)]),
+    ...checks.flatMap((check) => {
+      const nextLine = remainingLines.splice(0, 1);
+      return hasLongName(check) ? [formatCheckName(check), ...nextLine] : nextLine;
+    }),
   ]);
-  return [...(ran.length === 0 ? [] : ['', heading, ...body, '']), ...formatSummary(recipe, report, isRecorded)];
+  return [
+    ...(casesWithChecks.length === 0 ? [] : ['', heading, ...body, '']),
+    ...formatSummary(recipe, report, isRecorded),
+  ];
 }
 
 function formatSummary(
@@ -58,15 +66,16 @@ function formatSummary(
   const idsWithResult = (expected: CaseResult['result']) =>
     cases.filter(({ result }) => result === expected).map(({ id }) => id);
   const [failed, warned, notRun] = [idsWithResult('failed'), idsWithResult('warning'), idsWithResult('not-run')];
-  const count = (items: readonly unknown[]) => `${items.length} ${plural(items.length, 'case', 'cases')}`;
+  const formatCaseCount = (items: readonly unknown[]) => `${items.length} ${plural(items.length, 'case', 'cases')}`;
   const time = seconds < 120 ? `${seconds.toFixed(0)} s` : `${(seconds / 60).toFixed(1)} min`;
   const scopeText = { full: 'the full test', quick: 'the quick test', part: 'this part of the test' }[scope];
-  const verb = passed ? 'has passed' : failed.length > 0 ? 'has failed' : 'has not finished';
+  const verbIfNotPassed = failed.length > 0 ? 'has failed' : 'has not finished';
+  const verb = passed ? 'has passed' : verbIfNotPassed;
   return [
-    `${recipe} ${verb} ${scopeText}: ${count(cases)}, ${time}.`,
+    `${recipe} ${verb} ${scopeText}: ${formatCaseCount(cases)}, ${time}.`,
     ...(failed.length === 0 ? [] : [`Failed: ${failed.join(', ')}`]),
     ...(warned.length === 0 ? [] : [`Warnings: ${warned.join(', ')}`]),
-    ...(notRun.length === 0 ? [] : [`Not run: ${count(notRun)}.`]),
+    ...(notRun.length === 0 ? [] : [`Not run: ${formatCaseCount(notRun)}.`]),
     ...(isRecorded && passed && scope !== 'full' ? ['Only the full test is recorded as a pass.'] : []),
     ...kept.map((lab) => `${lab} was kept: \`quorate inspect ${lab}\`. The next test removes it.`),
   ];

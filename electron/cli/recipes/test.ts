@@ -47,9 +47,9 @@ const jobLimits = { usual: 4, most: 16 } as const;
 export async function testRecipe(cli: CliContext, target: string, options: RecipeTestOptions): Promise<number> {
   const jobs = readJobs(options);
   const quick = options.quick === true;
-  const choice = { only: options.only.flatMap((names) => names.split(',')), quick };
+  const selection = { only: options.only.flatMap((names) => names.split(',')), quick };
   const { tested, plan, file, approved } =
-    findBuiltInTarget(cli, target, choice) ?? (await loadFolderTarget(cli, target, choice, options));
+    findBuiltInTarget(cli, target, selection) ?? (await loadFolderTarget(cli, target, selection, options));
   if (options.list) return listCases(cli, plan);
   const { name } = tested;
   const hash = await approved();
@@ -59,8 +59,8 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
   const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm && { vm }) };
   // Validate the request first, so that a wrong `--on` does not count as a failure of the recipe.
   await cli.client.call('lab.check', request);
-  const recipe = hash === null ? name : `${name} (version ${shortHash(hash)})`;
-  printNote(cli, `Testing ${recipe}. The first test also builds its image.`);
+  const recipeLabel = hash === null ? name : `${name} (version ${shortHash(hash)})`;
+  printNote(cli, `Testing ${recipeLabel}. The first test also builds its image.`);
   const progress = new TestProgress(cli);
   const { report, error } = await runRecipeTest(plan, {
     backend: createRecipeTestBackend(file, cli),
@@ -74,7 +74,7 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
     onCase: (result) => progress.ended(result),
   }).finally(() => progress.close());
   printResult(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
-    formatRecipeTestReport(recipe, report, hash !== null),
+    formatRecipeTestReport(recipeLabel, report, hash !== null),
   );
   if (report.cases.some((one) => one.result === 'failed')) warnIfOverloaded(cli);
   const result = toStoredTestResult(report, Date.now());
@@ -82,41 +82,45 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
   if (error instanceof LabError && error.code === 'cancelled')
     throw new LabError('cancelled', 'Cancelled; the labs of the test were removed.');
   if (error !== undefined) throw error;
-  return report.passed ? 0 : hasScriptSyntaxErrors(report) ? 2 : 1;
+  if (report.passed) return 0;
+  return hasScriptSyntaxErrors(report) ? 2 : 1;
 }
 
 /** The recipe under test, and the plan of the selected cases. */
 interface TestTarget {
   readonly tested: RecipeUnderTest;
   readonly plan: TestPlan;
+  /** The parsed `recipe.yaml`, or null for a built-in recipe. */
   readonly file: RecipeFile | null;
   /** Asks for approval if the recipe is a folder. @returns its version hash, or null for a built-in recipe */
   readonly approved: () => Promise<string | null>;
 }
 
-function findBuiltInTarget({ recipes }: CliContext, target: string, choice: CaseSelection): TestTarget | null {
+function findBuiltInTarget({ recipes }: CliContext, target: string, selection: CaseSelection): TestTarget | null {
   const recipe = recipes.get(target);
+  // Only built-in recipes define their troubles in code.
   const troubles = recipe?.troubles;
   if (recipe === undefined || troubles === undefined) return null;
   const tested = toRecipeUnderTest(recipe.info, troubles);
-  const plan = planBuiltInTest(tested, recipe, troubles.troubles, choice);
+  const plan = planBuiltInTest(tested, recipe, troubles.troubles, selection);
   return { tested, plan, file: null, approved: () => Promise.resolve(null) };
 }
 
 async function loadFolderTarget(
   cli: CliContext,
   target: string,
-  choice: CaseSelection,
+  selection: CaseSelection,
   options: ApprovalOptions,
 ): Promise<TestTarget> {
   const review = await reviewRecipeFolder(cli, target);
   const { file, lineOf } = readReviewed(review);
   const approved = async () => (await approveRecipeReview(cli, review, options)).hash;
-  return { tested: file, plan: planFolderTest(file, lineOf, choice), file, approved };
+  return { tested: file, plan: planFolderTest(file, lineOf, selection), file, approved };
 }
 
 /** Prints a hint if the machine is overloaded, since status scripts and failovers that wait for a CPU can time out. */
 function warnIfOverloaded(cli: CliContext): void {
+  // The load average of the last five minutes.
   const [, load = 0] = loadavg();
   const cores = availableParallelism();
   if (load > 4 * cores)
@@ -159,10 +163,10 @@ function listCases(cli: CliContext, plan: TestPlan): 0 {
 /** Prints each case as it finishes. In a terminal, a status line shows what the running cases are doing. */
 class TestProgress {
   readonly #activities = new Map<string, string>();
-  readonly #cancelling = () => this.doing(null, 'Cancelling, and removing the labs.');
+  readonly #onAbort = () => this.doing(null, 'Cancelling, and removing the labs.');
 
   constructor(private readonly cli: CliContext) {
-    cli.signal.addEventListener('abort', this.#cancelling);
+    cli.signal.addEventListener('abort', this.#onAbort);
   }
 
   doing(id: string | null, activity: string): void {
@@ -183,7 +187,7 @@ class TestProgress {
   }
 
   close(): void {
-    this.cli.signal.removeEventListener('abort', this.#cancelling);
+    this.cli.signal.removeEventListener('abort', this.#onAbort);
     this.#clear();
   }
 

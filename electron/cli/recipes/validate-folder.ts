@@ -23,7 +23,7 @@ export async function printRecipeFolderValidation(cli: CliContext, folder: strin
   const { review, problems, warnings } = await cli.client.call('recipe.look', { path: resolve(folder) });
   const files = [...new Set([...problems, ...warnings].map(({ file }) => file))];
   const inFile = (file: string, findings: readonly FolderProblem[]) => findings.filter((one) => one.file === file);
-  const result =
+  const summary =
     warnings.length === 0
       ? 'No mistakes.'
       : `It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
@@ -31,7 +31,7 @@ export async function printRecipeFolderValidation(cli: CliContext, folder: strin
     ...files.flatMap((file) =>
       formatWalkthroughProblems(join(folder, file), inFile(file, problems), inFile(file, warnings)),
     ),
-    ...(review === null ? [] : [`${folder}: recipe "${review.name}". ${result}`]),
+    ...(review === null ? [] : [`${folder}: recipe "${review.name}". ${summary}`]),
   ]);
   return problems.length > 0 ? 2 : 0;
 }

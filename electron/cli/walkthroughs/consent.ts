@@ -17,9 +17,9 @@ export async function requireWalkthroughConsent(
   options: { readonly yes?: true; readonly existing?: ExistingLab | null },
 ): Promise<boolean> {
   const rights = getWalkthroughRights(labs, options.existing);
-  const isOverHost = rights.overHost.length > 0;
+  const needsHostRights = rights.overHost.length > 0;
   printNote(cli, 'This walkthrough is not part of Quorate.');
-  if (question !== null || isOverHost) {
+  if (question !== null || needsHostRights) {
     printNote(cli, 'It can run these commands in its lab:');
     for (const { on, text } of commands) printNote(cli, `  ${on}: ${text.replaceAll('\n', '\n    ')}`);
   }
@@ -30,8 +30,8 @@ export async function requireWalkthroughConsent(
   }
   for (const right of rights.overHost) printNote(cli, `\nWARNING: it gets rights over this machine.\n  ${right}.\n`);
   if (question !== null) await requireConsent(cli, options, question, 'Nothing was started.');
-  if (isOverHost) await requireConsent(cli, options, 'Give it rights over this machine?', 'Nothing was started.');
-  return isOverHost;
+  if (needsHostRights) await requireConsent(cli, options, 'Give it rights over this machine?', 'Nothing was started.');
+  return needsHostRights;
 }
 
 /**
@@ -44,7 +44,9 @@ export async function approveRecipes(
   labs: WalkthroughFile['labs'] = [],
   options: ApprovalOptions,
 ): Promise<void> {
-  for (const { needs } of labs)
-    if ((needs.recipeVersion ?? cli.recipes.get(needs.recipe)?.version) !== undefined)
-      await withApproval(cli, options, () => cli.client.call('lab.check', needs));
+  for (const { needs } of labs) {
+    // Only recipe folders have a version. Checking the lab's request fails if that version is not approved.
+    const usesRecipeFolder = (needs.recipeVersion ?? cli.recipes.get(needs.recipe)?.version) !== undefined;
+    if (usesRecipeFolder) await withApproval(cli, options, () => cli.client.call('lab.check', needs));
+  }
 }

@@ -14,19 +14,19 @@ export async function recordWalkthrough(
 ): Promise<void> {
   await requireEngine(cli);
   const deps = { client: cli.client, engine: cli.engine, recipes: cli.recipes };
-  const recorder = await new Promise<WalkthroughRecorder>((resolve, reject) => {
-    const onEnd = (error: WireError | null) => (error === null ? resolve(recording) : reject(fromWireError(error)));
+  const finishedRecorder = await new Promise<WalkthroughRecorder>((resolve, reject) => {
+    const onEnd = (error: WireError | null) => (error === null ? resolve(recorder) : reject(fromWireError(error)));
     const onStart = () =>
       printNote(
         cli,
         `Recording ${lab}. Work in its terminals, in the app or with \`quorate shell\`. Ctrl-C ends the recording.`,
       );
-    const recording = new WalkthroughRecorder(lab, deps, onStart, onEnd);
-    if (cli.signal.aborted) resolve(recording);
-    else cli.signal.addEventListener('abort', () => resolve(recording));
+    const recorder = new WalkthroughRecorder(lab, deps, onStart, onEnd);
+    if (cli.signal.aborted) resolve(recorder);
+    else cli.signal.addEventListener('abort', () => resolve(recorder));
   });
-  recorder.close();
-  const draft = await recorder.draft();
+  finishedRecorder.close();
+  const draft = await finishedRecorder.draft();
   if (options.out === undefined) return cli.write(draft);
   await replaceFile(options.out, draft).catch((error: Error) => {
     // Print the draft so that it is not lost, since the recording cannot be repeated.

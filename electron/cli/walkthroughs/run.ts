@@ -45,7 +45,12 @@ export async function runWalkthroughFile(
   for (const line of listAuthorHints(walkthrough)) printNote(cli, `${file}: ${line}`);
   const labs = listRequestedLabs(walkthrough, (needs) => findNeededRecipe(recipes, needs));
   if (isUserWalkthroughPath(name))
-    await requireWalkthroughConsent(cli, { labs, commands: listRunnableCommands(walkthrough) }, null, options);
+    await requireWalkthroughConsent(
+      cli,
+      { labs, commands: listRunnableCommands(walkthrough) },
+      /* question */ null,
+      options,
+    );
   await requireEngine(cli);
   await approveRecipes(cli, labs, options);
   const steps = await runWalkthrough(walkthrough, {

@@ -15,8 +15,12 @@ export async function listWalkthroughs(cli: CliContext): Promise<void> {
     formatTable([
       ['NAME', 'MINUTES', 'RECIPE', 'DONE', 'LAB', 'TITLE'],
       ...cards.map(({ name, title, minutes, needs, steps, progress }) => [
-        ...[name, String(Math.ceil(minutes)), needs.recipe, `${progress?.done ?? 0} of ${steps.length}`],
-        ...[progress?.lab ?? '', title],
+        name,
+        String(Math.ceil(minutes)),
+        needs.recipe,
+        `${progress?.done ?? 0} of ${steps.length}`,
+        progress?.lab ?? '',
+        title,
       ]),
     ]),
   );
@@ -45,6 +49,7 @@ export async function startWalkthrough(
     {
       what: 'the snapshot of the first step',
       timeout: 900_000,
+      // `work` is null once the walkthrough has nothing in progress.
       fits: (value) => value === null || value.work === null,
     },
   );
@@ -64,7 +69,7 @@ async function askForConsent(cli: CliContext, name: string, options: ApprovalOpt
   if (lab !== undefined) await requireEngine(cli);
   const existing = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
   const hostRights = await requireWalkthroughConsent(cli, file, 'Start it?', { ...options, existing });
-  // Skip the first lab, which may exist already.
+  // Skip the first lab: it may exist already, and otherwise `walkthrough.start` asks for its approval.
   await approveRecipes(cli, file.labs?.slice(1), options);
   return hostRights;
 }
