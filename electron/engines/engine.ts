@@ -67,7 +67,7 @@ export interface EngineNetworks {
   /** @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
   create(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork>;
   remove(name: string): Promise<void>;
-  /** Subnets of all the engine's networks, also those that Quorate did not create. */
+  /** Lists the subnets of all the engine's networks, including those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
   /**
    * Lists the networks of all labs in one request. Their `links` can be incomplete; `Engine.list` returns all of them.
@@ -129,8 +129,8 @@ export interface EngineSnapshots {
   save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
   /**
    * Lists the snapshots of one lab or of all labs, including labs that no longer exist.
-   * @param options `measure`: also try to measure their volumes, which can be slow. `onlyRecords`: `saved` may stay
-   *   empty, which is faster
+   * @param options `measure`: also try to measure the size of their volumes, which can be slow. `onlyRecords`: the
+   *   caller needs no list of saved nodes (`FoundSnapshot.saved`), which is faster
    */
   list(
     lab?: string,
@@ -142,7 +142,7 @@ export interface EngineSnapshots {
    * Records that a snapshot operation has started or, with null, that it has finished. The marker is a volume of the
    * lab and is removed with the lab.
    */
-  markOperation(snapshot: SnapshotId, work: SnapshotOperation | null): Promise<void>;
+  markOperation(snapshot: SnapshotId, operation: SnapshotOperation | null): Promise<void>;
 }
 
 /** The read-only part of an engine: its health, the nodes and networks that exist, and their events. */

@@ -28,7 +28,7 @@ const isAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
 /** Returns the name of the node whose sidecar applies a fault. */
 export const getFaultHolder = (link: LabLink): string => (isAtSender(link) ? link.from : link.to);
 
-const storedLinks = v.pipe(
+const storedLinksSchema = v.pipe(
   v.string(),
   v.parseJson(),
   v.array(v.object({ ...linkInput.entries, network: v.string(), until: v.optional(v.number()) })),
@@ -36,7 +36,7 @@ const storedLinks = v.pipe(
 
 /** Parses the link faults that an engine stores as JSON. Returns null if the text is missing or malformed. */
 export function parseStoredLinks(text: string | undefined): readonly LabLink[] | null {
-  const links = v.safeParse(storedLinks, text);
+  const links = v.safeParse(storedLinksSchema, text);
   return links.success ? (links.output as LabLink[]) : null;
 }
 
@@ -52,21 +52,23 @@ export function buildLinkProgram(
   links: readonly LabLink[],
   lab: Pick<FoundResources, 'nodes' | 'networks'>,
 ): Pick<SidecarSpec, 'command' | 'needs'> {
+  // A link names its network by role, e.g. `mgmt`.
   const getPeerAddress = (name: string, role: string) => {
-    const peer = lab.nodes.find((one) => one.node === name);
+    const peer = lab.nodes.find((candidate) => candidate.node === name);
     const network = lab.networks.find(({ labels }) => labels[labelKeys.role] === role);
     const address = peer && parseAddressLabel(peer.labels)[network?.name ?? ''];
     if (address !== undefined) return address;
     throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
   };
-  const faults = links.map((link) => {
+  // One argument for each fault, e.g. `to=172.28.0.12,delay=100`. Values that are absent or 0 are left out.
+  const faultArguments = links.map((link) => {
     const { from, to, network, loss, delayMs: delay, jitterMs: jitter, rateKbit: rate, port, until } = link;
     const peer = isAtSender(link) ? `to=${getPeerAddress(to, network)}` : `from=${getPeerAddress(from, network)}`;
     const values = Object.entries({ loss, delay, jitter, rate, port, until }).filter(([, value = 0]) => value !== 0);
     return [peer, ...values.map(([name, value]) => `${name}=${value}`)].join(',');
   });
   return {
-    command: ['quorate-links', ...faults],
+    command: ['quorate-links', ...faultArguments],
     needs: ['net-admin', 'net-raw', ...(links.some(isAtSender) ? (['tun'] as const) : [])],
   };
 }
@@ -81,21 +83,21 @@ export function waitForLinkProgram(program: AttachedProcess, node: string, links
   const fix = links.some(isAtSender)
     ? 'Delays, rates and faults of an underlay need Linux 5.16; cuts and loss in the management network need 5.13.'
     : 'Cuts and loss need Linux 5.13 with nftables.';
-  const failure = (message: string, options = {}) =>
+  const createError = (message: string, options = {}) =>
     new LabError('engine/refused', message, { detail: output.trim(), ...options });
   const ready = new Promise<void>((resolve, reject) => {
-    const read = (bytes: Uint8Array) => {
+    const onOutput = (bytes: Uint8Array) => {
       output += Buffer.from(bytes).toString();
       if (!/^ready\n/m.test(output)) return;
       program.write(Buffer.from(`${Date.now()}\n`));
       resolve();
     };
-    program.onData(read);
-    program.onError(read);
-    program.onEnd(() => reject(failure(`The faults of ${node} could not be applied.`, { fix })));
+    program.onData(onOutput);
+    program.onError(onOutput);
+    program.onEnd(() => reject(createError(`The faults of ${node} could not be applied.`, { fix })));
   });
   return withTimeout(ready, readyTimeoutMs, () =>
-    failure(`The faults of ${node} did not begin within ${readyTimeoutMs / 1000} s.`),
+    createError(`The faults of ${node} did not begin within ${readyTimeoutMs / 1000} s.`),
   );
 }
 
@@ -110,9 +112,11 @@ export function addLinksToNetworks(
   if (storedFaults.length === 0) return networks;
   return networks.map((network) => {
     const { lab, labels } = network;
-    const names = new Set(nodes.filter((node) => node.lab === lab).map(({ node }) => node));
-    const labFaults = storedFaults.filter((one) => one.lab === lab).flatMap(({ links }) => filterUnexpiredLinks(links));
-    const activeFaults = normaliseLinks(labFaults).filter(({ from, to }) => names.has(from) && names.has(to));
+    const nodeNames = new Set(nodes.filter((node) => node.lab === lab).map(({ node }) => node));
+    const labFaults = storedFaults
+      .filter((stored) => stored.lab === lab)
+      .flatMap(({ links }) => filterUnexpiredLinks(links));
+    const activeFaults = normaliseLinks(labFaults).filter(({ from, to }) => nodeNames.has(from) && nodeNames.has(to));
     return withNetworkLinks(network, listNetworkLinks(activeFaults, labels[labelKeys.role] ?? ''));
   });
 }

@@ -11,7 +11,10 @@ import type { SidecarSpec } from './specs.ts';
 export interface LinkChangeOptions {
   /** Cancels a change that has not started yet. A change that has started runs to completion. */
   readonly signal: AbortSignal;
-  /** Returns the tag of the image `net`, and builds it if necessary. Only needed, and only called, for new faults. */
+  /**
+   * Returns the tag of `net`, the image of sidecars, and builds the image if necessary. Only needed, and only called,
+   * for new faults.
+   */
   readonly image?: () => Promise<string>;
   /** Called as each engine call starts, with the equivalent shell command and a promise of the call's completion. */
   readonly onCommand?: (line: string, done: Promise<unknown>) => void;
@@ -31,7 +34,7 @@ export interface EngineLinks {
    * @returns the faults after the change
    * @throws LabError 'engine/refused' if the kernel lacks a required feature | 'engine/*'
    */
-  change(lab: string, edit: LinkEdit, work: LinkChangeOptions): Promise<readonly LabLink[]>;
+  change(lab: string, edit: LinkEdit, options: LinkChangeOptions): Promise<readonly LabLink[]>;
   /**
    * Returns the shell commands that `change` would report, without changing anything.
    * @param image tag of the image `net`
@@ -58,8 +61,9 @@ const lockTimeoutMs = 180_000;
  */
 export function withLinksLock<T>(lab: string, signal: AbortSignal | null, work: () => Promise<T>): Promise<T> {
   const tooLong = () => new LabError('lab/busy', `Another change of the links of ${lab} does not end.`);
-  const begin = () => (signal?.aborted === true ? Promise.reject(new LabError('cancelled', 'Cancelled.')) : work());
-  return withProcessLock(`links of ${lab}`, begin, { limit: lockTimeoutMs, tooLong });
+  const runUnlessCancelled = () =>
+    signal?.aborted === true ? Promise.reject(new LabError('cancelled', 'Cancelled.')) : work();
+  return withProcessLock(`links of ${lab}`, runUnlessCancelled, { limit: lockTimeoutMs, tooLong });
 }
 
 /**
@@ -82,12 +86,12 @@ export interface EngineSidecars {
 
 /**
  * Creates the `EngineSidecars` of an engine whose nodes cannot share their network namespace. It refuses to run any.
- * @param nodes names the kind of node in the error message, e.g. `Virtual machines`
+ * @param nodeKind names the kind of node in the error message, e.g. `Virtual machines`
  */
-export const createUnsupportedSidecars = (nodes: string): EngineSidecars => ({
+export const createUnsupportedSidecars = (nodeKind: string): EngineSidecars => ({
   run: () =>
     Promise.reject(
-      new LabError('input/invalid', `${nodes} cannot share their network with a container of Quorate.`, {
+      new LabError('input/invalid', `${nodeKind} cannot share their network with a container of Quorate.`, {
         field: 'lab',
         fix: 'Deploy the lab on Docker or Podman.',
       }),

@@ -5,13 +5,15 @@ import type { FoundNode } from './found-resources.ts';
 export const execMarkerVariable = 'QUORATE_EXEC';
 
 /**
- * A shell script that terminates the process session of a command in a node.
- * The engine API cannot kill an exec (moby/moby#35703), and the command's process id inside the node is unknown. The
- * script therefore searches for the command's first process: it has the marker in its environment, leads its own
- * session, and its parent is either outside the node (ppid 0) or the node's agent. A daemon that the command started
- * has left that session and keeps running, as it would when a terminal is closed.
- * The arguments are the marker and the first signal. The script sends that signal, waits up to 1 s, then sends KILL. It
- * exits with 0 when no process is left, and with 3 if it found none.
+ * A shell script that terminates the process session of a command in a node. The engine API cannot kill an exec
+ * (moby/moby#35703), and the command's process id inside the node is unknown. The arguments are the command's marker
+ * and the first signal.
+ * 1. It searches for processes with the marker in their environment, and collects their sessions. A process counts if
+ *    its parent is outside the node (ppid 0) or is Quorate's agent, or if its session leader has exited. A daemon that
+ *    the command started has its own session and keeps running, as it would when a terminal is closed.
+ * 2. It sends the signal to all processes of those sessions, waits up to 1 s, then sends KILL.
+ * After `set -- $stat`, `$1` is a process's state (`Z` for a zombie), `$2` its parent and `$4` its session. The script
+ * exits with 0 when no process is left, with 3 if it found none, and with 1 if some survive for 3 s.
  */
 const killSessionScript = `
 mark=$1 signal=$2
@@ -98,11 +100,10 @@ export async function killSession(
 
 /**
  * Starts a watchdog in the node that terminates a session if this process goes away, even by SIGKILL. The watchdog
- * waits for the end of its stdin, which comes when the connection breaks.
- * Only a command with a tty needs this, because the engine would keep its terminal open forever. Any other command sees
- * the end of its own input.
- * @returns a function that dismisses the watchdog. Call it when the session has ended, so that its background processes
- *   are left alone
+ * waits for the end of its stdin, which comes when the connection breaks. Only a command with a tty needs this, because
+ * the engine would keep its terminal open forever. Any other command sees the end of its own input.
+ * @returns a function that dismisses the watchdog by sending it a line. Call it when the session has ended, so that the
+ *   session's background processes are left alone
  */
 export async function startSessionWatchdog(sessions: NodeSessions, id: string, mark: string): Promise<() => void> {
   const command = ['sh', '-c', `if read -r _; then exit 0; fi${killSessionScript}`, 'sh', mark, 'HUP'];

@@ -88,8 +88,9 @@ export interface NodeSpec {
   /** Enables IPv6 on interfaces that the node creates, if the kernel supports it. */
   readonly ipv6?: boolean;
   readonly memoryMiB: number;
+  /** The maximum number of processes. */
   readonly pids: number;
-  /** See `LabRequest.vm`. */
+  /** Runs the node as a virtual machine instead of a container. */
   readonly vm?: true;
   /**
    * Folders that outlive the container, e.g. `/var/lib/lxd`, so that the node's image can be replaced and its data
@@ -97,8 +98,8 @@ export interface NodeSpec {
    */
   readonly volumes?: readonly VolumeSpec[];
   /**
-   * Reuses the volumes of this node's previous container with their data, and its `label.added`. Otherwise leftover
-   * volumes are deleted and created empty.
+   * Reuses the volumes of this node's previous container with their data, and that container's label `added`. Otherwise
+   * leftover volumes are deleted and created empty.
    */
   readonly takesOver?: boolean;
   /** Name of a snapshot of this lab. The node starts from the disk and volumes saved there instead of from `image`. */

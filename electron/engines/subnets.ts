@@ -31,6 +31,12 @@ const defaultRanges = ['172.28.0.0/14', '10.230.0.0/16', '192.168.128.0/17', '19
 /** The environment variable with which users choose the address range for their labs, e.g. `10.99.0.0/16`. */
 const rangeVariable = 'QUORATE_SUBNETS';
 
+/** The size of a /24. */
+const addressesPerSubnet = 256;
+
+/** The size of a /22, the smallest range that users may choose. */
+const minRangeAddresses = 1024;
+
 /**
  * Chooses the first run of adjacent free /24 subnets, one for each network role.
  * @param ranges CIDRs to choose from, in this order
@@ -41,15 +47,15 @@ export function chooseSubnets(
   roles: readonly string[],
   ranges: readonly string[] = defaultRanges,
 ): LabSubnets {
-  const used = taken.flatMap((one) => ({ ...one, range: toRange(one.subnet) }));
-  const size = roles.length * 256;
+  const used = taken.flatMap((subnet) => ({ ...subnet, range: toRange(subnet.subnet) }));
+  const labAddressCount = roles.length * addressesPerSubnet;
   const conflicts = new Set<string>();
   for (const { first, last } of ranges.map(toRange).filter((range) => range !== null)) {
-    for (let start = first; start + size - 1 <= last; start += size) {
-      const end = start + size - 1;
+    for (let start = first; start + labAddressCount - 1 <= last; start += labAddressCount) {
+      const end = start + labAddressCount - 1;
       const conflict = used.find(({ range }) => range !== null && range.first <= end && range.last >= start);
       if (conflict === undefined)
-        return Object.fromEntries(roles.map((role, index) => [role, formatPrefix(start + index * 256)]));
+        return Object.fromEntries(roles.map((role, index) => [role, formatPrefix(start + index * addressesPerSubnet)]));
       conflicts.add(`${conflict.subnet} (${conflict.name})`);
     }
   }
@@ -64,7 +70,7 @@ export function getConfiguredRange(env: Readonly<Record<string, string | undefin
   const value = env[rangeVariable] ?? '';
   if (value === '') return null;
   const range = toRange(value);
-  if (range !== null && range.last - range.first >= 1023 && range.last < 2 ** 32) return value;
+  if (range !== null && range.last - range.first + 1 >= minRangeAddresses && range.last < 2 ** 32) return value;
   throw new LabError('input/invalid', `${rangeVariable}=${value} is not a range for labs.`, {
     fix: `Use at least a /22, e.g. \`export ${rangeVariable}=10.99.0.0/16\``,
   });
@@ -75,8 +81,8 @@ export function overlapsAnySubnet(cidr: string, others: readonly string[]): bool
   const range = toRange(cidr);
   if (range === null) return false;
   return others.some((other) => {
-    const { first, last } = toRange(other) ?? { first: Infinity, last: -1 };
-    return first <= range.last && last >= range.first;
+    const otherRange = toRange(other);
+    return otherRange !== null && otherRange.first <= range.last && otherRange.last >= range.first;
   });
 }
 
@@ -86,10 +92,12 @@ export function overlapsAnySubnet(cidr: string, others: readonly string[]): bool
  */
 export function deriveLabSubnets(found: FoundResources, roles: readonly string[]): LabSubnets | null {
   for (const [index, role] of roles.entries()) {
-    const known = found.networks.find((network) => network.labels[labelKeys.role] === role);
-    if (known === undefined) continue;
-    const first = toNumber(known.subnet.replace(/\/\d+$/, '')) - index * 256;
-    return Object.fromEntries(roles.map((each, position) => [each, formatPrefix(first + position * 256)]));
+    const existingNetwork = found.networks.find((network) => network.labels[labelKeys.role] === role);
+    if (existingNetwork === undefined) continue;
+    const first = parseAddress(existingNetwork.subnet.replace(/\/\d+$/, '')) - index * addressesPerSubnet;
+    return Object.fromEntries(
+      roles.map((eachRole, position) => [eachRole, formatPrefix(first + position * addressesPerSubnet)]),
+    );
   }
   return null;
 }
@@ -122,10 +130,15 @@ export function parseProcRoutes(text: string): readonly TakenSubnet[] {
     .flatMap((line) => {
       const [name, destination, , , , , , mask] = line.trim().split(/\s+/);
       if (name === undefined || destination === undefined || mask === undefined) return [];
-      const bits = [...parseLittleEndianHex(mask).toString(2)].filter((bit) => bit === '1').length;
-      return bits < 8
+      const prefixLength = [...parseLittleEndianHex(mask).toString(2)].filter((bit) => bit === '1').length;
+      return prefixLength < 8
         ? []
-        : [{ subnet: `${formatAddress(parseLittleEndianHex(destination))}/${bits}`, name: `route through ${name}` }];
+        : [
+            {
+              subnet: `${formatAddress(parseLittleEndianHex(destination))}/${prefixLength}`,
+              name: `route through ${name}`,
+            },
+          ];
     });
 }
 
@@ -137,11 +150,11 @@ function toRange(cidr: string): AddressRange | null {
   const match = /^(\d+\.\d+\.\d+\.\d+)\/(\d+)$/.exec(cidr);
   if (match?.[1] === undefined) return null;
   const size = 2 ** (32 - Number(match[2]));
-  const first = Math.floor(toNumber(match[1]) / size) * size;
+  const first = Math.floor(parseAddress(match[1]) / size) * size;
   return { first, last: first + size - 1 };
 }
 
-function toNumber(address: string): number {
+function parseAddress(address: string): number {
   return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 }
 

@@ -7,6 +7,7 @@ import type { UnsupportedFeature, NetworkSpec, NodeSpec } from './specs.ts';
  * their full names.
  */
 export interface EngineCommandLines {
+  /** The commands that start, stop, cut etc. a node, with placeholders such as `{node}`. */
   readonly actions: NodeCommandTemplates;
   /** Returns a command that fails if the image is missing. */
   findImage(tag: string, vm: true | undefined): string;

@@ -29,8 +29,8 @@ export const createUnsupportedError = ({ message, why, fix }: UnsupportedFeature
   new LabError('engine/refused', `${message} ${why}`, fix === '' ? {} : { fix: `\`${fix}\`` });
 
 /**
- * Converts unsupported features into the notes of an engine's health. Notes come only from here, so the limitation that
- * a note describes is always declared too.
+ * Converts unsupported features into the notes of an engine's health. All notes come from here, so that users never
+ * read of a limitation that the engine's traits do not declare.
  */
-export const buildHealthNotes = (lacks: readonly UnsupportedFeature[]): Pick<EngineHealth, 'notes'> =>
-  lacks.length === 0 ? {} : { notes: lacks.map(({ message, why, fix }) => ({ message, why, fix })) };
+export const buildHealthNotes = (features: readonly UnsupportedFeature[]): Pick<EngineHealth, 'notes'> =>
+  features.length === 0 ? {} : { notes: features.map(({ message, why, fix }) => ({ message, why, fix })) };

@@ -6,7 +6,7 @@ import { Duplex } from 'node:stream';
  */
 const inputWindowBytes = 1024 * 1024;
 /** The maximum input per frame. It is small because the agent holds several copies of a frame in the node's memory. */
-const frameBytes = 64 * 1024;
+const maxFrameBytes = 64 * 1024;
 
 /**
  * The stdin and output of one command that runs under a node's agent (`resources/node-programs/agent.pl`), with flow
@@ -32,10 +32,13 @@ export class AgentStream extends Duplex {
    * @param stream 1: stdout, 2: stderr
    */
   deliver(stream: 1 | 2, bytes: Buffer): void {
+    // The multiplexing header: the stream number, three zero bytes, and the length.
     const header = Buffer.alloc(8);
     header[0] = stream;
     header.writeUInt32BE(bytes.length, 4);
-    if (this.destroyed || this.push(Buffer.concat([header, bytes]))) return;
+    if (this.destroyed) return;
+    const readerWantsMore = this.push(Buffer.concat([header, bytes]));
+    if (readerWantsMore) return;
     if (!this.#isPaused) this.send('P');
     this.#isPaused = true;
   }
@@ -44,14 +47,15 @@ export class AgentStream extends Duplex {
   acknowledge(bytes: number): void {
     this.#unacknowledgedBytes -= bytes;
     if (this.#unacknowledgedBytes >= inputWindowBytes && !this.#hasEnded) return;
-    const release = this.#resumeWrite;
+    const resumeWrite = this.#resumeWrite;
     this.#resumeWrite = null;
-    release?.();
+    resumeWrite?.();
   }
 
   /** Ends the output. */
   finish(): void {
     this.#hasEnded = true;
+    // Resume a waiting write, which would otherwise never complete.
     this.acknowledge(0);
     if (!this.destroyed) this.push(null);
   }
@@ -62,12 +66,12 @@ export class AgentStream extends Duplex {
   }
 
   override _write(chunk: Buffer, encoding: BufferEncoding, done: () => void): void {
-    for (let offset = 0; offset < chunk.length && !this.#hasEnded && !this.destroyed; offset += frameBytes) {
+    for (let offset = 0; offset < chunk.length && !this.#hasEnded && !this.destroyed; offset += maxFrameBytes) {
       if (this.#unacknowledgedBytes >= inputWindowBytes) {
         this.#resumeWrite = () => this._write(chunk.subarray(offset), encoding, done);
         return;
       }
-      const piece = chunk.subarray(offset, offset + frameBytes);
+      const piece = chunk.subarray(offset, offset + maxFrameBytes);
       this.send('I', piece);
       this.#unacknowledgedBytes += piece.length;
     }

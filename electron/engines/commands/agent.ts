@@ -34,31 +34,34 @@ export class NodeAgent {
   #ended = false;
 
   /**
-   * @param carrier the agent's stdin and output, multiplexed by the engine
+   * @param connection the agent's stdin and output, multiplexed by the engine
    * @param onIdle called when the last command has exited, and when the agent has exited
    */
   constructor(
-    private readonly carrier: Duplex,
+    private readonly connection: Duplex,
     private readonly onIdle: () => void,
   ) {
-    let settle: (works: boolean) => void = () => {};
-    this.#hello = new Promise((resolve) => (settle = resolve));
+    let resolveHello: (hasStarted: boolean) => void = () => {};
+    this.#hello = new Promise((resolve) => (resolveHello = resolve));
+    // A frame has a one-letter type, the id of its command, and a payload. `H` is the hello, which is echoed.
     const reader = new FrameReader((type, id, bytes) => {
       if (type === 'H') {
         this.#send('H', 0);
-        settle(true);
+        resolveHello(true);
       } else this.#handleFrame(type, id, bytes);
     });
     // If the engine cannot start the agent, it sends an error message instead of frames.
     const demux = new StreamDemultiplexer((stream, bytes) => {
-      if (stream === 'stdout' && reader.feed(bytes) !== null) carrier.destroy();
+      if (stream !== 'stdout') return;
+      const unexpectedText = reader.feed(bytes);
+      if (unexpectedText !== null) connection.destroy();
     });
-    carrier.on('data', (chunk: Buffer) => demux.feed(chunk));
-    carrier.on('error', () => carrier.destroy());
-    const helloTimer = setTimeout(() => carrier.destroy(), helloTimeoutMs);
+    connection.on('data', (chunk: Buffer) => demux.feed(chunk));
+    connection.on('error', () => connection.destroy());
+    const helloTimer = setTimeout(() => connection.destroy(), helloTimeoutMs);
     void this.#hello.then(() => clearTimeout(helloTimer));
-    carrier.once('close', () => {
-      settle(false);
+    connection.once('close', () => {
+      resolveHello(false);
       this.#end();
     });
   }
@@ -86,6 +89,7 @@ export class NodeAgent {
     else this.#running.set(id, running);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const fields = [readsStdin ? '1' : '0', String(variables.length), ...variables, ...argv];
+    // `R` runs a command.
     this.#send('R', id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
     return {
       stream,
@@ -97,11 +101,11 @@ export class NodeAgent {
   /** Tells the agent to exit once its running commands have finished. */
   close(): void {
     this.#ended = true;
-    if (this.carrier.writable) this.carrier.end();
+    if (this.connection.writable) this.connection.end();
   }
 
   #send(type: string, id: number, bytes?: Uint8Array): void {
-    const { carrier } = this;
+    const { connection: carrier } = this;
     if (!carrier.writable) return;
     // Each write wakes the engine, its shim and the agent, so frames from the same tick are batched.
     carrier.cork();
@@ -110,7 +114,7 @@ export class NodeAgent {
   }
 
   /**
-   * Handles a frame: `O` stdout, `X` stderr, `A` input acknowledged, `M` out of memory; any other carries the exit
+   * Handles a frame: `O` stdout, `X` stderr, `A` input acknowledged, `M` out of memory. Any other type carries the exit
    * code.
    */
   #handleFrame(type: string, id: number, bytes: Buffer): void {
@@ -118,7 +122,10 @@ export class NodeAgent {
     if (running === undefined) return;
     if (type === 'O' || type === 'X') return running.stream.deliver(type === 'O' ? 1 : 2, bytes);
     if (type === 'A') return running.stream.acknowledge(Number(bytes.toString()));
-    if (type === 'M') return void (running.outOfMemory = true);
+    if (type === 'M') {
+      running.outOfMemory = true;
+      return;
+    }
     running.code = Number(bytes.toString());
     this.#running.delete(id);
     running.stream.finish();

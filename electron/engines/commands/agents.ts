@@ -15,12 +15,13 @@ type StartOptions = Omit<SessionOptions, 'tty'> & Pick<ExecOptions, 'isPoll'>;
  * node without Perl, they go through the engine's exec API instead.
  */
 export class NodeAgents {
+  /** The agents by node id. A promise resolves to null if the agent did not start. */
   readonly #agents = new Map<string, Promise<NodeAgent | null>>();
   #isClosed = false;
 
   constructor(
     private readonly sessions: NodeSessions,
-    private readonly linger = defaultIdleTimeoutMs,
+    private readonly idleTimeoutMs = defaultIdleTimeoutMs,
   ) {}
 
   /** Starts a command in a node. @throws LabError 'node/not-running' if the node is stopped or paused, 'engine/*' */
@@ -35,18 +36,19 @@ export class NodeAgents {
 
   close(): void {
     this.#isClosed = true;
-    for (const agent of this.#agents.values()) void agent.then((one) => one?.close()).catch(() => undefined);
+    for (const agent of this.#agents.values()) void agent.then((started) => started?.close()).catch(() => undefined);
   }
 
   async #getAgent(id: string, isPoll: boolean): Promise<NodeAgent | null> {
     const cached = this.#agents.get(id);
     // Check with the engine that the node is running: on a paused node, the agent would run the command only after the
-    // node is resumed.
+    // node is resumed. A poll skips this check, because it is read-only and may simply time out.
     if (cached !== undefined && (isPoll || (await this.#isRunning(id)))) {
       const agent = await cached;
       if (agent === null || !agent.ended) return agent;
     }
     if (cached !== undefined && this.#agents.get(id) === cached) this.#agents.delete(id);
+    // A concurrent call may have opened a new agent in the meantime.
     const opened = this.#agents.get(id) ?? this.#open(id);
     this.#agents.set(id, opened);
     try {
@@ -64,28 +66,30 @@ export class NodeAgents {
   async #open(id: string): Promise<NodeAgent | null> {
     const process = await this.sessions.start(id, buildNodeProgramCommand('agent'), { tty: false, stdin: true });
     const getCached = () => this.#agents.get(id);
+    // By now, the caller has cached the promise of this call. Only that entry may be deleted here, not a newer one.
     const thisEntry = getCached();
     // Set if the image has no Perl. That is permanent, so the null result stays cached.
     let hasNoPerl = false;
-    let stopTimer = () => {};
-    const startTimer = () => {
-      stopTimer();
+    let stopIdleTimer = () => {};
+    const startIdleTimer = () => {
+      stopIdleTimer();
       const timer = setTimeout(() => {
         if (!agent.idle || hasNoPerl) return;
         if (getCached() === thisEntry) this.#agents.delete(id);
         agent.close();
-      }, this.linger);
+      }, this.idleTimeoutMs);
       timer.unref();
-      stopTimer = () => clearTimeout(timer);
+      stopIdleTimer = () => clearTimeout(timer);
     };
-    const agent = new NodeAgent(process.stream, startTimer);
+    const agent = new NodeAgent(process.stream, startIdleTimer);
     if (this.#isClosed) agent.close();
     if (await agent.started) {
       // Start the idle timer, because the command that needed the agent may have been cancelled.
-      startTimer();
+      startIdleTimer();
       return agent;
     }
     const { code } = await process.exitCode();
+    // 126 means "cannot execute", and 127 "command not found".
     hasNoPerl = code === 126 || code === 127;
     if (!hasNoPerl && getCached() === thisEntry) this.#agents.delete(id);
     return null;

@@ -33,9 +33,10 @@ export async function attachToCommand(
     resize: (cols, rows) => process.resize?.(cols, rows),
   });
   if (options.cols !== undefined && options.rows !== undefined) await attached.resize(options.cols, options.rows);
-  // Starting the watchdog fails if the node has stopped in the meantime, in which case there is no session to watch.
+  // The watchdog is a process in the node that kills the terminal session if this process dies. Starting it fails if
+  // the node has stopped in the meantime, in which case there is no session to watch.
   const watchdog = options.tty ? startSessionWatchdog(sessions, id, process.mark).catch(() => null) : null;
-  attached.onEnd(() => void watchdog?.then((release) => release?.()));
+  attached.onEnd(() => void watchdog?.then((dismiss) => dismiss?.()));
   const onAbort = () => void attached.kill();
   options.signal?.addEventListener('abort', onAbort, { once: true });
   attached.onEnd(() => options.signal?.removeEventListener('abort', onAbort));
@@ -44,8 +45,8 @@ export async function attachToCommand(
 }
 
 /**
- * Exit codes that the engine reports for a command whose node died: 137 for a killed one, 126 for one that had just
- * started.
+ * Exit codes that the engine reports for a command whose node died: 137 if the command was killed, and 126 if it had
+ * only just started.
  */
 const codesOfDeadNodes: ReadonlySet<number | null> = new Set([137, 126, null]);
 
@@ -57,8 +58,10 @@ async function getFinalExitCode(sessions: NodeSessions, id: string, process: Nod
     const deadlineAt = Date.now() + 1000;
     for (;;) {
       const { running, code } = await process.exitCode();
-      if (!running || Date.now() > deadlineAt)
-        return codesOfDeadNodes.has(code) && (await hasNodeDied(sessions, id)) ? null : code;
+      if (!running || Date.now() > deadlineAt) {
+        const diedWithNode = codesOfDeadNodes.has(code) && (await hasNodeDied(sessions, id));
+        return diedWithNode ? null : code;
+      }
       await new Promise((resolve) => setTimeout(resolve, 10));
     }
   } catch (error) {

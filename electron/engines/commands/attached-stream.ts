@@ -30,7 +30,7 @@ export class AttachedStream implements AttachedProcess {
   private isPaused = false;
   private closed = false;
   private killing: Promise<void> | null = null;
-  private end: { readonly code: number | null } | null = null;
+  private exit: { readonly code: number | null } | null = null;
 
   constructor(
     private readonly socket: Duplex,
@@ -63,8 +63,8 @@ export class AttachedStream implements AttachedProcess {
   }
 
   onEnd(listener: (exitCode: number | null) => void): void {
-    if (this.end === null) this.endListeners.push(listener);
-    else listener(this.end.code);
+    if (this.exit === null) this.endListeners.push(listener);
+    else listener(this.exit.code);
   }
 
   pause(): void {
@@ -115,11 +115,12 @@ export class AttachedStream implements AttachedProcess {
   }
 
   /**
-   * Delivers the buffered output. Does so in a microtask, so that the caller can add the listener of the other stream
-   * first.
+   * Delivers the buffered output when the first listener is added. It does so in a microtask, so that the caller can
+   * first add the listener of the other stream.
    */
   private flush(): void {
-    if (this.buffer === null || this.listeners.stdout.length + this.listeners.stderr.length > 1) return;
+    const isFirstListener = this.listeners.stdout.length + this.listeners.stderr.length <= 1;
+    if (this.buffer === null || !isFirstListener) return;
     queueMicrotask(() => {
       const buffered = this.buffer ?? [];
       this.buffer = null;
@@ -130,7 +131,7 @@ export class AttachedStream implements AttachedProcess {
 
   private async finish(): Promise<void> {
     this.closed = true;
-    this.end = { code: await this.control.exitCode() };
-    for (const listener of this.endListeners.splice(0)) listener(this.end.code);
+    this.exit = { code: await this.control.exitCode() };
+    for (const listener of this.endListeners.splice(0)) listener(this.exit.code);
   }
 }

@@ -1,9 +1,8 @@
 /**
- * Demultiplexes stdout and stderr of an exec without a tty. Each frame is the header
- * `[1|2, 0, 0, 0, length as 4 bytes big-endian]` followed by its payload (Engine API v1.41, ContainerAttach, "Stream
- * format"). Chunks can end anywhere in a frame.
- * Payload is passed on immediately, so a frame can have any size. Size limits are enforced where bytes are collected:
- * 16 MiB in `exec.ts` and in `frames.ts`.
+ * Demultiplexes stdout and stderr of an exec without a tty. Each frame is the header `[1 for stdout or 2 for stderr, 0,
+ * 0, 0, length as 4 bytes big-endian]` followed by its payload (Engine API v1.41, ContainerAttach, "Stream format").
+ * Chunks can end anywhere in a frame. Payload is passed on immediately, so a frame can have any size, and the code that
+ * collects the bytes must limit them.
  */
 export class StreamDemultiplexer {
   private readonly header = Buffer.alloc(8);

@@ -12,6 +12,12 @@ const defaultMaxOutputChars = 16 * 1024 * 1024;
 /** Seconds between SIGTERM and SIGKILL in the node. */
 const killGraceSeconds = 2;
 
+/** How long after its deadline a command may take to exit: the grace period plus one second. */
+const exitAllowanceMs = (killGraceSeconds + 1) * 1000;
+
+/** The exit code of `timeout` when the command has timed out. */
+const timeoutExitCode = 124;
+
 /**
  * Runs a command in a node and collects its output.
  * The command is wrapped in `timeout`, which terminates it and its children at the deadline even if this process is
@@ -38,18 +44,24 @@ export async function execInNode(
   // A command may exit without reading its input, which is not an error.
   stream.on('error', () => stream.destroy());
   if (options.stdin !== undefined) stream.end(options.stdin);
-  const collected = collect(stream, options);
-  const outcome = await waitForEnd(collected.ended, options, (killGraceSeconds + 1) * 1000);
+  const collected = collectOutput(stream, options);
+  const outcome = await waitForEnd(collected.ended, options, exitAllowanceMs);
   if (outcome !== 'ended') {
     const deadlineAt = Date.now() + 5000;
-    await killSession(sessions, id, mark, 'TERM', { ended: collected.hasEnded, until: deadlineAt }).catch(ignoreGone);
+    await killSession(sessions, id, mark, 'TERM', { ended: collected.hasEnded, until: deadlineAt }).catch(
+      ignoreUnavailableNode,
+    );
     stream.destroy();
     if (outcome === 'aborted') throw new LabError('cancelled', 'Cancelled.');
-    return { exitCode: 124, ...collected.text(), timedOut: true };
+    return { exitCode: timeoutExitCode, ...collected.text(), timedOut: true };
   }
-  const end = await waitForExitCode(process, startedAt + options.timeout + (killGraceSeconds + 1) * 1000);
+  const exit = await waitForExitCode(process, startedAt + options.timeout + exitAllowanceMs);
   const isPastDeadline = Date.now() - startedAt >= options.timeout;
-  return { ...end, ...collected.text(), timedOut: isPastDeadline && [124, sigkillExitCode].includes(end.exitCode) };
+  return {
+    ...exit,
+    ...collected.text(),
+    timedOut: isPastDeadline && [timeoutExitCode, sigkillExitCode].includes(exit.exitCode),
+  };
 }
 
 interface CollectedOutput {
@@ -58,7 +70,10 @@ interface CollectedOutput {
   readonly text: () => { readonly stdout: string; readonly stderr: string };
 }
 
-function collect(stream: Readable, { onOutput, outputLimit = defaultMaxOutputChars }: ExecOptions): CollectedOutput {
+function collectOutput(
+  stream: Readable,
+  { onOutput, outputLimit = defaultMaxOutputChars }: ExecOptions,
+): CollectedOutput {
   const text = { stdout: '', stderr: '' };
   const decoders = { stdout: new StringDecoder('utf8'), stderr: new StringDecoder('utf8') };
   const demux = new StreamDemultiplexer((name, bytes) => {
@@ -116,7 +131,7 @@ async function waitForExitCode(
   }
 }
 
-function ignoreGone(error: unknown): void {
+function ignoreUnavailableNode(error: unknown): void {
   // The node has stopped or is paused. In a paused node, `timeout` terminates the command once the node is resumed.
   if (error instanceof LabError && error.code !== 'internal') return;
   throw error;

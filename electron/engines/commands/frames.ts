@@ -1,4 +1,4 @@
-const newline = 10;
+const newlineByte = 10;
 /** A frame's header line is shorter than this. */
 const maxHeaderBytes = 64;
 /** The maximum size of a frame's payload. A larger frame is rejected when its header arrives. */
@@ -17,10 +17,13 @@ export class FrameReader {
   /** The frame that is being streamed in pieces, and how many of its bytes are still to come. */
   #streamedFrame = { id: 0, missing: 0 };
 
-  /** @param inPieces a frame type whose payload is passed on as it arrives, which avoids copying it */
+  /**
+   * @param streamedType a frame type whose payload is passed on in pieces as it arrives, which avoids copying it. By
+   *   default, no type is streamed
+   */
   constructor(
     private readonly onFrame: (type: string, id: number, bytes: Buffer) => void,
-    private readonly inPieces = '',
+    private readonly streamedType = '',
   ) {}
 
   /**
@@ -35,23 +38,24 @@ export class FrameReader {
         const piece = this.#unparsed.subarray(0, this.#streamedFrame.missing);
         this.#unparsed = this.#unparsed.subarray(piece.length);
         this.#streamedFrame.missing -= piece.length;
-        this.onFrame(this.inPieces, this.#streamedFrame.id, piece);
+        this.onFrame(this.streamedType, this.#streamedFrame.id, piece);
       }
-      const end = this.#unparsed.indexOf(newline);
-      if (end < 0) return this.#unparsed.length < maxHeaderBytes ? null : this.#unparsed.toString();
-      const head = this.#unparsed.toString('utf8', 0, end);
-      const [, type, id, length] = /^([A-Z]) (\d+) (\d+)$/.exec(head) ?? [];
-      if (type === undefined || Number(length) > maxPayloadBytes) return head;
-      if (type === this.inPieces) {
+      const headerEnd = this.#unparsed.indexOf(newlineByte);
+      // Wait for the rest of the header, unless the text is already too long to be one.
+      if (headerEnd < 0) return this.#unparsed.length < maxHeaderBytes ? null : this.#unparsed.toString();
+      const header = this.#unparsed.toString('utf8', 0, headerEnd);
+      const [, type, id, length] = /^([A-Z]) (\d+) (\d+)$/.exec(header) ?? [];
+      if (type === undefined || Number(length) > maxPayloadBytes) return header;
+      if (type === this.streamedType) {
         this.#streamedFrame = { id: Number(id), missing: Number(length) };
-        this.#unparsed = this.#unparsed.subarray(end + 1);
+        this.#unparsed = this.#unparsed.subarray(headerEnd + 1);
         continue;
       }
-      const next = end + 1 + Number(length);
-      if (this.#unparsed.length < next) return null;
-      const content = this.#unparsed.subarray(end + 1, next);
-      this.#unparsed = this.#unparsed.subarray(next);
-      this.onFrame(type, Number(id), content);
+      const frameEnd = headerEnd + 1 + Number(length);
+      if (this.#unparsed.length < frameEnd) return null;
+      const payload = this.#unparsed.subarray(headerEnd + 1, frameEnd);
+      this.#unparsed = this.#unparsed.subarray(frameEnd);
+      this.onFrame(type, Number(id), payload);
     }
   }
 }

@@ -5,27 +5,29 @@ import { packageRoot } from '../../lib/package-root.ts';
 /** The name of a Perl program in `resources/node-programs/`. */
 export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files';
 
-const commands = new Map<NodeProgram, readonly string[]>();
+const commandCache = new Map<NodeProgram, readonly string[]>();
 
 /**
  * Builds the command that runs one of Quorate's Perl programs in a node. The source is passed as an argument, so
  * nothing has to be installed there.
  */
 export function buildNodeProgramCommand(name: NodeProgram): readonly string[] {
-  const cached = commands.get(name);
+  const cached = commandCache.get(name);
   if (cached !== undefined) return cached;
-  const source = (file: string) => {
+  const readSource = (file: string) => {
     const text = readFileSync(join(packageRoot, 'resources', 'node-programs', file), 'utf8');
     // The `#line` directive makes Perl report errors with this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
+  // Two libraries precede the program: `frames.pl` for the protocol, and `drafts.pl` for file transfers.
   const files = ['frames', ...(name.endsWith('-files') ? ['drafts'] : []), name];
   const command = [
     'perl',
     '-e',
-    files.map((file) => source(`${file}.pl`)).join(''),
-    ...(name === 'agent' ? [source('drafts.pl')] : []),
+    files.map((file) => readSource(`${file}.pl`)).join(''),
+    // The agent gets the source of `drafts.pl` as an argument instead.
+    ...(name === 'agent' ? [readSource('drafts.pl')] : []),
   ];
-  commands.set(name, command);
+  commandCache.set(name, command);
   return command;
 }

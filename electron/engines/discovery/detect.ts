@@ -15,13 +15,14 @@ import {
 } from './sockets.ts';
 
 /**
- * Discovers the default container engine. All sockets from `findEngineCandidates` are probed concurrently, and the
- * first in their order that responds within 6 s is used. If none responds and Podman is installed (Linux), its API
- * service is started as a child of this process. Does not throw if there is no engine.
+ * Discovers the default container engine. All candidates (addresses at which an engine might listen) are probed
+ * concurrently, and the first in their order that responds within 6 s is used. If none responds and Podman is installed
+ * (Linux), its API service is started as a child of this process. Does not throw if there is no engine.
  */
 export async function detectEngine(host: HostEnvironment = thisHost()): Promise<DetectedEngine> {
   const candidates = await findEngineCandidates(host);
-  return search(host, candidates, !candidates.isExplicit && host.env['QUORATE_ENGINE'] !== 'docker');
+  const canStartPodman = !candidates.isExplicit && host.env['QUORATE_ENGINE'] !== 'docker';
+  return probeCandidates(host, candidates, canStartPodman);
 }
 
 /** Creates the target for a container engine: `docker`, `podman`, or the name of a Docker context. */
@@ -29,7 +30,8 @@ export function createContainerTarget(
   host: HostEnvironment,
   name: string,
 ): EngineTarget & { connect(): Promise<DetectedEngine> } {
-  const connect = async () => search(host, await findTargetCandidates(host, name), name === 'podman');
+  const canStartPodman = name === 'podman';
+  const connect = async () => probeCandidates(host, await findTargetCandidates(host, name), canStartPodman);
   return {
     name,
     title: getTargetTitle(name),
@@ -45,7 +47,7 @@ export function createContainerTarget(
 async function checkPodmanHealth(host: HostEnvironment): Promise<EngineHealth> {
   const sockets = await findTargetCandidates(host, 'podman');
   const isUnused = host.platform === 'linux' && (await hasProgram(host, 'podman')) && !(await hasUsedPodman(host));
-  const { health, close } = await search(host, sockets, !isUnused);
+  const { health, close } = await probeCandidates(host, sockets, /* canStartPodman */ !isUnused);
   await close();
   if (!isUnused || health.state === 'ready') return health;
   const message =
@@ -58,31 +60,34 @@ function getTargetTitle(targetName: string): string {
   return titles[targetName] ?? `Docker context ${targetName}`;
 }
 
-/** Probes all candidates and returns the first engine that responds, with the other distinct engines in `others`. */
-async function search(
+/**
+ * Probes all candidates and returns the first engine that responds, with the other distinct engines in `others`.
+ * `refused` lists the user's settings that could not be used.
+ */
+async function probeCandidates(
   host: HostEnvironment,
   { candidates, refused }: EngineCandidateList,
   canStartPodman: boolean,
 ): Promise<DetectedEngine> {
   const failures: EngineProbeFailure[] = [];
   const results = await Promise.all(
-    candidates.map(async (candidate) => ({ candidate, answer: await probeEngine(candidate, host) })),
+    candidates.map(async (candidate) => ({ candidate, result: await probeEngine(candidate, host) })),
   );
-  const engines = new Map<string, DetectedEngine>();
-  for (const { candidate, answer: result } of results) {
-    if ('outcome' in result) failures.push(result);
-    else if (engines.has(result.identity)) await result.close();
+  const enginesByIdentity = new Map<string, DetectedEngine>();
+  for (const { candidate, result } of results) {
+    if (isProbeFailure(result)) failures.push(result);
+    else if (enginesByIdentity.has(result.identity)) await result.close();
     else
-      engines.set(
+      enginesByIdentity.set(
         result.identity,
         await createDetectedEngine(host, candidate, result, [...refused, ...describeFailures(failures)]),
       );
   }
-  const [first, ...others] = engines.values();
+  const [first, ...others] = enginesByIdentity.values();
   if (first !== undefined) return others.length === 0 ? first : { ...first, others };
   if (canStartPodman && host.platform === 'linux' && (await hasProgram(host, 'podman'))) {
     const started = await startPodman(host, [...refused, ...describeFailures(failures)]);
-    if (!('outcome' in started)) return started;
+    if (!isProbeFailure(started)) return started;
     failures.push(started);
   }
   return {
@@ -131,7 +136,8 @@ async function createDetectedEngine(
     close,
     target: { name, title: getTargetTitle(name) },
     identity,
-    redetect: () => search(host, { candidates: [candidate], refused: [], isExplicit: true }, false),
+    redetect: () =>
+      probeCandidates(host, { candidates: [candidate], refused: [], isExplicit: true }, /* canStartPodman */ false),
   };
 }
 
@@ -146,19 +152,26 @@ async function startPodman(
     const candidate = { ...ownService, endpoint: { socketPath: service.socketPath } };
     let result = await probeEngine(candidate, host);
     // On a busy machine, a service that has just started can miss the first deadline.
-    if ('outcome' in result && result.outcome === 'silent') result = await probeEngine(candidate, host);
-    if ('outcome' in result) {
+    if (isProbeFailure(result) && result.outcome === 'silent') result = await probeEngine(candidate, host);
+    if (isProbeFailure(result)) {
       await service.close();
       return result;
     }
     const detected = await createDetectedEngine(host, candidate, result, tried);
-    const again = async () => search(host, await findTargetCandidates(host, 'podman'), true);
-    return { ...detected, redetect: again, close: () => detected.close().then(() => service.close()) };
+    const redetect = async () =>
+      probeCandidates(host, await findTargetCandidates(host, 'podman'), /* canStartPodman */ true);
+    return { ...detected, redetect, close: () => detected.close().then(() => service.close()) };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const reason = [error.message, error.detail].filter(Boolean).join(' ');
     return { ...ownService, outcome: 'silent', reason };
   }
+}
+
+function isProbeFailure(
+  result: EngineProbeSuccess | DetectedEngine | EngineProbeFailure,
+): result is EngineProbeFailure {
+  return 'outcome' in result;
 }
 
 function describeFailures(failures: readonly EngineProbeFailure[]): readonly string[] {

@@ -35,21 +35,23 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
   const socketPath = /^(?:unix|npipe):\/\/(.+)$/.exec(url)?.[1];
   if (socketPath !== undefined) return { socketPath };
   // With the scheme `http`, the URL parser would drop an explicit port 80.
-  const plain = url.replace(/^https?:/, 'tcp:');
-  if (!URL.canParse(plain)) return null;
-  const parsed = new URL(plain);
+  const tcpUrl = url.replace(/^https?:/, 'tcp:');
+  if (!URL.canParse(tcpUrl)) return null;
+  const parsed = new URL(tcpUrl);
   if (parsed.hostname === '') return null;
+  // Strip the brackets of an IPv6 address.
   const host = parsed.hostname.replace(/^\[|\]$/g, '');
-  const port = parsed.port === '' ? {} : { port: Number(parsed.port) };
+  const explicitPort = parsed.port === '' ? {} : { port: Number(parsed.port) };
   if (/^(tcp|https?):/.test(url)) {
-    const tls = url.startsWith('https:') || options.certificates !== undefined || options.skipVerify === true;
-    return { host, port: tls ? 2376 : 2375, ...port, ...(tls ? { tls: await readTls(options) } : {}) };
+    const usesTls = url.startsWith('https:') || options.certificates !== undefined || options.skipVerify === true;
+    const defaultPort = usesTls ? 2376 : 2375;
+    return { host, port: defaultPort, ...explicitPort, ...(usesTls ? { tls: await readTls(options) } : {}) };
   }
   if (parsed.protocol !== 'ssh:') return null;
   return {
     ssh: {
       host,
-      ...port,
+      ...explicitPort,
       ...(parsed.username === '' ? {} : { user: decodeURIComponent(parsed.username) }),
       ...(parsed.pathname === '' || parsed.pathname === '/' ? {} : { socketPath: parsed.pathname }),
       ...(options.sshKey === undefined ? {} : { key: options.sshKey }),
@@ -61,11 +63,11 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
 export const stripUrlPassword = (url: string): string => url.replace(/\/\/([^@/:]*):[^@/]*@/, '//$1@');
 
 async function readTls({ certificates, skipVerify }: EndpointOptions): Promise<DockerTls> {
-  const read = async (name: keyof DockerTls) => {
+  const readPemFile = async (name: keyof DockerTls) => {
     if (certificates === undefined) return {};
     const text = await readFile(join(certificates, `${name}.pem`), 'utf8').catch(() => null);
     return text === null ? {} : { [name]: text };
   };
-  const files = await Promise.all([read('ca'), read('cert'), read('key')]);
+  const files = await Promise.all([readPemFile('ca'), readPemFile('cert'), readPemFile('key')]);
   return { ...Object.assign({}, ...files), ...(skipVerify === true ? { skipVerify } : {}) } as DockerTls;
 }

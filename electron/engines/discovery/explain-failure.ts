@@ -17,8 +17,9 @@ export const discoveryPendingHealth: EngineHealth = {
 
 /**
  * Builds the engine health for a discovery that found no usable engine: what was tried, the most informative failure,
- * and the command that fixes it on this platform. A denied permission takes precedence over an unresponsive socket, and
- * that over a missing one.
+ * and the command that fixes it on this platform. The order of precedence is: permission denied, unresponsive socket,
+ * missing socket.
+ * @param refused one message for each of the user's settings that cannot be used, e.g. a malformed DOCKER_HOST
  */
 export async function explainDiscoveryFailure(
   host: HostEnvironment,
@@ -71,7 +72,7 @@ export async function explainDiscoveryFailure(
  * a variable points elsewhere.
  */
 function describeHostVariable({ env }: HostEnvironment): string {
-  const name = ['DOCKER_HOST', 'CONTAINER_HOST'].find((one) => (env[one] ?? '') !== '');
+  const name = ['DOCKER_HOST', 'CONTAINER_HOST'].find((variable) => (env[variable] ?? '') !== '');
   return name === undefined ? '' : ` ${name} is set: unset it to look in the usual places.`;
 }
 
@@ -107,21 +108,23 @@ export const hasDockerDaemon = (host: HostEnvironment): Promise<boolean> =>
   hasProgram({ ...host, env: { PATH: [host.env['PATH'] ?? '', '/usr/sbin'].join(delimiter) } }, 'dockerd');
 
 async function getInstallCommand(host: HostEnvironment, kind: EngineProbeFailure['kind']): Promise<string> {
-  if (host.platform !== 'linux' || (await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind))))
-    return getStartCommand(host, kind);
+  if (host.platform !== 'linux') return getStartCommand(host, kind);
+  const isInstalled = await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind));
+  if (isInstalled) return getStartCommand(host, kind);
   if (kind === 'podman') return `${getSudoPrefix(host)}apt-get install podman`;
-  const system = await readFile('/etc/os-release', 'utf8').catch(() => '');
-  return `${getSudoPrefix(host)}apt-get install ${getDockerPackages(system)}`;
+  const osRelease = await readFile('/etc/os-release', 'utf8').catch(() => '');
+  return `${getSudoPrefix(host)}apt-get install ${getDockerPackages(osRelease)}`;
 }
 
 /**
  * Returns the apt packages for Docker and its CLI, which is a separate package since Debian 13.
- * @param system the content of `/etc/os-release`
+ * @param osRelease the content of `/etc/os-release`
  */
-export function getDockerPackages(system: string): string {
-  const version = /^VERSION_ID="?(\d+)/m.exec(system)?.[1];
-  const isSplit = /^ID=debian$/m.test(system) && (version === undefined || Number(version) >= 13);
-  return isSplit ? 'docker.io docker-cli' : 'docker.io';
+export function getDockerPackages(osRelease: string): string {
+  const version = /^VERSION_ID="?(\d+)/m.exec(osRelease)?.[1];
+  // Debian's testing and unstable releases have no version number.
+  const hasSeparateCliPackage = /^ID=debian$/m.test(osRelease) && (version === undefined || Number(version) >= 13);
+  return hasSeparateCliPackage ? 'docker.io docker-cli' : 'docker.io';
 }
 
 async function getStartCommand(host: HostEnvironment, kind: 'docker' | 'podman'): Promise<string> {
@@ -129,11 +132,11 @@ async function getStartCommand(host: HostEnvironment, kind: 'docker' | 'podman')
   if (host.platform === 'win32') return kind === 'podman' ? 'podman machine start' : 'docker desktop start';
   if (kind === 'podman')
     return host.uid === 0 ? 'systemctl start podman.socket' : 'systemctl --user start podman.socket';
-  const systemd = await stat('/run/systemd/system').then(
+  const hasSystemd = await stat('/run/systemd/system').then(
     () => true,
     () => false,
   );
-  return systemd ? `${getSudoPrefix(host)}systemctl start docker` : `${getSudoPrefix(host)}service docker start`;
+  return hasSystemd ? `${getSudoPrefix(host)}systemctl start docker` : `${getSudoPrefix(host)}service docker start`;
 }
 
 function getSudoPrefix(host: HostEnvironment): string {

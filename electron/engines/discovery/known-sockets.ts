@@ -10,17 +10,17 @@ export interface KnownSocket {
   readonly path: string;
 }
 
-type Row = readonly [kind: KnownSocket['kind'], targetName: string, path: string];
+type SocketRow = readonly [kind: KnownSocket['kind'], targetName: string, path: string];
 
 /** Colima uses either folder, depending on its version. */
-const colima: readonly Row[] = [
+const colima: readonly SocketRow[] = [
   ['docker', 'colima', '$HOME/.colima/default/docker.sock'],
   ['docker', 'colima', '$HOME/.config/colima/default/docker.sock'],
 ];
-const rancher: Row = ['docker', 'rancher-desktop', '$HOME/.rd/docker.sock'];
+const rancher: SocketRow = ['docker', 'rancher-desktop', '$HOME/.rd/docker.sock'];
 
 /** In order of preference: system-wide Docker, rootless Docker, Docker in a virtual machine, Podman. */
-const linux: readonly Row[] = [
+const linux: readonly SocketRow[] = [
   ['docker', 'docker', '/var/run/docker.sock'],
   ['docker', 'rootless', '$XDG_RUNTIME_DIR/docker.sock'],
   ['docker', 'desktop-linux', '$HOME/.docker/desktop/docker.sock'],
@@ -31,7 +31,7 @@ const linux: readonly Row[] = [
   ['podman', 'podman', '$XDG_RUNTIME_DIR/podman/podman.sock'],
 ];
 
-const darwin: readonly Row[] = [
+const darwin: readonly SocketRow[] = [
   ['docker', 'desktop-linux', '$HOME/.docker/run/docker.sock'],
   // A link to the socket of whichever program was set up last.
   ['docker', 'docker', '/var/run/docker.sock'],
@@ -42,7 +42,7 @@ const darwin: readonly Row[] = [
   ['podman', 'podman', '$HOME/.local/share/containers/podman/machine/podman.sock'],
 ];
 
-const win32: readonly Row[] = [
+const win32: readonly SocketRow[] = [
   ['docker', 'docker', '//./pipe/docker_engine'],
   ['docker', 'desktop-linux', '//./pipe/dockerDesktopLinuxEngine'],
   ['podman', 'podman', '//./pipe/podman-machine-default'],
@@ -55,7 +55,9 @@ export function listKnownSockets({ platform, env, home, uid }: HostEnvironment):
     $XDG_RUNTIME_DIR: env['XDG_RUNTIME_DIR'] ?? `/run/user/${uid}`,
     $TMPDIR: (env['TMPDIR'] ?? tmpdir()).replace(/\/$/, ''),
   };
-  const rows = platform === 'win32' ? win32 : platform === 'darwin' ? darwin : linux;
+  let rows = linux;
+  if (platform === 'win32') rows = win32;
+  if (platform === 'darwin') rows = darwin;
   return rows.map(([kind, targetName, path]) => ({
     kind,
     targetName,

@@ -7,7 +7,7 @@ import type { HostEnvironment } from '../../lib/host.ts';
 import type { EngineCandidate } from './sockets.ts';
 import { findRemoteDockerSocket, openSshTunnel } from './ssh-tunnel.ts';
 
-/** The result of probing an engine that responded. */
+/** The result of probing a candidate (an address at which an engine might listen) at which an engine responded. */
 export interface EngineProbeSuccess extends EngineFacts {
   /** The address of the engine, or of the local end of the SSH tunnel to it. */
   readonly address: DockerAddress;
@@ -46,7 +46,9 @@ export async function probeEngine(
   try {
     const tunnel = await openSshTunnel(ssh, host.env);
     const result = await queryEngine(candidate, { socketPath: tunnel.socketPath }, () => tunnel.close());
-    if (!('outcome' in result) || ssh.socketPath !== undefined) return result;
+    const hasResponded = !('outcome' in result);
+    const isSocketExplicit = ssh.socketPath !== undefined;
+    if (hasResponded || isSocketExplicit) return result;
     // Nothing responds on Docker's standard socket, so find out which one the remote CLI uses and try that.
     const socketPath = await findRemoteDockerSocket(ssh, host.env);
     return socketPath === null

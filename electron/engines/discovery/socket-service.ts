@@ -16,8 +16,10 @@ export interface SocketService {
 
 /**
  * A shell wrapper that terminates the program when the wrapper's stdin closes, which happens even if this process is
- * killed. Closing the program's own stdin is not enough, because not every program reads it. The signal goes to the
- * whole process group: rootless Podman re-executes itself in a child, and does not always forward signals.
+ * killed. Closing the program's own stdin is not enough, because not every program reads it.
+ * The wrapper saves its stdin as descriptor 3, and starts the program in the background. A subshell waits for the end
+ * of that descriptor, and then runs `kill 0`. That signals the whole process group, because rootless Podman re-executes
+ * itself in a child, and does not always forward signals.
  */
 const killOnStdinCloseScript =
   'exec 3<&0; "$@" </dev/null 3<&- & child=$!; trap "" TERM; { read -r _ <&3; kill 0; } 2>/dev/null & wait $child';

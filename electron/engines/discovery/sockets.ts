@@ -35,21 +35,22 @@ export async function findEngineCandidates(host: HostEnvironment): Promise<Engin
     return { candidates: [], refused: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`], isExplicit: true };
   }
   for (const kind of ['docker', 'podman'] as const) {
-    const found = requestedKind === '' || kind === requestedKind ? await fromVariable(host, kind) : null;
-    if (found !== null) return toSingleCandidate(found);
+    const candidateOrError = requestedKind === '' || kind === requestedKind ? await fromVariable(host, kind) : null;
+    if (candidateOrError !== null) return toSingleCandidate(candidateOrError);
   }
-  const name = requestedKind === 'podman' ? null : await getCurrentDockerContext(host);
-  const context = name === null ? null : await fromContext(host, name);
-  const refused = typeof context === 'string' ? [context] : [];
+  const contextName = requestedKind === 'podman' ? null : await getCurrentDockerContext(host);
+  const contextOrError = contextName === null ? null : await fromContext(host, contextName);
+  // A string is the message that says why the context is unusable.
+  const refused = typeof contextOrError === 'string' ? [contextOrError] : [];
   const withDuplicates = [
-    ...(context === null || typeof context === 'string' ? [] : [context]),
+    ...(contextOrError === null || typeof contextOrError === 'string' ? [] : [contextOrError]),
     ...defaultSockets(host),
   ];
-  const candidates = withDuplicates.filter(
-    ({ text, kind }, index) =>
-      (requestedKind === '' || kind === requestedKind) &&
-      withDuplicates.findIndex((one) => one.text === text) === index,
-  );
+  const candidates = withDuplicates.filter(({ text, kind }, index) => {
+    const isRequestedKind = requestedKind === '' || kind === requestedKind;
+    const isFirstOccurrence = withDuplicates.findIndex((other) => other.text === text) === index;
+    return isRequestedKind && isFirstOccurrence;
+  });
   return { candidates, refused, isExplicit: false };
 }
 
@@ -67,18 +68,18 @@ export async function hasChosenEngine(host: HostEnvironment): Promise<boolean> {
  */
 export async function findTargetCandidates(host: HostEnvironment, targetName: string): Promise<EngineCandidateList> {
   if (targetName !== 'docker' && targetName !== 'podman') return toSingleCandidate(await fromContext(host, targetName));
-  const found = await fromVariable(host, targetName);
-  if (found !== null) return toSingleCandidate(found);
+  const candidateOrError = await fromVariable(host, targetName);
+  if (candidateOrError !== null) return toSingleCandidate(candidateOrError);
   return { candidates: defaultSockets(host).filter(({ kind }) => kind === targetName), refused: [], isExplicit: true };
 }
 
 /**
  * Wraps the one address that the user chose.
- * @param found a candidate, or the message that says why the setting is unusable
+ * @param candidateOrError a candidate, or the message that says why the setting is unusable
  */
-function toSingleCandidate(found: EngineCandidate | string): EngineCandidateList {
-  if (typeof found === 'string') return { candidates: [], refused: [found], isExplicit: true };
-  return { candidates: [found], refused: [], isExplicit: true };
+function toSingleCandidate(candidateOrError: EngineCandidate | string): EngineCandidateList {
+  if (typeof candidateOrError === 'string') return { candidates: [], refused: [candidateOrError], isExplicit: true };
+  return { candidates: [candidateOrError], refused: [], isExplicit: true };
 }
 
 /** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if it is unset, and a message if it is invalid. */
@@ -99,7 +100,7 @@ async function fromVariable(
 }
 
 async function fromContext(host: HostEnvironment, name: string): Promise<EngineCandidate | string> {
-  const context = (await readDockerContexts(host)).find((one) => one.name === name);
+  const context = (await readDockerContexts(host)).find((other) => other.name === name);
   if (context?.url === undefined) return `Docker context ${name}: has no endpoint`;
   return fromUrl(context.url, `Docker context ${name}`, { kind: 'docker', targetName: name }, context);
 }

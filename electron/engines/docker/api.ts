@@ -7,6 +7,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from './address.ts';
 import { EngineHttpError, EngineTimeoutError, toEngineError } from './errors.ts';
 
+/** dockerode's HTTP layer. Its method `dial` sends one request. */
 type Modem = Docker['modem'];
 type DialOptions = Parameters<Modem['dial']>[0];
 
@@ -48,7 +49,7 @@ export interface DockerServiceSettings {
 const agentOptions = { keepAlive: true, maxFreeSockets: 8, scheduling: 'lifo' } as const;
 
 /** Without a server name, Node checks whether the host is an IPv6 address, which takes 6 ms in a new process. */
-const plainOptions = { ...agentOptions, servername: '' };
+const nonTlsAgentOptions = { ...agentOptions, servername: '' };
 
 /** Whether the response is returned as a stream, or the connection itself is taken over. */
 interface CallKind {
@@ -72,14 +73,14 @@ export class DockerApi {
     const { skipVerify, ...certificates } = tls ?? {};
     this.#agent = tls
       ? new TlsAgent({ ...agentOptions, ...certificates, rejectUnauthorized: skipVerify !== true })
-      : new Agent(plainOptions);
+      : new Agent(nonTlsAgentOptions);
     hideFromInspect(this.#agent);
   }
 
   /**
    * Runs a dockerode call with `options` applied. Some dockerode calls take no signal, and each accepts only Docker's
-   * own status codes, so `use` gets a client whose modem routes requests through this class.
-   * dockerode's types describe a recent Docker: an empty list or map can also be null, and a response with a status in
+   * own status codes. `use` therefore gets a client that routes its requests through this class.
+   * Do not fully trust dockerode's result types: an empty list or map can be null, and a response with a status in
    * `accept` has none of the fields.
    */
   async withClient<T>(options: DockerCallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
@@ -148,22 +149,22 @@ export class DockerApi {
     const timeoutMs = (call.timeout ?? 30_000) * (this.service.timeoutFactor ?? 1);
     // Loading dockerode can be slow on a busy machine, so it happens before the timer starts.
     const modem = await (this.#modem ??= openModem(this.address, this.#agent));
-    if (signal?.aborted === true) throw cancelled();
+    if (signal?.aborted === true) throw createCancelledError();
     const abort = new AbortController();
     hideFromInspect(abort.signal);
     // An aborted request fails with a generic error, so the real reason is recorded here.
     let abortReason: LabError | null = null;
-    const stop = (error: LabError) => {
+    const abortWith = (error: LabError) => {
       abortReason = error;
       abort.abort();
     };
-    const cancel = () => stop(cancelled());
-    const timer = setTimeout(() => stop(new EngineTimeoutError(call.what, timeoutMs)), timeoutMs);
+    const cancel = () => abortWith(createCancelledError());
+    const timer = setTimeout(() => abortWith(new EngineTimeoutError(call.what, timeoutMs)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       return await new Promise((resolve, reject) => {
         const done = (error: Error | null, response: unknown) => (error === null ? resolve(response) : reject(error));
-        modem.dial({ ...this.#request(call), ...kind, abortSignal: abort.signal }, done);
+        modem.dial({ ...this.#toDialOptions(call), ...kind, abortSignal: abort.signal }, done);
       });
     } catch (error) {
       throw toEngineError(abortReason ?? toHttpError(error), call.what, call.subnet);
@@ -173,7 +174,7 @@ export class DockerApi {
     }
   }
 
-  #request({ method, path, query, body, file, accept = [] }: DockerRequest): DialOptions {
+  #toDialOptions({ method, path, query, body, file, accept = [] }: DockerRequest): DialOptions {
     // Some calls have a version in their path, e.g. those of Podman's own API.
     const { version } = this.service;
     const versioned = version === undefined || /^\/v\d/.test(path) ? path : `/v${version}${path}`;
@@ -197,8 +198,9 @@ function canRetry({ method }: DockerRequest, error: unknown): boolean {
 }
 
 /**
- * Converts a dockerode request so that its options go either in the query or in the body. dockerode would send those of
- * a POST in both, and a URL is limited in length.
+ * Converts a dockerode request so that its options go either in the query or in the body. dockerode would send the
+ * options of a POST in both, and a URL is limited in length. It ends a path with `?` if the call has a query. The
+ * `create` calls take only `name` in the query.
  */
 function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<DockerRequest, 'what'> {
   const call = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
@@ -247,6 +249,6 @@ function toHttpError(error: unknown): unknown {
   return new EngineHttpError(error.statusCode, error.message.replace(/^\(HTTP code \d+\) unexpected - /, ''));
 }
 
-function cancelled(): LabError {
+function createCancelledError(): LabError {
   return new LabError('cancelled', 'Cancelled.');
 }

@@ -13,9 +13,12 @@ const formatCommand = (cli: string, args: readonly string[]): string => `${cli} 
  * Creates the formatter for the `docker` or `podman` shell commands that are equivalent to Quorate's API calls. They
  * are shown to users and written into exported scripts.
  * @param cli the command with its options, e.g. `docker --context far`
- * @param lacks the engine's unsupported features. Resource limits that it cannot set are left out
+ * @param unsupportedFeatures used to leave out resource limits that the engine cannot set
  */
-export function createDockerCommandLines(cli: string, lacks: readonly UnsupportedFeature[] = []): ScriptCommandLines {
+export function createDockerCommandLines(
+  cli: string,
+  unsupportedFeatures: readonly UnsupportedFeature[] = [],
+): ScriptCommandLines {
   const line = (...args: readonly string[]) => formatCommand(cli, args);
   return {
     actions: {
@@ -30,7 +33,7 @@ export function createDockerCommandLines(cli: string, lacks: readonly Unsupporte
     },
     findImage: (tag) => line('image', 'inspect', tag),
     createNetwork: (network) => networkLine(cli, network),
-    createNode: (node) => createLines(cli, node, lacks),
+    createNode: (node) => createNodeLines(cli, node, unsupportedFeatures),
     copyFile: (from, to, path) =>
       `${line('cp', `${from}:${path}`, '-')} | ${line('cp', '-', `${to}:${path.slice(0, path.lastIndexOf('/') + 1)}`)}`,
     removeNode: (node, keepVolumes) => line('rm', '--force', ...(keepVolumes ? [] : ['--volumes']), node),
@@ -73,12 +76,17 @@ function networkLine(cli: string, network: NetworkSpec): string {
  * Formats the commands that create a node and its volumes. Docker before 25 accepts only one network at creation, so
  * each further network needs its own command.
  */
-function createLines(cli: string, node: NodeSpec, lacks: readonly UnsupportedFeature[]): readonly string[] {
-  const isSupported = (ability: EngineAbility) => !lacks.some(({ abilities }) => abilities.includes(ability));
-  const [first, ...more] = node.networks;
+function createNodeLines(
+  cli: string,
+  node: NodeSpec,
+  unsupportedFeatures: readonly UnsupportedFeature[],
+): readonly string[] {
+  const isSupported = (ability: EngineAbility) =>
+    !unsupportedFeatures.some(({ abilities }) => abilities.includes(ability));
+  const [firstNetwork, ...otherNetworks] = node.networks;
   const volumes = node.volumes ?? [];
   const ownerLabels = toLabelArgs({ [labelKeys.lab]: node.lab, [labelKeys.node]: node.node });
-  const create = formatCommand(cli, [
+  const createContainerLine = formatCommand(cli, [
     'create',
     '--init',
     '--name',
@@ -86,7 +94,7 @@ function createLines(cli: string, node: NodeSpec, lacks: readonly UnsupportedFea
     '--hostname',
     node.hostname ?? node.node,
     ...Object.entries(node.hosts ?? {}).flatMap(([name, address]) => ['--add-host', `${name}:${address}`]),
-    ...(first === undefined ? [] : ['--network', first.name, '--ip', first.address]),
+    ...(firstNetwork === undefined ? [] : ['--network', firstNetwork.name, '--ip', firstNetwork.address]),
     ...buildCapabilityArgs(node.needs, cli),
     ...Object.entries(buildNetworkSysctls(node, cli)).flatMap(([name, value]) => ['--sysctl', `${name}=${value}`]),
     ...volumes.flatMap(({ name, path }) => ['--mount', `type=volume,source=${name},target=${path}`]),
@@ -100,17 +108,23 @@ function createLines(cli: string, node: NodeSpec, lacks: readonly UnsupportedFea
     ...toLabelArgs(node.labels),
     node.snapshot === undefined ? node.image : getSavedImageTag({ lab: node.lab, name: node.snapshot }, node.node),
   ]);
-  return [
-    ...(node.takesOver === true
+  // A node that takes over from its previous container reuses the existing volumes.
+  const createVolumeLines =
+    node.takesOver === true
       ? []
-      : volumes.map(({ name }) => formatCommand(cli, ['volume', 'create', ...ownerLabels, name]))),
-    ...(node.snapshot === undefined
+      : volumes.map(({ name }) => formatCommand(cli, ['volume', 'create', ...ownerLabels, name]));
+  const { snapshot } = node;
+  const restoreVolumeLines =
+    snapshot === undefined
       ? []
       : volumes.map(({ name }) =>
-          copyVolumeLine(cli, getSavedVolumeName(name, { lab: node.lab, name: node.snapshot ?? '' }), name, node.image),
-        )),
-    create,
-    ...more.map((network) =>
+          copyVolumeLine(cli, getSavedVolumeName(name, { lab: node.lab, name: snapshot }), name, node.image),
+        );
+  return [
+    ...createVolumeLines,
+    ...restoreVolumeLines,
+    createContainerLine,
+    ...otherNetworks.map((network) =>
       formatCommand(cli, ['network', 'connect', '--ip', network.address, network.name, node.name]),
     ),
   ];

@@ -121,6 +121,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     nodes: {
       create: async (spec, signal) => {
         assertSupported(...spec.needs);
+        // A limit of 0 means unlimited.
         const supportedSettings = {
           memoryMiB: isSupported('memory-limit') ? spec.memoryMiB : 0,
           pids: isSupported('process-limit') ? spec.pids : 0,
@@ -151,13 +152,13 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       save: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
       list: (lab, listOptions) => listSnapshots(api, lab, listOptions),
       remove: (snapshot) => removeSnapshot(api, kind, snapshot),
-      markOperation: (snapshot, work) => markSnapshotOperation(api, snapshot, work),
+      markOperation: (snapshot, operation) => markSnapshotOperation(api, snapshot, operation),
     },
 
     exec: (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
-    // For a remote engine the network is the bottleneck, so this method would be no faster.
+    // For a remote engine the network is the bottleneck, so this method would be no faster than a command in the node.
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
     copyFrom: async (id, path) => requireWholeFile(await copyEndFrom(api, id, path, maxWholeFileBytes), path),
     copyEndFrom: (id, path, maxBytes) => copyEndFrom(api, id, path, maxBytes),

@@ -17,7 +17,7 @@ interface EventLine {
  * Maps the engine's event actions to those of `EngineEvent`. Podman reports `remove` and `died` for `destroy` and
  * `die`.
  */
-const actions: Readonly<Record<string, string>> = {
+const actionsByEngineAction: Readonly<Record<string, string>> = {
   create: 'create',
   start: 'start',
   die: 'die',
@@ -107,7 +107,7 @@ async function followEvents(
     path: '/events',
     // A label filter would drop all network events. Filtering by action excludes exec events, which every command
     // causes.
-    query: { filters: { type: ['container', 'network'], event: Object.keys(actions) } },
+    query: { filters: { type: ['container', 'network'], event: Object.keys(actionsByEngineAction) } },
     what: 'follow events',
     signal,
   });
@@ -140,12 +140,12 @@ async function followEvents(
 async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<EngineEvent | null> {
   const id = line.Actor?.ID ?? '';
   const attributes = line.Actor?.Attributes ?? {};
-  const action = actions[line.Action ?? ''];
+  const action = actionsByEngineAction[line.Action ?? ''];
   if (action === undefined || id === '') return null;
   const at = line.timeNano === undefined ? (line.time ?? 0) * 1000 : Math.floor(line.timeNano / 1e6);
   if (line.Type === 'network') {
     if (action === 'connect' || action === 'disconnect') {
-      // Docker has the node in an attribute, Podman has it as the id.
+      // Docker reports the node's id in an attribute, and Podman as the id of the event.
       const node = await lookup.node(attributes['container'] ?? id);
       return node && { at, kind: 'node', action, ...node, exitCode: null };
     }
@@ -153,7 +153,8 @@ async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<Engin
     const lab = await lookup.network(name, action === 'destroy');
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
-  // An event of a sidecar that applies link faults means that the faults of its lab may have changed.
+  // An event of a sidecar that applies link faults means that the faults of its lab may have changed. `kill` and `stop`
+  // are skipped, because the sidecar's exit has its own event.
   const faultLab = attributes[labelKeys.links] === undefined ? undefined : attributes[labelKeys.sidecarOf];
   if (faultLab !== undefined && action !== 'kill' && action !== 'stop')
     return { at, kind: 'network', action: 'links', lab: faultLab, name: attributes['name'] ?? '', id, exitCode: null };
@@ -175,8 +176,8 @@ class LabLookupCache {
 
   constructor(private readonly api: DockerApi) {}
 
-  addNode(id: string, lab: string, name: string, gone: boolean): void {
-    if (gone) this.nodes.delete(id);
+  addNode(id: string, lab: string, name: string, isDestroyed: boolean): void {
+    if (isDestroyed) this.nodes.delete(id);
     else this.nodes.set(id, { lab, name, id });
   }
 
@@ -184,7 +185,7 @@ class LabLookupCache {
     const cached = this.nodes.get(id);
     if (cached !== undefined || id === '') return cached ?? null;
     const node = await inspectNode(this.api, id).catch(() => null);
-    if (node !== null) this.addNode(node.id, node.lab, node.node, false);
+    if (node !== null) this.addNode(node.id, node.lab, node.node, /* isDestroyed */ false);
     return this.nodes.get(id) ?? null;
   }
 
@@ -192,10 +193,10 @@ class LabLookupCache {
     for (const network of await listNetworks(this.api)) this.networks.set(network.name, network.lab);
   }
 
-  async network(name: string, gone: boolean): Promise<string | null> {
-    if (!this.networks.has(name) && !gone) await this.addNetworks().catch(() => undefined);
+  async network(name: string, isDestroyed: boolean): Promise<string | null> {
+    if (!this.networks.has(name) && !isDestroyed) await this.addNetworks().catch(() => undefined);
     const lab = this.networks.get(name) ?? null;
-    if (gone) this.networks.delete(name);
+    if (isDestroyed) this.networks.delete(name);
     return lab;
   }
 }

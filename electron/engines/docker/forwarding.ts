@@ -32,13 +32,13 @@ const thisMachine: PacketFilter = {
   usesNftables: async () => (await run('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
 };
 
-/** Rules that accept traffic between all Podman bridges, and traffic that leaves them. */
+/** Match the rules that accept traffic between all Podman bridges, and traffic that leaves them. */
 const acceptsBetween = /^(-i podman\+ )?(-o podman\+ )?-j ACCEPT$/m;
 const acceptsOut = /^(-i podman\+ )?-j ACCEPT$/m;
 
 /**
- * Collects the rules of a chain and of the chains that it jumps to unconditionally, such as DOCKER-USER, without chain
- * names and comments.
+ * Collects the rules of a chain and of the chains that it jumps to unconditionally, such as DOCKER-USER. Chain names
+ * and comments are stripped, so `-A FORWARD -i podman+ -j ACCEPT` becomes `-i podman+ -j ACCEPT`.
  */
 function collectChainRules(allRules: string, chain: string): string {
   const start = `-A ${chain} `;
@@ -48,16 +48,15 @@ function collectChainRules(allRules: string, chain: string): string {
   );
   // The recursion terminates because iptables rejects loops of jumps.
   const jumpedTo = rules.flatMap((rule) => /^-j (\S+)$/.exec(rule)?.[1] ?? []);
-  return [...rules, ...jumpedTo.map((next) => collectChainRules(allRules, next))].join('\n');
+  return [...rules, ...jumpedTo.map((targetChain) => collectChainRules(allRules, targetChain))].join('\n');
 }
 
 /**
  * Detects whether this machine's firewall drops the traffic of Podman nodes. Docker sets the policy of the FORWARD
- * chain to DROP, which affects rootful Podman in two ways; rootless Podman has its bridges in a separate network
- * namespace.
- * - With iptables, netavark adds rules that accept the traffic of its networks, but not of internal ones: the underlay
- *   of OVN labs, and the only network of LXD labs. If iptables also filters bridged packets, these networks do not
- *   work.
+ * chain to DROP. Rootless Podman is not affected, because its bridges are in a separate network namespace. For rootful
+ * Podman, the effect depends on how netavark (Podman's network backend) stores its rules.
+ * - With iptables, netavark accepts the traffic of its networks, but not of internal ones: the underlay of OVN labs,
+ *   and the only network of LXD labs. If iptables also filters bridged packets, these networks do not work.
  * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. Packets that it accepts are still dropped by
  *   FORWARD, so nodes cannot reach external networks either (github.com/containers/netavark issue 977).
  * @returns at most one entry, which has no abilities and no fix if the rules could not be read
@@ -74,20 +73,20 @@ export async function detectForwardingProblems(
     return [{ abilities: [], message, why: 'Only root can read its rules.', fix: '' }];
   }
   if (!/^-P FORWARD DROP$/m.test(allRules)) return [];
-  const chain = collectChainRules(allRules, 'FORWARD');
-  const isCutOff = usesNftables && !acceptsOut.test(chain);
-  const dropsBetween = filtersBridges && !acceptsBetween.test(chain);
-  if (!isCutOff && !dropsBetween) return [];
+  const forwardRules = collectChainRules(allRules, 'FORWARD');
+  const dropsOutgoing = usesNftables && !acceptsOut.test(forwardRules);
+  const dropsBetweenNodes = filtersBridges && !acceptsBetween.test(forwardRules);
+  if (!dropsOutgoing && !dropsBetweenNodes) return [];
   const policy = 'Docker sets the policy of the FORWARD chain to DROP, which also affects Podman.';
   const sudo = userInfo().uid === 0 ? '' : 'sudo ';
-  const accept = (rule: string) => `${sudo}iptables -I FORWARD ${rule} -j ACCEPT`;
-  if (isCutOff)
+  const formatAcceptCommand = (rule: string) => `${sudo}iptables -I FORWARD ${rule} -j ACCEPT`;
+  if (dropsOutgoing)
     return [
       {
-        abilities: dropsBetween ? ['downloads', 'traffic', 'internal-traffic'] : ['downloads'],
+        abilities: dropsBetweenNodes ? ['downloads', 'traffic', 'internal-traffic'] : ['downloads'],
         message: 'The packet filter of this machine drops traffic of Podman nodes.',
-        why: `${policy} Nodes cannot reach ${dropsBetween ? 'each other, or ' : ''}other networks, e.g. to download packages or images.`,
-        fix: `${accept('-i podman+')} && ${accept('-o podman+ -m conntrack --ctstate RELATED,ESTABLISHED')}`,
+        why: `${policy} Nodes cannot reach ${dropsBetweenNodes ? 'each other, or ' : ''}other networks, e.g. to download packages or images.`,
+        fix: `${formatAcceptCommand('-i podman+')} && ${formatAcceptCommand('-o podman+ -m conntrack --ctstate RELATED,ESTABLISHED')}`,
       },
     ];
   return [
@@ -95,7 +94,7 @@ export async function detectForwardingProblems(
       abilities: ['internal-traffic'],
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
       why: `${policy} Tunnels between nodes carry no traffic, and in some clusters no second node can join.`,
-      fix: accept('-i podman+ -o podman+'),
+      fix: formatAcceptCommand('-i podman+ -o podman+'),
     },
   ];
 }

@@ -81,36 +81,36 @@ export async function readEngineFacts(
   });
   const apiVersion = chooseVersion(version);
   const path = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
-  const podman = (version.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
+  const isPodman = (version.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
   const call = { method: 'GET', what: 'read its properties', timeout: 6000 } as const;
   const [info, podmanInfo] = await Promise.all([
     api.json<InfoResponse>({ ...call, path }),
-    podman ? api.json<PodmanInfoResponse>({ ...call, path: '/v4.0.0/libpod/info', accept: [404] }) : null,
+    isPodman ? api.json<PodmanInfoResponse>({ ...call, path: '/v4.0.0/libpod/info', accept: [404] }) : null,
   ]);
   const hasSecurityOption = (name: string) =>
     (info.SecurityOptions ?? []).some((option) => option.split(',')[0] === `name=${name}`);
   const rootless = hasSecurityOption('rootless') || info.Rootless === true;
-  const affectsNodes = isLocal && process.platform === 'linux';
-  const title = podman ? 'Podman' : 'Docker';
-  const tun = affectsNodes && rootless ? await findTunProblem() : null;
+  const isOnThisLinuxMachine = isLocal && process.platform === 'linux';
+  const title = isPodman ? 'Podman' : 'Docker';
+  const tunProblem = isOnThisLinuxMachine && rootless ? await findTunProblem() : null;
   // A local socket can also lead into a virtual machine or a container, which has its own firewall and SELinux policy.
   // Matching host names rule that out.
-  const sharesRules = affectsNodes && info.Name === hostname();
+  const sharesHostPolicies = isOnThisLinuxMachine && info.Name === hostname();
   const lacks = [
-    ...(sharesRules && podman && !rootless ? await detectForwardingProblems() : []),
-    ...(sharesRules && hasSecurityOption('selinux') ? await detectSelinuxProblems() : []),
-    ...(sharesRules ? await detectIpv6Problems() : []),
+    ...(sharesHostPolicies && isPodman && !rootless ? await detectForwardingProblems() : []),
+    ...(sharesHostPolicies && hasSecurityOption('selinux') ? await detectSelinuxProblems() : []),
+    ...(sharesHostPolicies ? await detectIpv6Problems() : []),
     ...listUnsupportedFeatures({
       title,
       rootless,
-      tun,
+      tun: tunProblem,
       ...(podmanInfo === null ? readDockerSetup(info) : readPodmanSetup(podmanInfo, rootless)),
     }),
   ];
-  const identity = podman ? `podman ${info.Name} ${info.DockerRootDir}` : `docker ${info.ID}`;
+  const identity = isPodman ? `podman ${info.Name} ${info.DockerRootDir}` : `docker ${info.ID}`;
   const health: EngineHealth = {
     state: 'ready',
-    engine: podman ? 'podman' : 'docker',
+    engine: isPodman ? 'podman' : 'docker',
     version: version.Version,
     apiVersion: version.ApiVersion,
     cores: info.NCPU,
@@ -145,24 +145,26 @@ const readPodmanSetup = ({ host }: PodmanInfoResponse, rootless: boolean): Engin
  * (Engine API, "Versioning").
  */
 function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionResponse): string | undefined {
-  const minor = (version: string | undefined) => Number(/^1\.(\d+)$/.exec(version ?? '')?.[1]);
-  if (Number.isNaN(minor(newest))) return undefined;
-  if (minor(newest) <= minor(newestKnownApiVersion)) return newest;
-  return minor(oldest) > minor(newestKnownApiVersion) ? oldest : newestKnownApiVersion;
+  const parseMinor = (version: string | undefined) => Number(/^1\.(\d+)$/.exec(version ?? '')?.[1]);
+  if (Number.isNaN(parseMinor(newest))) return undefined;
+  if (parseMinor(newest) <= parseMinor(newestKnownApiVersion)) return newest;
+  return parseMinor(oldest) > parseMinor(newestKnownApiVersion) ? oldest : newestKnownApiVersion;
 }
 
 /**
  * Detects whether SELinux prevents containers from opening devices, which it does even for devices that the engine
  * grants. Nodes with Open vSwitch need `/dev/net/tun`.
- * @param read reads a file in `/sys/fs/selinux`, or returns null if it is missing. `enforce` is `0` if denials are only
- *   logged, and a boolean has the format `CURRENT PENDING`
+ * @param read reads a file in `/sys/fs/selinux`, or returns null if it is missing
  */
 export async function detectSelinuxProblems(
   read: (file: string) => Promise<string | null> = (file) =>
     readFile(`/sys/fs/selinux/${file}`, 'utf8').catch(() => null),
 ): Promise<readonly UnsupportedFeature[]> {
   const [enforce, allowed] = await Promise.all([read('enforce'), read(`booleans/${selinuxSetting}`)]);
-  if (enforce?.startsWith('0') === true || allowed?.startsWith('0') !== true) return [];
+  const onlyLogsDenials = enforce?.startsWith('0') === true;
+  // The file of a boolean has the format `CURRENT PENDING`, e.g. `0 0`.
+  const forbidsDevices = allowed?.startsWith('0') === true;
+  if (onlyLogsDenials || !forbidsDevices) return [];
   return [
     {
       abilities: ['tun'],

@@ -18,7 +18,7 @@ interface ProgressLine {
 }
 
 /** How many of the last log lines are included in the error when a build fails. */
-const logLines = 40;
+const maxLogLines = 40;
 
 /** Checks whether the Docker or Podman engine has an image with this tag. */
 export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
@@ -82,7 +82,7 @@ export async function buildImage(
   const log: string[] = [];
   const recordLine = (line: string) => {
     log.push(line);
-    if (log.length > logLines) log.shift();
+    if (log.length > maxLogLines) log.shift();
     onLine(line);
   };
   try {
@@ -97,7 +97,7 @@ export async function buildImage(
     await readProgress(stream, signal, (line) => {
       // The engine colours the stderr of a build step red.
       const text = stripVTControlCharacters(line.stream ?? '');
-      for (const each of text.split('\n')) if (each.trim() !== '') recordLine(each.trimEnd());
+      for (const outputLine of text.split('\n')) if (outputLine.trim() !== '') recordLine(outputLine.trimEnd());
     });
   } catch (error) {
     if (!(error instanceof LabError) || error.code === 'cancelled' || error.code === 'engine/unreachable') throw error;
@@ -142,30 +142,27 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
     api.withClient({ what: 'list containers' }, (docker) => docker.listContainers({ all: true })),
   ]);
   const stripDigestPrefix = (id: string) => id.replace(/^sha256:/, '');
+  // Turns `localhost/quorate/ovn:3f2a` into `quorate/ovn:3f2a`, and any foreign tag into ''.
   const toQuorateTag = (tag: string | undefined) =>
     /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? '';
-  const snapshots = images.flatMap(({ RepoTags: tags, Labels: labels }) =>
-    labels?.[labelKeys.snapshot] === undefined || (tags ?? []).length === 0
-      ? []
-      : [
-          {
-            of: toQuorateTag(labels[labelKeys.image]),
-            name: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotOf]}`,
-          },
-        ],
-  );
+  const isSavedDisk = ({ RepoTags: tags, Labels: labels }: ImageInfo) =>
+    labels?.[labelKeys.snapshot] !== undefined && (tags ?? []).length > 0;
+  const snapshots = images.filter(isSavedDisk).map(({ Labels: labels }) => ({
+    baseTag: toQuorateTag(labels[labelKeys.image]),
+    name: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotOf]}`,
+  }));
   return images
     .flatMap(({ Id: id, RepoTags: tags }) => {
       const quorateTags = (tags ?? []).map(toQuorateTag).filter((tag) => tag !== '');
       return quorateTags.map((tag) => {
         // A restored node runs on its saved disk, whose layers build on the original node image.
         const users = containers.filter(
-          ({ ImageID: of, Labels: labels }) =>
-            stripDigestPrefix(of) === stripDigestPrefix(id) || toQuorateTag(labels?.[labelKeys.image]) === tag,
+          ({ ImageID: imageId, Labels: labels }) =>
+            stripDigestPrefix(imageId) === stripDigestPrefix(id) || toQuorateTag(labels?.[labelKeys.image]) === tag,
         );
-        const names = users.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
-        const saved = snapshots.filter(({ of }) => of === tag).map(({ name }) => name);
-        return { tag, usedBy: [...new Set([...names, ...saved])].toSorted() };
+        const containerNames = users.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
+        const snapshotNames = snapshots.filter(({ baseTag }) => baseTag === tag).map(({ name }) => name);
+        return { tag, usedBy: [...new Set([...containerNames, ...snapshotNames])].toSorted() };
       });
     })
     .toSorted((a, b) => a.tag.localeCompare(b.tag, 'en'));
@@ -209,7 +206,8 @@ function handleLine(text: string, onLine: (line: ProgressLine) => void): void {
   onLine(line);
 }
 
+/** Splits `debian:trixie` into name and version. A colon before the last slash belongs to a registry's port. */
 function splitTag(tag: string): readonly [string, string] {
-  const at = tag.lastIndexOf(':');
-  return at > tag.lastIndexOf('/') ? [tag.slice(0, at), tag.slice(at + 1)] : [tag, 'latest'];
+  const colonIndex = tag.lastIndexOf(':');
+  return colonIndex > tag.lastIndexOf('/') ? [tag.slice(0, colonIndex), tag.slice(colonIndex + 1)] : [tag, 'latest'];
 }

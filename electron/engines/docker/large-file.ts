@@ -24,7 +24,8 @@ export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile,
       yield chunk;
     }
     if (remainingBytes !== 0) throw new Error('The file has another size than was announced.');
-    yield Buffer.alloc(((blockBytes - (metadata.size % blockBytes)) % blockBytes) + 2 * blockBytes);
+    const paddingBytes = (blockBytes - (metadata.size % blockBytes)) % blockBytes;
+    yield Buffer.alloc(paddingBytes + 2 * blockBytes);
   }
   const archive = new UnbufferedStream(chunks());
   const call = { method: 'PUT', path: `/containers/${id}/archive`, query: { path: dir }, file: archive, signal };

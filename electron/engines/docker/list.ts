@@ -33,11 +33,11 @@ export async function listDockerResources(api: DockerApi, engine: string, lab?: 
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);
-    const held = (await readSidecarFaults(api, sidecars, nodes)).map(({ sidecar, links }) => ({
+    const storedFaults = (await readSidecarFaults(api, sidecars, nodes)).map(({ sidecar, links }) => ({
       lab: sidecar.lab,
       links,
     }));
-    return { nodes, networks: addLinksToNetworks({ networks, nodes }, held), missing: [] };
+    return { nodes, networks: addLinksToNetworks({ networks, nodes }, storedFaults), missing: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], missing: [`${engine}: ${error.message}`] };
@@ -50,7 +50,7 @@ export async function listNodes(api: DockerApi, lab?: string): Promise<readonly 
   const listed = await api.withClient({ what: 'list nodes' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
-  const nodes = await Promise.all(listed.map((one) => inspectListed(api, one)));
+  const nodes = await Promise.all(listed.map((container) => inspectListed(api, container)));
   return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
 }
 
@@ -85,8 +85,8 @@ export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode
 }
 
 /**
- * Converts a container into a node. Returns null if its `lab` label is missing, or empty as on a container that
- * somebody started by hand from a snapshot's image.
+ * Converts a container into a node. Returns null if its `lab` label is missing or empty. The label is empty on a
+ * container that somebody started by hand from a snapshot's image.
  */
 function readNode(container: InspectedContainer): FoundNode | null {
   const labels = container.Config.Labels ?? {};
@@ -102,7 +102,11 @@ function readNode(container: InspectedContainer): FoundNode | null {
   const macs = networks.flatMap(([network, endpoint]) =>
     endpoint?.MacAddress ? [[network, endpoint.MacAddress] as const] : [],
   );
-  const since = { created: container.Created, running: container.State.StartedAt, stopped: container.State.FinishedAt };
+  const timeByState = {
+    created: container.Created,
+    running: container.State.StartedAt,
+    stopped: container.State.FinishedAt,
+  };
   return {
     id: container.Id,
     name,
@@ -111,7 +115,7 @@ function readNode(container: InspectedContainer): FoundNode | null {
     state,
     since:
       containerState === 'created' || containerState === 'running' || containerState === 'stopped'
-        ? parseTime(since[containerState])
+        ? parseTime(timeByState[containerState])
         : null,
     exitCode: containerState === 'stopped' ? container.State.ExitCode : null,
     createdAt: parseTime(container.Created) ?? 0,
@@ -121,8 +125,8 @@ function readNode(container: InspectedContainer): FoundNode | null {
       .filter(([network]) => network !== 'none')
       .map(([network, endpoint]) => ({
         network,
-        // A stopped node has no current address. Docker still reports the static one. Podman does not, so it is read
-        // from the label.
+        // A stopped node has no current address. Docker still reports the static address. Podman does not, so then the
+        // node's label is used.
         address: endpoint?.IPAMConfig?.IPv4Address || endpoint?.IPAddress || addresses[network] || '',
       }))
       .sort((a, b) => compareNames(a.network, b.network)),

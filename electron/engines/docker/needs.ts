@@ -10,9 +10,9 @@ interface Grant {
   /** Which part of `/proc` is writable: the settings of the node's own network, or all of it. */
   readonly proc?: 'network' | 'all';
   /**
-   * Runs without an AppArmor profile. The engines' default profile has `deny @{PROC}/sys/[^k]** w`, which contradicts
-   * `proc`, and `deny mount` (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if
-   * the kernel does not use AppArmor.
+   * Runs without an AppArmor profile. The engines' default profile forbids mounts and most writes to /proc/sys
+   * (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if the kernel does not use
+   * AppArmor.
    */
   readonly disablesAppArmor?: true;
   /** Runs without a seccomp filter. */
@@ -92,8 +92,9 @@ export function buildCapabilityConfig(needs: readonly NodeCapability[], kind: 'd
  */
 export function buildCapabilityArgs(needs: readonly NodeCapability[], cli: string): readonly string[] {
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
-  const paths = cli === 'podman' ? buildPodmanMaskOptions(proc) : proc === undefined ? [] : ['systempaths=unconfined'];
-  const security = [...unconfined, ...paths];
+  const dockerPathOptions = proc === undefined ? [] : ['systempaths=unconfined'];
+  const pathOptions = cli === 'podman' ? buildPodmanMaskOptions(proc) : dockerPathOptions;
+  const security = [...unconfined, ...pathOptions];
   return [
     ...['--cap-drop', 'ALL'],
     ...capabilities.flatMap((name) => ['--cap-add', name]),
@@ -144,6 +145,7 @@ function mergeGrants(needs: readonly NodeCapability[]) {
     capabilities: selected.flatMap(({ capabilities }) => capabilities),
     devices: selected.flatMap(({ device }) => device ?? []),
     rules: selected.flatMap(({ rules }) => rules ?? []),
+    // The widest access wins.
     proc: selected.some(({ proc }) => proc === 'all') ? ('all' as const) : selected.find(({ proc }) => proc)?.proc,
     withoutFilter,
     unconfined: [

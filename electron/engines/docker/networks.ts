@@ -53,19 +53,20 @@ export async function createNetwork(
 
 /**
  * Resolves the race in which two simultaneous calls make Docker 20.10 create two networks with the same name, despite
- * CheckDuplicate. Each caller lists the duplicates, and the one with the higher id removes its own network. The one
- * with the lower id waits for that, and removes its own instead if the other network stays.
+ * CheckDuplicate. The caller whose network has the higher id removes its network and fails. The other caller waits for
+ * that. If the duplicate is still there at the deadline, the waiting caller removes its own network instead.
  * @throws LabError 'engine/conflict'
  */
 async function removeIfDuplicate(api: DockerApi, { id, lab, name }: FoundNetwork): Promise<void> {
   const deadlineAt = Date.now() + duplicateTimeoutMs;
   for (;;) {
-    const duplicates = (await listNetworks(api, lab)).filter((one) => one.name === name && one.id !== id);
+    const duplicates = (await listNetworks(api, lab)).filter((other) => other.name === name && other.id !== id);
     if (duplicates.length === 0) return;
-    if (duplicates.some((duplicate) => duplicate.id < id) || Date.now() > deadlineAt) break;
+    const hasLostRace = duplicates.some((duplicate) => duplicate.id < id);
+    if (hasLostRace || Date.now() > deadlineAt) break;
     await setTimeout(retryDelayMs);
   }
-  await remove(api, id);
+  await removeByNameOrId(api, id);
   throw new LabError('engine/conflict', `Another network named ${name} was created at the same time.`);
 }
 
@@ -93,17 +94,17 @@ export async function retryWhileErrorMatches<T>(
 /** Removes a network. @throws LabError 'engine/conflict' while nodes are attached to it */
 export async function removeNetwork(api: DockerApi, name: string): Promise<void> {
   try {
-    await remove(api, name);
+    await removeByNameOrId(api, name);
   } catch (error) {
     if (!hasDetail(error, /ambiguous/i)) throw error;
     // There are two networks with this name, because the process that created the duplicate was killed before it could
     // remove it.
     const duplicates = (await listNetworks(api)).filter((network) => network.name === name);
-    await Promise.all(duplicates.map(({ id }) => remove(api, id)));
+    await Promise.all(duplicates.map(({ id }) => removeByNameOrId(api, id)));
   }
 }
 
-async function remove(api: DockerApi, name: string): Promise<void> {
+async function removeByNameOrId(api: DockerApi, name: string): Promise<void> {
   try {
     await api.withClient({ what: `remove the network ${name}`, accept: [404] }, (docker) =>
       docker.getNetwork(encodeURIComponent(name)).remove(),

@@ -21,7 +21,7 @@ import { LabError } from '../../../shared/errors.ts';
  * means unlimited. `/run` is a tmpfs, and so empty at each start, because start scripts trust stale pid files.
  */
 export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCreateOptions {
-  const first = spec.networks[0];
+  const firstNetwork = spec.networks[0];
   const memoryBytes = spec.memoryMiB * 1024 * 1024;
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
   return {
@@ -40,7 +40,7 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
       ...spec.labels,
     },
     HostConfig: {
-      NetworkMode: first?.name ?? 'none',
+      NetworkMode: firstNetwork?.name ?? 'none',
       ...buildCapabilityConfig(spec.needs, kind),
       Sysctls: buildNetworkSysctls(spec, kind),
       Init: true,
@@ -63,7 +63,10 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
       LogConfig: { Type: 'json-file', Config: { 'max-size': '5m' } },
     },
     NetworkingConfig: {
-      EndpointsConfig: first === undefined ? {} : { [first.name]: { IPAMConfig: { IPv4Address: first.address } } },
+      EndpointsConfig:
+        firstNetwork === undefined
+          ? {}
+          : { [firstNetwork.name]: { IPAMConfig: { IPv4Address: firstNetwork.address } } },
     },
   };
 }
@@ -80,7 +83,7 @@ export async function createNode(
   spec: NodeSpec,
   signal: AbortSignal,
 ): Promise<string> {
-  const { made, labels } = await createNodeVolumes(api, spec);
+  const { made: createdVolumes, labels } = await createNodeVolumes(api, spec);
   let id: string | undefined;
   try {
     if (spec.snapshot !== undefined) await fillVolumes(api, spec, signal);
@@ -95,7 +98,7 @@ export async function createNode(
   } catch (error) {
     if (id !== undefined) await removeNode(api, id, { keepVolumes: true });
     // This fails if a cancelled call created the node anyway. The volumes are then removed together with the node.
-    await removeVolumes(api, made).catch(() => undefined);
+    await removeVolumes(api, createdVolumes).catch(() => undefined);
     throw error;
   }
 }
@@ -132,6 +135,7 @@ export async function killDockerNode(api: DockerApi, id: string): Promise<void> 
  * (fs2/freezer.go).
  */
 const cannotFreeze = /unable to freeze|waiting for the cgroup to freeze/i;
+const maxPauseAttempts = 10;
 
 /**
  * Pauses a node. Succeeds if it is already paused. If a node starts processes faster than runc can freeze them, runc
@@ -150,7 +154,7 @@ export async function pauseDockerNode(api: DockerApi, id: string): Promise<void>
       return attempt(retriesLeft - 1);
     }
   };
-  await ensureState(api, id, 'paused', () => attempt(9));
+  await ensureState(api, id, 'paused', () => attempt(maxPauseAttempts - 1));
 }
 
 /** Resumes a paused node. Succeeds if it is already running. @throws LabError 'node/not-running' */
@@ -166,11 +170,11 @@ export async function removeNode(
   id: string,
   { keepVolumes = false }: { readonly keepVolumes?: boolean } = {},
 ): Promise<void> {
-  const names = keepVolumes ? [] : await listNodeVolumes(api, id);
-  const restored = await findRestoredImage(api, id);
+  const volumeNames = keepVolumes ? [] : await listNodeVolumes(api, id);
+  const restoredImageId = await findRestoredImage(api, id);
   await removeContainer(api, id);
-  await removeVolumes(api, names);
-  if (restored !== null) await removeUnusedDisk(api, restored);
+  await removeVolumes(api, volumeNames);
+  if (restoredImageId !== null) await removeUnusedDisk(api, restoredImageId);
 }
 
 /** Returns the id of the snapshot image that a restored node runs on, or null for any other node. */

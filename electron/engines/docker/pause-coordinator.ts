@@ -3,8 +3,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
 /**
- * Durations in milliseconds. `all`: how long a pause waits for execs to start. `unstarted`: after this long, an exec
- * that was created but not started is assumed to be abandoned by its client. `poll`: the polling interval.
+ * The default durations in milliseconds. `startTimeout`: how long a pause waits for execs to start. `abandonedAfter`:
+ * after this long, an exec that was created but not started is assumed to be abandoned by its client. `poll`: the
+ * polling interval.
  */
 const defaultDurationsMs = { all: 30_000, unstarted: 500, poll: 10 };
 
@@ -19,8 +20,8 @@ const inspectOptions = { what: 'pause the node', accept: [404] };
  * (seen with Docker 20.10 and runc 1.1).
  */
 export class PauseCoordinator {
-  readonly #starts = new Set<{ readonly id: string; readonly done: Promise<unknown> }>();
-  readonly #pauses = new Map<string, Promise<void>>();
+  readonly #pendingStarts = new Set<{ readonly id: string; readonly done: Promise<unknown> }>();
+  readonly #pendingPausesByNode = new Map<string, Promise<void>>();
 
   constructor(
     private readonly api: Pick<DockerApi, 'withClient'>,
@@ -29,10 +30,10 @@ export class PauseCoordinator {
 
   /** Calls `start` once no pause of the node is in progress. */
   async start<T>(id: string, start: () => Promise<T>): Promise<T> {
-    while (this.#pauses.has(id)) await Promise.allSettled([this.#pauses.get(id)]);
+    while (this.#pendingPausesByNode.has(id)) await Promise.allSettled([this.#pendingPausesByNode.get(id)]);
     const pendingStart = { id, done: start() };
-    this.#starts.add(pendingStart);
-    return pendingStart.done.finally(() => this.#starts.delete(pendingStart));
+    this.#pendingStarts.add(pendingStart);
+    return pendingStart.done.finally(() => this.#pendingStarts.delete(pendingStart));
   }
 
   /**
@@ -41,27 +42,27 @@ export class PauseCoordinator {
    */
   pause(id: string, pause: () => Promise<void>): Promise<void> {
     const paused =
-      this.#pauses.get(id) ??
+      this.#pendingPausesByNode.get(id) ??
       this.#waitForPendingExecs(id)
         .then(pause)
-        .finally(() => this.#pauses.delete(id));
-    this.#pauses.set(id, paused);
+        .finally(() => this.#pendingPausesByNode.delete(id));
+    this.#pendingPausesByNode.set(id, paused);
     return paused;
   }
 
   async #waitForPendingExecs(id: string): Promise<void> {
-    await Promise.allSettled([...this.#starts].filter((one) => one.id === id).map(({ done }) => done));
+    await Promise.allSettled([...this.#pendingStarts].filter((start) => start.id === id).map(({ done }) => done));
     const deadlineAt = Date.now() + this.limits.all;
-    const started = new Set<string>();
+    const startedExecIds = new Set<string>();
     // The list of execs is read last, to leave other programs as little time as possible to start one before the pause.
     for (;;) {
       const { ExecIDs: execIds } = await this.api.withClient(inspectOptions, (docker) =>
         docker.getContainer(id).inspect(),
       );
-      const others = (execIds ?? []).filter((exec) => !started.has(exec));
-      if (others.length === 0) return;
-      await Promise.all(others.map((exec) => this.#waitForExecStart(exec, deadlineAt)));
-      for (const exec of others) started.add(exec);
+      const newExecIds = (execIds ?? []).filter((exec) => !startedExecIds.has(exec));
+      if (newExecIds.length === 0) return;
+      await Promise.all(newExecIds.map((exec) => this.#waitForExecStart(exec, deadlineAt)));
+      for (const exec of newExecIds) startedExecIds.add(exec);
     }
   }
 
@@ -73,7 +74,8 @@ export class PauseCoordinator {
         ExitCode: code,
         Pid: pid,
       } = await this.api.withClient(inspectOptions, (docker) => docker.getExec(exec).inspect());
-      // The process id of an exec is 0 until runc has started it.
+      // An exec is still starting in two cases: it counts as running but has the process id 0, or it was just created
+      // and has neither started nor exited.
       const isStarting = isRunning === true ? pid === 0 : code === null && Date.now() < abandonedAt;
       if (!isStarting) return;
       await setTimeout(this.limits.poll);

@@ -11,9 +11,9 @@ import { labelKeys } from '../labels.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
 
 /**
- * Snapshots on Docker and Podman. A snapshot consists of an empty volume whose label holds the record and, for each
- * node, an image committed from its container and a copy of each of its volumes. The image is created last, so a node
- * is completely saved if its image exists.
+ * Snapshots on Docker and Podman. A snapshot consists of an empty volume whose label holds the record (Quorate's
+ * description of the snapshot, opaque here) and, for each node, an image committed from its container and a copy of
+ * each of its volumes. The image is created last, so a node is completely saved if its image exists.
  */
 
 /** How long committing a node's disk may take. Most nodes have changed about 0.3 MB. */
@@ -73,15 +73,15 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
   // hand is not taken for a node of that lab.
   const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.image]: image, [labelKeys.lab]: '' };
   const tag = getSavedImageTag(snapshot, node);
-  const at = tag.lastIndexOf(':');
+  const colonIndex = tag.lastIndexOf(':');
   // This call takes no signal: the engine would finish a cancelled commit and leave its image behind.
   await api.json({
     method: 'POST',
     path: '/commit',
     query: {
       container: id,
-      repo: tag.slice(0, at),
-      tag: tag.slice(at + 1),
+      repo: tag.slice(0, colonIndex),
+      tag: tag.slice(colonIndex + 1),
       // The caller has paused all nodes together. Docker also accepts `0` here, Podman only `false`.
       pause: false,
       // One instruction per label: Podman ignores a second label in an instruction.
@@ -108,25 +108,27 @@ export async function listSnapshots(
   const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, !onlyRecords);
   const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.copyOf] !== undefined;
   const sizes = measure && allVolumes.some(isCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
+  // The distinct snapshots. The key only serves to remove duplicates.
   const snapshots = new Map(
     [...allVolumes, ...images].map((part) => [JSON.stringify(readSnapshotId(part)), readSnapshotId(part)]),
   );
   const described = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
-    const partVolumes = allVolumes.filter((volume) => isPart(volume, snapshot));
+    const partVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
     const saved = images
-      .filter((image) => isPart(image, snapshot))
+      .filter((image) => belongsToSnapshot(image, snapshot))
       .map(async (image) => {
         const node = getSavedNodeName(image) ?? '';
-        const data = partVolumes.filter((volume) => isCopy(volume) && volume.Labels?.[labelKeys.node] === node);
-        const bytes = data.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
-        const unmeasured = data.some(({ Name: name }) => !sizes.has(name));
+        const nodeVolumeCopies = partVolumes.filter(
+          (volume) => isCopy(volume) && volume.Labels?.[labelKeys.node] === node,
+        );
+        const bytes = nodeVolumeCopies.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
+        const unmeasured = nodeVolumeCopies.some(({ Name: name }) => !sizes.has(name));
         return { node, bytes: bytes + (await getTopLayerBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
       });
     const record = partVolumes.map(({ Labels: labels }) => labels?.[labelKeys.record]).find((one) => one !== undefined);
-    const marker = partVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab))?.Labels?.[
-      labelKeys.underWay
-    ];
-    const underWay = marker === 'take' || marker === 'restore' ? marker : null;
+    const markerVolume = partVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
+    const operationLabel = markerVolume?.Labels?.[labelKeys.underWay];
+    const underWay = operationLabel === 'take' || operationLabel === 'restore' ? operationLabel : null;
     return { ...snapshot, record: record ?? null, saved: await Promise.all(saved), underWay };
   });
   return Promise.all(described);
@@ -138,15 +140,16 @@ export async function listSnapshots(
  */
 export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
   const { volumes: allVolumes, images } = await listSnapshotParts(api, snapshot.lab);
-  for (const image of images.filter((one) => isPart(one, snapshot))) {
+  for (const image of images.filter((one) => belongsToSnapshot(one, snapshot))) {
     await untagImage(api, kind, getSavedImageTag(snapshot, getSavedNodeName(image) ?? ''), image.Id);
     await removeUnusedDisk(api, image.Id);
     // The parent may be the disk of an already removed snapshot, which existed only because this image depended on it.
     if (image.ParentId) await removeUnusedDisk(api, image.ParentId);
   }
-  const names = allVolumes.filter((volume) => isPart(volume, snapshot)).map(({ Name: name }) => name);
-  const record = getRecordVolumeName(snapshot);
-  for (const name of [...names.filter((one) => one !== record), record]) await removeVolume(api, name);
+  const names = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot)).map(({ Name: name }) => name);
+  const recordVolumeName = getRecordVolumeName(snapshot);
+  for (const name of [...names.filter((one) => one !== recordVolumeName), recordVolumeName])
+    await removeVolume(api, name);
 }
 
 /**
@@ -171,24 +174,24 @@ const readSnapshotId = ({ Labels: labels }: Pick<VolumeInspectInfo, 'Labels'>): 
   name: labels?.[labelKeys.snapshot] ?? '',
 });
 
-function isPart(part: Pick<VolumeInspectInfo, 'Labels'>, { lab, name }: SnapshotId): boolean {
+function belongsToSnapshot(part: Pick<VolumeInspectInfo, 'Labels'>, { lab, name }: SnapshotId): boolean {
   const owner = readSnapshotId(part);
   return owner.lab === lab && owner.name === name;
 }
 
-/** Creates the volume that marks a lab as being saved or restored or, if `work` is null, removes it. */
+/** Creates the volume that marks a lab as being saved or restored or, if `operation` is null, removes it. */
 export async function markSnapshotOperation(
   api: DockerApi,
   snapshot: SnapshotId,
-  work: SnapshotOperation | null,
+  operation: SnapshotOperation | null,
 ): Promise<void> {
   const markerName = getSnapshotMarkerName(snapshot.lab);
   if ((await listLabVolumes(api, snapshot.lab)).includes(markerName)) await removeVolume(api, markerName);
-  if (work === null) return;
+  if (operation === null) return;
   await createVolume(api, markerName, {
     ...buildSnapshotLabels(snapshot),
     [labelKeys.lab]: snapshot.lab,
-    [labelKeys.underWay]: work,
+    [labelKeys.underWay]: operation,
   });
 }
 
@@ -226,7 +229,9 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
     docker.getImage(imageId).inspect(),
   );
   const tags = image.RepoTags ?? [];
-  if (image.Id === undefined || tags.some((tag) => !tag.startsWith(`${inUseRepository}:`))) return;
+  const isGone = image.Id === undefined;
+  const hasOtherTag = tags.some((tag) => !tag.startsWith(`${inUseRepository}:`));
+  if (isGone || hasOtherTag) return;
   const [name = imageId] = tags;
   // 409: another node runs on it, or a later snapshot is based on it.
   await api.withClient({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(name).remove());
@@ -252,14 +257,15 @@ async function untagImage(api: DockerApi, kind: 'docker' | 'podman', tag: string
     await remove();
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
+    // Docker refuses to remove the last tag of an image that is in use, so add another tag first.
     await api.withClient({ what }, (docker) => docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }));
     await remove();
   }
 }
 
 /**
- * Returns the name of the node whose disk an image holds, or null if the image is untagged. Podman prefixes image names
- * with a registry.
+ * Returns the name of the node whose disk an image holds, from a tag like `quorate-snapshot/LAB/NODE:SNAPSHOT`, which
+ * Podman prefixes with a registry. Returns null if the image has no such tag.
  */
 function getSavedNodeName({ RepoTags: tags }: ImageInfo): string | null {
   const named = (tags ?? []).map((tag) => /(?:^|\/)quorate-snapshot\/[^/]+\/([^/:]+):/.exec(tag)?.[1]);

@@ -14,11 +14,11 @@ export function createStaggeredScheduler(gapMs: number): (work: () => Promise<vo
 
 function waitForCompletionOrGap(work: Promise<void>, gapMs: number): Promise<void> {
   return new Promise((resolve) => {
-    const next = () => {
+    const finish = () => {
       clearTimeout(timer);
       resolve();
     };
-    const timer = setTimeout(next, gapMs);
-    work.then(next, next);
+    const timer = setTimeout(finish, gapMs);
+    work.then(finish, finish);
   });
 }

@@ -15,7 +15,7 @@ interface StatsResponse {
   readonly memory_stats?: { readonly usage?: number; readonly stats?: Readonly<Record<string, number>> };
 }
 
-interface Sample {
+interface CpuSample {
   readonly at: number;
   readonly nanos: number;
 }
@@ -25,7 +25,7 @@ interface Sample {
  * the first call, over one second.
  */
 export class ContainerStatsReader {
-  private readonly lastSamples = new Map<string, Sample>();
+  private readonly lastSamples = new Map<string, CpuSample>();
 
   constructor(private readonly api: DockerApi) {}
 
@@ -34,16 +34,16 @@ export class ContainerStatsReader {
    * @throws LabError 'node/not-running'
    */
   async read(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }> {
-    const before = this.lastSamples.get(id) ?? toSample(await this.fetchStats(id));
+    const previous = this.lastSamples.get(id) ?? toSample(await this.fetchStats(id));
     if (!this.lastSamples.has(id)) await new Promise((resolve) => setTimeout(resolve, 1000));
     const response = await this.fetchStats(id);
     const current = toSample(response);
     this.lastSamples.set(id, current);
-    const elapsedNanos = (current.at - before.at) * 1e6;
+    const elapsedNanos = (current.at - previous.at) * 1e6;
     const memory = response.memory_stats;
     const cacheBytes = memory?.stats?.['total_inactive_file'] ?? memory?.stats?.['inactive_file'] ?? 0;
     return {
-      cpuPercent: elapsedNanos <= 0 ? 0 : (Math.max(0, current.nanos - before.nanos) / elapsedNanos) * 100,
+      cpuPercent: elapsedNanos <= 0 ? 0 : (Math.max(0, current.nanos - previous.nanos) / elapsedNanos) * 100,
       memoryMiB: Math.max(0, (memory?.usage ?? 0) - cacheBytes) / (1024 * 1024),
     };
   }
@@ -55,7 +55,7 @@ export class ContainerStatsReader {
   }
 }
 
-function toSample(response: StatsResponse): Sample {
+function toSample(response: StatsResponse): CpuSample {
   const at = Date.parse(response.read ?? '');
   if (response.cpu_stats === undefined || !(at > 0)) throw new LabError('node/not-running', 'The node is not running.');
   return { at, nanos: response.cpu_stats.cpu_usage.total_usage };

@@ -31,7 +31,8 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
     await remove();
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'engine/conflict')) throw error;
-    if ((await removeLeftovers(api, name)) === 0) throw error;
+    const removedCount = await removeLeftovers(api, name);
+    if (removedCount === 0) throw error;
     await remove();
   }
 }
@@ -66,8 +67,8 @@ export async function createNodeVolumes(
   api: DockerApi,
   spec: NodeSpec,
 ): Promise<{ readonly made: readonly string[]; readonly labels: Readonly<Record<string, string>> }> {
-  const made: string[] = [];
-  let inherited = {};
+  const createdNames: string[] = [];
+  let inheritedLabels = {};
   for (const { name } of spec.volumes ?? []) {
     const labels = await findVolumeLabels(api, name);
     if (labels !== null) {
@@ -78,16 +79,17 @@ export async function createNodeVolumes(
         );
       }
       if (spec.takesOver === true) {
+        // This label marks a node that joined after the deploy.
         const added = labels[labelKeys.added];
-        if (added !== undefined) inherited = { [labelKeys.added]: added };
+        if (added !== undefined) inheritedLabels = { [labelKeys.added]: added };
         continue;
       }
       await removeVolume(api, name);
     }
     await createVolume(api, name, { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node });
-    made.push(name);
+    createdNames.push(name);
   }
-  return { made, labels: inherited };
+  return { made: createdNames, labels: inheritedLabels };
 }
 
 /** Lists the names of a node's volumes. */
@@ -96,6 +98,7 @@ export async function listNodeVolumes(api: DockerApi, id: string): Promise<reado
   const volumesLabel = node?.labels[labelKeys.volumes];
   if (node === null || volumesLabel === undefined) return [];
   const labVolumes = await listLabVolumes(api, node.lab);
+  // The label is a JSON array of names, so a name in quotes matches exactly.
   return labVolumes.filter((name) => volumesLabel.includes(JSON.stringify(name)));
 }
 

@@ -14,6 +14,7 @@ export class BuildScheduler {
    * @param names the images that the work needs, whose background builds continue
    */
   async runInForeground<T>(names: readonly string[], work: () => Promise<T>): Promise<T> {
+    // A copy, so that each call has its own entry in the set.
     const entry = [...names];
     this.foregroundImages.add(entry);
     for (const { name, abort } of this.backgroundJobs)
@@ -43,7 +44,8 @@ export class BuildScheduler {
         await build(AbortSignal.any([signal, job.abort.signal]));
         return;
       } catch (error) {
-        if (signal.aborted || !job.abort.signal.aborted) throw error;
+        const wasInterrupted = job.abort.signal.aborted && !signal.aborted;
+        if (!wasInterrupted) throw error;
       } finally {
         this.backgroundJobs.delete(job);
       }

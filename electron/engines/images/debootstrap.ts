@@ -61,6 +61,7 @@ export async function debootstrap(
 
 /** Removes a bootstrap tree, after unmounting anything still mounted in it, e.g. /proc by a killed debootstrap. */
 async function removeTree(tree: string): Promise<void> {
+  // The fifth field of each line is the mount point. Sorting by length unmounts nested ones first.
   const mounts = (await readFile('/proc/self/mountinfo', 'utf8'))
     .split('\n')
     .map((line) => line.split(' ')[4] ?? '')

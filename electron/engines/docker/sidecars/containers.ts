@@ -19,11 +19,14 @@ export interface ListedSidecar {
 /** A sidecar specification with its container name and network mode. */
 export interface NamedSidecar extends SidecarSpec {
   readonly name: string;
-  /** Whether the sidecar gets its own network namespace, with only `lo`, instead of joining the node's. */
+  /**
+   * Whether the sidecar gets its own network namespace, with only `lo`, instead of joining the node's. This is used for
+   * kernel checks, and to store the faults of a stopped node.
+   */
   readonly isIsolated?: boolean;
   /**
-   * Whether the sidecar joins the node's network namespace by its path. Podman refuses to start a container that
-   * depends on a paused one.
+   * Whether the sidecar joins the node's network namespace by the namespace's path, rather than by naming the
+   * container. Podman refuses to start a container that depends on a paused container.
    */
   readonly joinsByPath?: boolean;
 }
@@ -88,9 +91,9 @@ async function getNetworkMode(api: DockerApi, { node, isIsolated, joinsByPath }:
 /** Formats the shell command that creates a sidecar and, unless it is isolated, starts it. */
 export function formatSidecarCommand(cli: string, spec: NamedSidecar): string {
   const { node, isIsolated = false, joinsByPath = false } = spec;
-  const path = `ns:"$(${cli} ${formatShellLine(['inspect', '--format', '{{.NetworkSettings.SandboxKey}}', node.name])})"`;
-  const network = joinsByPath ? path : formatShellLine([isIsolated ? 'none' : `container:${node.name}`]);
-  const start = formatShellLine([
+  const namespaceByPath = `ns:"$(${cli} ${formatShellLine(['inspect', '--format', '{{.NetworkSettings.SandboxKey}}', node.name])})"`;
+  const network = joinsByPath ? namespaceByPath : formatShellLine([isIsolated ? 'none' : `container:${node.name}`]);
+  const leadingArgs = formatShellLine([
     ...(isIsolated ? ['create'] : ['run', '--detach']),
     '--rm',
     '--init',
@@ -103,7 +106,7 @@ export function formatSidecarCommand(cli: string, spec: NamedSidecar): string {
     spec.image,
     ...spec.command,
   ]);
-  return `${cli} ${start} --network ${network} ${trailingArgs}`;
+  return `${cli} ${leadingArgs} --network ${network} ${trailingArgs}`;
 }
 
 /**

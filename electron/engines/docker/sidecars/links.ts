@@ -38,7 +38,8 @@ const maxConcurrentNodes = 10;
 
 /**
  * Implements link faults for Docker and Podman. A node with faults has one sidecar container, which applies them and
- * records them in its labels. Labels are immutable, so changing the faults replaces the sidecar.
+ * records them in its labels. Labels are immutable, so changing the faults replaces the sidecar. A stopped node gets an
+ * isolated sidecar, which is never started and only stores the faults.
  */
 export class SidecarLinks implements EngineLinks {
   constructor(
@@ -47,25 +48,26 @@ export class SidecarLinks implements EngineLinks {
     private readonly traits: () => EngineTraits,
   ) {}
 
-  readonly change: EngineLinks['change'] = async (lab, edit, work) => {
-    // Fast path without the lock, since most labs never have a fault.
+  readonly change: EngineLinks['change'] = async (lab, edit, options) => {
+    // Fast path without the lock, since most labs never have a fault. An edit adds faults if its result for an empty
+    // list is not empty.
     if (edit([]).length === 0 && !(await listSidecars(this.api, lab)).some(isLinkSidecar)) return [];
     // Get the image before taking the lock, since a build can take minutes.
-    const image = edit([]).length === 0 ? undefined : await work.image?.();
-    return withLinksLock(lab, work.signal, async () => {
-      const before = await this.#read(lab);
+    const image = edit([]).length === 0 ? undefined : await options.image?.();
+    return withLinksLock(lab, options.signal, async () => {
+      const before = await this.#readLabFaults(lab);
       const desired = normaliseLinks(edit(listLabFaults(before)));
       try {
-        await this.#replaceAll(planSidecarReplacements(before, desired, image), work.onCommand);
+        await this.#replaceAll(planSidecarReplacements(before, desired, image), options.onCommand);
       } catch (error) {
         // Roll back, because a half-applied partition is a different fault from the requested one. If that fails too,
         // the listing shows what is in effect.
-        const undo = async () =>
+        const rollBack = async () =>
           this.#replaceAll(
-            planSidecarReplacements(await this.#read(lab), listLabFaults(before), image),
-            work.onCommand,
+            planSidecarReplacements(await this.#readLabFaults(lab), listLabFaults(before), image),
+            options.onCommand,
           );
-        if (desired.length > 0) await undo().catch(() => undefined);
+        if (desired.length > 0) await rollBack().catch(() => undefined);
         throw error;
       }
       return desired;
@@ -73,7 +75,7 @@ export class SidecarLinks implements EngineLinks {
   };
 
   readonly previewCommands: EngineLinks['previewCommands'] = async (lab, edit, image) => {
-    const before = await this.#read(lab);
+    const before = await this.#readLabFaults(lab);
     const { cli } = this.traits();
     return planSidecarReplacements(before, normaliseLinks(edit(listLabFaults(before))), image).flatMap(
       ({ next, old }) => [
@@ -90,9 +92,9 @@ export class SidecarLinks implements EngineLinks {
     const node = await this.#findNodeWithSidecar(id, isLinkSidecar);
     if (node === null) return start();
     await withLinksLock(node.lab, null, async () => {
-      const nodeFaults = findNodeFaults(await this.#read(node.lab), node.node);
+      const nodeFaults = findNodeFaults(await this.#readLabFaults(node.lab), node.node);
       await start();
-      const afterStart = await this.#read(node.lab);
+      const afterStart = await this.#readLabFaults(node.lab);
       const replacements = planSidecarReplacements(
         afterStart,
         filterUnexpiredLinks(nodeFaults?.links ?? []),
@@ -112,18 +114,18 @@ export class SidecarLinks implements EngineLinks {
     const node = await this.#findNodeWithSidecar(id, () => true);
     if (node === null) return;
     await withLinksLock(node.lab, null, async () => {
-      const old = (await listSidecars(this.api, node.lab)).filter((sidecar) => sidecar.node === node.node);
-      const lab = keepsFaults ? await this.#read(node.lab) : null;
-      const nodeFaults = lab === null ? undefined : findNodeFaults(lab, node.node);
+      const nodeSidecars = (await listSidecars(this.api, node.lab)).filter((sidecar) => sidecar.node === node.node);
+      const labFaults = keepsFaults ? await this.#readLabFaults(node.lab) : null;
+      const nodeFaults = labFaults === null ? undefined : findNodeFaults(labFaults, node.node);
       const links = filterUnexpiredLinks(nodeFaults?.links ?? []);
-      if (lab !== null && nodeFaults !== undefined && links.length > 0)
+      if (labFaults !== null && nodeFaults !== undefined && links.length > 0)
         await createSidecar(this.api, this.kind, {
-          ...buildLinkSidecar(lab, node, links, nodeFaults.image),
+          ...buildLinkSidecar(labFaults, node, links, nodeFaults.image),
           isIsolated: true,
         });
       // Kill the node first, or its servers would briefly reach the other side of a cut.
       if (node.state === 'running') await killDockerNode(this.api, id);
-      await waitForAll(old.map((sidecar) => removeSidecar(this.api, sidecar.id)));
+      await waitForAll(nodeSidecars.map((sidecar) => removeSidecar(this.api, sidecar.id)));
     });
   }
 
@@ -137,7 +139,7 @@ export class SidecarLinks implements EngineLinks {
     return sidecars.some(({ lab, node }) => lab === inspected?.lab && node === inspected.node) ? inspected : null;
   }
 
-  async #read(lab: string): Promise<LabFaults> {
+  async #readLabFaults(lab: string): Promise<LabFaults> {
     const { api } = this;
     const [nodes, networks, allSidecars] = await Promise.all([
       listNodes(api, lab),
@@ -162,23 +164,26 @@ export class SidecarLinks implements EngineLinks {
       { traits },
       replacements.flatMap(({ next }) => next?.needs ?? []),
     );
-    const reportCall = (line: string, calling: Promise<unknown>) => {
-      onCommand?.(line, calling);
-      return calling;
+    const reportCall = (line: string, call: Promise<unknown>) => {
+      onCommand?.(line, call);
+      return call;
     };
     const replace = async ({ next, links, old }: SidecarReplacement) => {
       // Start the new sidecar before stopping the old one, so that unchanged faults are never interrupted.
-      if (next !== null) await reportCall(formatSidecarCommand(traits.cli, next), this.#apply(next, links));
+      if (next !== null) await reportCall(formatSidecarCommand(traits.cli, next), this.#launchSidecar(next, links));
       await Promise.all(
         old.map(({ id, name }) => reportCall(formatStopCommand(traits.cli, name), stopSidecar(this.api, id))),
       );
     };
     const limit = pLimit(maxConcurrentNodes);
-    await waitForAll(replacements.map((one) => limit(() => replace(one))));
+    await waitForAll(replacements.map((replacement) => limit(() => replace(replacement))));
   }
 
-  async #apply(spec: NamedSidecar, links: readonly LabLink[]): Promise<void> {
-    if (spec.isIsolated === true) return void (await createSidecar(this.api, this.kind, spec));
+  async #launchSidecar(spec: NamedSidecar, links: readonly LabLink[]): Promise<void> {
+    if (spec.isIsolated === true) {
+      await createSidecar(this.api, this.kind, spec);
+      return;
+    }
     const sidecar = await startSidecar(this.api, this.kind, spec);
     try {
       await waitForLinkProgram(sidecar.attached, spec.node.node, links);

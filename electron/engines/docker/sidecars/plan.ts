@@ -11,10 +11,11 @@ export interface LabFaults extends Omit<FoundResources, 'missing'> {
   readonly kind: 'docker' | 'podman';
   /** All link fault sidecars, including stale ones. */
   readonly sidecars: readonly ListedSidecar[];
+  /** For each node with faults, its current sidecar and the faults. */
   readonly held: readonly SidecarFaults[];
 }
 
-/** The change for one node: start the sidecar `next` with the faults `links`, then remove the sidecars in `old`. */
+/** The change for one node: start `newSidecar` with the faults `links`, then remove `obsoleteSidecars`. */
 export interface SidecarReplacement {
   /** The new sidecar, or null if the node needs none. */
   readonly next: NamedSidecar | null;
@@ -29,31 +30,34 @@ export const findNodeFaults = ({ held }: LabFaults, node: string) => held.find((
 export const listLabFaults = ({ held }: LabFaults) => filterUnexpiredLinks(held.flatMap(({ links }) => links));
 
 /**
- * Plans which sidecars to start and remove so that exactly the desired faults are in effect. Faults that involve a node
- * without a container are dropped.
+ * Plans which sidecars to start and remove so that exactly the desired faults are in effect. Each fault is applied by
+ * the sidecar of one of its two nodes, the "holder". Faults that involve a node without a container are dropped.
  * @param image the sidecar image. If undefined, no new faults are being added, and the image of an existing sidecar is
  *   used
- * @param only restricts the plan to this node
+ * @param onlyNode restricts the plan to this node
  */
 export function planSidecarReplacements(
   lab: LabFaults,
   desired: readonly LabLink[],
   image: string | undefined,
-  only?: string,
+  onlyNode?: string,
 ): SidecarReplacement[] {
   const exists = (name: string) => lab.nodes.some(({ node }) => node === name);
   const names =
-    only === undefined ? new Set([...desired.map(getFaultHolder), ...lab.sidecars.map(({ node }) => node)]) : [only];
+    onlyNode === undefined
+      ? new Set([...desired.map(getFaultHolder), ...lab.sidecars.map(({ node }) => node)])
+      : [onlyNode];
   return [...names].flatMap((name): SidecarReplacement[] => {
     const links = desired.filter((link) => getFaultHolder(link) === name && exists(link.from) && exists(link.to));
-    const held = findNodeFaults(lab, name);
+    const currentFaults = findNodeFaults(lab, name);
     const existing = lab.sidecars.filter(({ node }) => node === name);
-    const node = lab.nodes.find((one) => one.node === name);
-    const tag = image ?? held?.image ?? lab.held[0]?.image;
+    const node = lab.nodes.find((candidate) => candidate.node === name);
+    const tag = image ?? currentFaults?.image ?? lab.held[0]?.image;
     if (node === undefined || links.length === 0 || tag === undefined) return [{ next: null, links, old: existing }];
-    const isSame =
-      JSON.stringify(normaliseLinks(links)) === JSON.stringify(normaliseLinks(filterUnexpiredLinks(held?.links ?? [])));
-    if (isSame) return [{ next: null, links, old: existing.filter(({ id }) => id !== held?.sidecar.id) }];
+    const isUnchanged =
+      JSON.stringify(normaliseLinks(links)) ===
+      JSON.stringify(normaliseLinks(filterUnexpiredLinks(currentFaults?.links ?? [])));
+    if (isUnchanged) return [{ next: null, links, old: existing.filter(({ id }) => id !== currentFaults?.sidecar.id) }];
     return [{ next: buildLinkSidecar(lab, node, links, tag), links, old: existing }];
   });
 }
@@ -68,8 +72,9 @@ export function buildLinkSidecar(
   links: readonly LabLink[],
   image: string,
 ): NamedSidecar {
+  // The names end in a number, e.g. `a-node-1-links-2`.
   const numbers = lab.sidecars
-    .filter((one) => one.node === node.node)
+    .filter((candidate) => candidate.node === node.node)
     .map(({ name }) => Number(/\d+$/.exec(name) ?? 0));
   return {
     name: `${node.name}-${linksPurpose}-${Math.max(0, ...numbers) + 1}`,
@@ -78,6 +83,7 @@ export function buildLinkSidecar(
     image,
     ...buildLinkProgram(links, lab),
     labels: { [labelKeys.links]: JSON.stringify(links) },
+    // A stopped node has no network namespace to join, so its sidecar only stores the faults.
     isIsolated: node.state !== 'running' && node.state !== 'paused',
     joinsByPath: lab.kind === 'podman' && node.state === 'paused',
   };

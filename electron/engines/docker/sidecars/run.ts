@@ -44,9 +44,13 @@ export async function startSidecar(
     });
     openStreams.push(waitResponse);
     let isRunning = true;
-    const code = readExitCode(waitResponse).finally(() => (isRunning = false));
-    const attached = new AttachedStream(socket, false, { kill: () => removeSidecar(api, id), exitCode: () => code });
+    const exitCode = readExitCode(waitResponse).finally(() => (isRunning = false));
+    const attached = new AttachedStream(socket, /* tty */ false, {
+      kill: () => removeSidecar(api, id),
+      exitCode: () => exitCode,
+    });
     await api.withClient({ what }, (docker) => docker.getContainer(id).start());
+    // On a Windows named pipe, Node does not notice by itself that the stream has ended.
     if (api.isPipe) void closeStreamOnExit(socket, () => Promise.resolve({ running: isRunning, code: null }));
     return { attached, detach };
   } catch (error) {

@@ -33,15 +33,16 @@ export const isLinkSidecar = ({ labels }: ListedSidecar): boolean => labels[labe
 const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
 
 /**
- * Checks whether a sidecar's faults are current. A node gets a new network namespace at each start, so a sidecar that
- * started before it keeps running in the old one and has no effect. A node that is not running can instead have a
- * placeholder sidecar, which is never started and only stores its faults.
+ * Checks whether a sidecar's faults are current. A node gets a new network namespace at each start. A sidecar that is
+ * older than that start keeps running in the old namespace, and has no effect. A node that is not running can instead
+ * have a placeholder sidecar, which is never started and only stores the faults.
  * @param node null while the node has no container, i.e. while it is being recreated
  */
 export function isSidecarCurrent(sidecar: ContainerFacts, node: NodeFacts | null): boolean {
-  const isAfterStart = (time: string) => node === null || Date.parse(time) >= Date.parse(node.State.StartedAt);
-  if (sidecar.HostConfig.NetworkMode === 'none') return (node === null || !isUp(node)) && isAfterStart(sidecar.Created);
-  return node !== null && isUp(sidecar) && isAfterStart(sidecar.State.StartedAt);
+  const isAfterNodeStart = (time: string) => node === null || Date.parse(time) >= Date.parse(node.State.StartedAt);
+  const isPlaceholder = sidecar.HostConfig.NetworkMode === 'none';
+  if (isPlaceholder) return (node === null || !isUp(node)) && isAfterNodeStart(sidecar.Created);
+  return node !== null && isUp(sidecar) && isAfterNodeStart(sidecar.State.StartedAt);
 }
 
 /** Inspects a container, or returns null if it does not exist. @param id its id or name */
@@ -80,5 +81,6 @@ export async function readSidecarFaults(
   };
   const current = (await Promise.all(sidecars.filter(isLinkSidecar).map(read))).flat();
   const oldestFirst = current.toSorted((a, b) => a.createdAt - b.createdAt);
+  // For each node, later entries overwrite earlier ones, so the newest remains.
   return [...new Map(oldestFirst.map((faults) => [`${faults.sidecar.lab} ${faults.sidecar.node}`, faults])).values()];
 }

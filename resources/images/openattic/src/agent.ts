@@ -19,9 +19,9 @@ import { Refusal } from './refusal.ts';
 import { relay, relayedBy } from './relay.ts';
 import { hostName } from './this-host.ts';
 
-/** The management agent of a host: Quorate's re-creation of openATTIC's REST API. */
+/** The port of this program, the management agent of a host: Quorate's re-creation of openATTIC's REST API. */
 export const port = 8080;
-const path = /^\/openattic\/api\/(hosts|disks|pools|volumes)(?:\/([\w-]+))?$/;
+const apiPathPattern = /^\/openattic\/api\/(hosts|disks|pools|volumes)(?:\/([\w-]+))?$/;
 /** The socket on which Quorate reads this host's status. */
 const statusSocket = '/run/openattic.sock';
 const maxBodyChars = 65_536;
@@ -32,7 +32,7 @@ interface AgentResponse {
 }
 
 async function handleRequest(request: IncomingMessage): Promise<AgentResponse> {
-  const [, kind = '', name] = path.exec(request.url ?? '') ?? [];
+  const [, kind = '', name] = apiPathPattern.exec(request.url ?? '') ?? [];
   const body = await readBody(request);
   if (kind === '') throw new Refusal(404, 'There is no such resource.');
   const token = /^Token ([0-9a-f]{40})$/.exec(request.headers.authorization ?? '')?.[1];
@@ -44,11 +44,11 @@ async function handleRequest(request: IncomingMessage): Promise<AgentResponse> {
       return { status: 200, body: inventory[kind as keyof typeof inventory] };
     }
     if (!kinds.includes(kind as Kind)) throw new Refusal(405, `${kind} can only be listed.`);
-    return change(session, request, { kind: kind as Kind, name, body, token });
+    return createOrDeleteObject(session, request, { kind: kind as Kind, name, body, token });
   });
 }
 
-interface Change {
+interface ChangeRequest {
   readonly kind: Kind;
   readonly name: string | undefined;
   readonly body: string;
@@ -56,33 +56,45 @@ interface Change {
 }
 
 /**
- * Creates or deletes an object. The database says which host owns it: the owner acts itself, and any other host
- * forwards the request there.
+ * Creates or deletes a pool or volume. The database says which host owns it. The owner makes the change itself, and any
+ * other host forwards the request to the owner.
  */
-async function change(
+async function createOrDeleteObject(
   session: Session,
   request: IncomingMessage,
-  { kind, name, body, token }: Change,
+  { kind, name, body, token }: ChangeRequest,
 ): Promise<AgentResponse> {
   const { method = '' } = request;
-  const creation = method === 'POST' && name === undefined ? parseCreateObjectRequest(kind, parseBody(body)) : null;
-  if (creation === null && (method !== 'DELETE' || name === undefined))
+  const createRequest =
+    method === 'POST' && name === undefined ? parseCreateObjectRequest(kind, parseBody(body)) : null;
+  if (createRequest === null && (method !== 'DELETE' || name === undefined))
     throw new Refusal(405, 'Use GET, POST or DELETE.');
   const owner =
-    creation === null ? await getObjectHost(session, kind, name ?? '') : await getNewObjectHost(session, creation);
-  const own = hostName();
-  if (owner !== own) {
-    const via = request.headers[relayedBy];
-    if (via !== undefined) throw new Refusal(409, `${own} does not own this object, although ${String(via)} says so.`);
+    createRequest === null
+      ? await getObjectHost(session, kind, name ?? '')
+      : await getNewObjectHost(session, createRequest);
+  const ownName = hostName();
+  if (owner !== ownName) {
+    const forwardingHost = request.headers[relayedBy];
+    if (forwardingHost !== undefined)
+      throw new Refusal(409, `${ownName} does not own this object, although ${String(forwardingHost)} says so.`);
     const { rows } = await session.query<{ address: string }>(
       'SELECT host(address) AS address FROM host WHERE name = $1',
       [owner],
     );
-    return relay({ method, path: request.url ?? '', body, token, owner, address: rows[0]?.address ?? '', own });
+    return relay({
+      method,
+      path: request.url ?? '',
+      body,
+      token,
+      owner,
+      address: rows[0]?.address ?? '',
+      own: ownName,
+    });
   }
-  if (creation === null) await remove(session, kind, name ?? '');
-  else await create(session, kind, creation);
-  return { status: creation === null ? 200 : 201, body: { done: `${method} ${request.url}`, by: [own] } };
+  if (createRequest === null) await remove(session, kind, name ?? '');
+  else await create(session, kind, createRequest);
+  return { status: createRequest === null ? 200 : 201, body: { done: `${method} ${request.url}`, by: [ownName] } };
 }
 
 async function checkToken(session: Session, token: string): Promise<void> {
@@ -113,7 +125,7 @@ function toErrorResponse(error: unknown): AgentResponse {
 }
 
 /** The host's name and the shared inventory, or why the database cannot be reached. */
-async function status(): Promise<unknown> {
+async function readHostStatus(): Promise<unknown> {
   return { name: hostname(), isSetUp: isSetUp(), mirrors: ownMirrors(), ...(await databaseStatus()) };
 }
 
@@ -142,5 +154,5 @@ createServer((request, response) => {
 rmSync(statusSocket, { force: true });
 createSocket((socket) => {
   socket.on('error', () => undefined);
-  socket.once('data', () => void status().then((one) => socket.end(JSON.stringify(one))));
+  socket.once('data', () => void readHostStatus().then((hostStatus) => socket.end(JSON.stringify(hostStatus))));
 }).listen(statusSocket, () => chmodSync(statusSocket, 0o600));

@@ -17,18 +17,18 @@ export interface Host {
   readonly address: string;
   readonly version: string;
 }
-interface Owned {
+interface OwnedObject {
   readonly name: string;
   readonly host: string;
   readonly megs: number;
-  /** What it really is, e.g. `sparse file`. */
+  /** The kind of storage behind the object, e.g. `sparse file`. */
   readonly type: string;
 }
-export interface Disk extends Owned {
+export interface Disk extends OwnedObject {
   readonly serial: string;
 }
-export type Pool = Owned;
-export interface Volume extends Owned {
+export type Pool = OwnedObject;
+export interface Volume extends OwnedObject {
   readonly pool: string;
 }
 
@@ -56,7 +56,7 @@ export type Session = Pick<pg.Client, 'query'>;
 export async function withDatabase<T>(login: DatabaseLogin, work: (session: Session) => Promise<T>): Promise<T> {
   const { name, ...rest } = login;
   const client = new pg.Client({ ...rest, database: name, connectionTimeoutMillis: 3000, query_timeout: 5000 });
-  // A broken connection also fails the query that waits for it.
+  // Ignore the event, because a broken connection also fails the pending query.
   client.on('error', () => undefined);
   try {
     await client.connect();

@@ -14,6 +14,7 @@ export interface DatabaseLogin {
 
 /** Parses the text of `database.ini`. @throws Refusal if a key is missing */
 export function readDatabaseIni(text: string): DatabaseLogin {
+  // Matches lines like `host = localhost`.
   const values = new Map(
     [...text.matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)[ \t]*$/gm)].map(([, key = '', value = '']) => [key, value]),
   );

@@ -7,57 +7,64 @@ import { makeDisk } from './disks.ts';
 import { Refusal } from './refusal.ts';
 import { hostName, ownAddress, version } from './this-host.ts';
 
-const programs = '/usr/lib/postgresql/17/bin';
-const data = '/var/lib/postgresql/17/main';
+const postgresBinDir = '/usr/lib/postgresql/17/bin';
+const postgresDataDir = '/var/lib/postgresql/17/main';
 /**
  * Size of the disk that each host gets. Small, because a snapshot of a container stores a sparse file in its full size.
  */
 const diskMegs = 16;
 
 /**
- * `oaconfig install`, as in openATTIC 2.x: on the first host it creates the database, on others it only uses it. Then
- * it registers this host with its disk. Can be run again.
- * @param say reports each thing that was done
+ * `oaconfig install`, as in openATTIC 2.x. On the first host it creates the database, and on other hosts it only
+ * connects to it. Then it registers this host with its disk. It is safe to run again.
+ * @param report prints each thing that was done
  */
-export async function install(say: (line: string) => void): Promise<void> {
+export async function install(report: (line: string) => void): Promise<void> {
   const name = hostName();
-  const before = databaseLogin();
-  const login = isLocal(before) ? makeDatabase(before, say) : before;
+  const configuredLogin = databaseLogin();
+  const login = isLocal(configuredLogin) ? makeDatabase(configuredLogin, report) : configuredLogin;
   await withDatabase(login, async (session) => {
     if (isLocal(login)) await session.query(schema);
     await refuseOtherVersions(session, name);
-    await register(session, name);
-    say(`Registered ${name} (${ownAddress()})`);
+    await registerHost(session, name);
+    report(`Registered ${name} (${ownAddress()})`);
   });
   // So that psql and other clients on this host need no password.
   writeFileSync('/root/.pgpass', `*:*:*:${login.user}:${login.password}\n`, { mode: 0o600 });
 }
 
 /** Starts the local PostgreSQL, and creates the role and the database if they are missing. */
-function makeDatabase(login: DatabaseLogin, say: (line: string) => void): DatabaseLogin {
+function makeDatabase(login: DatabaseLogin, report: (line: string) => void): DatabaseLogin {
   const { name, user } = login;
-  if (!existsSync(`${data}/PG_VERSION`)) {
-    asPostgres(`${programs}/initdb`, '--data-checksums', '--allow-group-access', '--encoding=UTF8', '--no-sync', data);
-    say('Created the PostgreSQL cluster 17/main');
+  if (!existsSync(`${postgresDataDir}/PG_VERSION`)) {
+    asPostgres(
+      `${postgresBinDir}/initdb`,
+      '--data-checksums',
+      '--allow-group-access',
+      '--encoding=UTF8',
+      '--no-sync',
+      postgresDataDir,
+    );
+    report('Created the PostgreSQL cluster 17/main');
   }
   if (!isPostgresRunning()) {
     execFileSync('systemctl', ['start', 'postgresql']);
-    say('Started PostgreSQL');
+    report('Started PostgreSQL');
   }
-  const roles = psql(`SELECT 1 FROM pg_roles WHERE rolname = '${literal(user)}'`);
-  if (roles !== '' && login.password !== '') return login;
+  const hasRole = psql(`SELECT 1 FROM pg_roles WHERE rolname = '${escapeLiteral(user)}'`) !== '';
+  if (hasRole && login.password !== '') return login;
   const password = randomBytes(16).toString('hex');
-  const verb = roles === '' ? 'CREATE' : 'ALTER';
-  psql(`${verb} ROLE "${identifier(user)}" LOGIN PASSWORD '${password}'`);
+  const verb = hasRole ? 'ALTER' : 'CREATE';
+  psql(`${verb} ROLE "${escapeIdentifier(user)}" LOGIN PASSWORD '${password}'`);
   writeFileSync(databaseIni, withPassword(readFileSync(databaseIni, 'utf8'), password));
-  if (psql(`SELECT 1 FROM pg_database WHERE datname = '${literal(name)}'`) === '')
-    psql(`CREATE DATABASE "${identifier(name)}" OWNER "${identifier(user)}"`);
-  say(`Created the role "${user}" and the database "${name}"; the password is in ${databaseIni}`);
+  if (psql(`SELECT 1 FROM pg_database WHERE datname = '${escapeLiteral(name)}'`) === '')
+    psql(`CREATE DATABASE "${escapeIdentifier(name)}" OWNER "${escapeIdentifier(user)}"`);
+  report(`Created the role "${user}" and the database "${name}"; the password is in ${databaseIni}`);
   return { ...login, password };
 }
 
-const literal = (text: string): string => text.replaceAll("'", "''");
-const identifier = (text: string): string => text.replaceAll('"', '""');
+const escapeLiteral = (text: string): string => text.replaceAll("'", "''");
+const escapeIdentifier = (text: string): string => text.replaceAll('"', '""');
 
 /** Runs SQL as the superuser. It is passed as input, because command lines are visible to everybody on the host. */
 const psql = (query: string): string =>
@@ -80,16 +87,18 @@ async function refuseOtherVersions(session: Session, name: string): Promise<void
   if (rows[0]?.exists !== true)
     throw new Refusal(409, 'The database is empty.', 'Run `oaconfig install` on the first host first (step 1).');
   const ownVersion = version();
-  const other = (await readInventory(session)).hosts.find((host) => host.name !== name && host.version !== ownVersion);
-  if (other === undefined) return;
+  const mismatchedHost = (await readInventory(session)).hosts.find(
+    (host) => host.name !== name && host.version !== ownVersion,
+  );
+  if (mismatchedHost === undefined) return;
   throw new Refusal(
     409,
-    `This host has version ${ownVersion}, but ${other.name} has ${other.version}.`,
+    `This host has version ${ownVersion}, but ${mismatchedHost.name} has ${mismatchedHost.version}.`,
     'All hosts need the same version (step 1).',
   );
 }
 
-async function register(session: Session, name: string): Promise<void> {
+async function registerHost(session: Session, name: string): Promise<void> {
   await session.query(
     'INSERT INTO host VALUES ($1, $2, $3) ON CONFLICT (name) DO UPDATE SET address = excluded.address, version = excluded.version',
     [name, ownAddress(), version()],

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
-/** One side of a DRBD resource, in DRBD's own words. */
+/** This host's side of a DRBD resource (a block device mirrored between hosts), with the state names that DRBD uses. */
 export interface Mirror {
   readonly name: string;
   /** The number in `/dev/drbd10`. */
@@ -13,7 +13,7 @@ export interface Mirror {
   readonly disk: string | null;
 }
 
-const folder = '/etc/drbd.d';
+const resourceFolder = '/etc/drbd.d';
 
 /**
  * Reads the state of this host's DRBD resources, or returns null if it has no DRBD. A container can see its host's
@@ -21,9 +21,9 @@ const folder = '/etc/drbd.d';
  */
 export function ownMirrors(): readonly Mirror[] | null {
   if (!existsSync('/proc/drbd') || !existsSync('/dev/mapper/control')) return null;
-  const files = readdirSync(folder).filter((name) => name.endsWith('.res'));
+  const files = readdirSync(resourceFolder).filter((name) => name.endsWith('.res'));
   return readMirrors(
-    files.map((name) => readFileSync(`${folder}/${name}`, 'utf8')),
+    files.map((name) => readFileSync(`${resourceFolder}/${name}`, 'utf8')),
     readFileSync('/proc/drbd', 'utf8'),
   );
 }
@@ -36,10 +36,11 @@ export function ownMirrors(): readonly Mirror[] | null {
  */
 export function readMirrors(resources: readonly string[], status: string): readonly Mirror[] {
   return resources.flatMap((text) => {
+    // A resource file has lines like `resource data {` and `device minor 10;` or `device /dev/drbd10;`.
     const name = /^\s*resource\s+"?([\w.-]+)/m.exec(text)?.[1];
     const minor = /\bdevice\s+(?:minor\s+|\/dev\/drbd)(\d+)/.exec(text)?.[1];
     if (name === undefined || minor === undefined) return [];
-    const line = status.split('\n').find((one) => one.trimStart().startsWith(`${minor}:`)) ?? '';
+    const line = status.split('\n').find((statusLine) => statusLine.trimStart().startsWith(`${minor}:`)) ?? '';
     const field = (key: string) => new RegExp(` ${key}:(\\w+)`).exec(line)?.[1] ?? null;
     return {
       name,

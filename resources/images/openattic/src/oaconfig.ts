@@ -19,7 +19,7 @@ const usage = `oaconfig: Quorate's re-creation of openATTIC's command
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Columns as wide as their longest value. */
+/** Prints a table whose columns are as wide as their longest value. */
 function printTable(rows: readonly (readonly string[])[]): void {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   for (const row of rows)
@@ -58,9 +58,9 @@ const columns: { readonly [K in keyof Inventory]: readonly (readonly [string, st
   ],
 };
 
-const isKind = (word: string): word is keyof Inventory => Object.hasOwn(columns, word);
+const isInventoryKind = (word: string): word is keyof Inventory => Object.hasOwn(columns, word);
 
-async function list(kind: keyof Inventory): Promise<void> {
+async function printObjects(kind: keyof Inventory): Promise<void> {
   const inventory = await withDatabase(databaseLogin(), readInventory);
   const rows = inventory[kind] as unknown as readonly Record<string, unknown>[];
   printTable([
@@ -75,12 +75,15 @@ const readToken = (): Promise<string> =>
     return rows[0]?.token ?? '';
   });
 
-/** Sends a request to this host's agent, and prints which hosts it passed through. */
-async function change(method: string, path: string, body: unknown): Promise<void> {
+/**
+ * Sends a request to this host's agent, and prints which hosts it passed through. A successful response lists them in
+ * `by`, starting with this host.
+ */
+async function requestChange(method: string, path: string, body: unknown): Promise<void> {
   const text = body === undefined ? '' : JSON.stringify(body);
   const headers = { authorization: `Token ${await readToken()}`, 'content-length': Buffer.byteLength(text) };
   const result = await new Promise<{ by?: string[]; error?: string; hint?: string | null }>((resolve, reject) => {
-    const sent = request(
+    const outgoing = request(
       { host: '127.0.0.1', port: 8080, method, path: `/openattic/api/${path}`, headers },
       (response) => {
         let received = '';
@@ -88,15 +91,17 @@ async function change(method: string, path: string, body: unknown): Promise<void
         response.on('end', () => resolve(JSON.parse(received) as object));
       },
     );
-    sent.on('error', ({ message }) => reject(new Refusal(503, `The agent of this host does not respond: ${message}`)));
-    sent.end(text);
+    outgoing.on('error', ({ message }) =>
+      reject(new Refusal(503, `The agent of this host does not respond: ${message}`)),
+    );
+    outgoing.end(text);
   });
   if (result.by === undefined) throw new Refusal(409, result.error ?? 'no answer', result.hint ?? null);
-  const [first = '', ...rest] = result.by;
+  const [firstHost = '', ...laterHosts] = result.by;
   print(
-    rest.length === 0
-      ? `Done by ${first}`
-      : `Done by ${rest.join(', ')}, to which ${first} passed on ${method} /openattic/api/${path}`,
+    laterHosts.length === 0
+      ? `Done by ${firstHost}`
+      : `Done by ${laterHosts.join(', ')}, to which ${firstHost} passed on ${method} /openattic/api/${path}`,
   );
 }
 
@@ -107,20 +112,20 @@ async function run([verb = '', action, ...rest]: readonly string[]): Promise<voi
     const login = databaseLogin();
     print(`${hostName()}, version ${version()}, database on ${login.host}`);
     const inventory = await withDatabase(login, readInventory);
-    const counts = Object.entries(inventory).map(([kind, all]: readonly [string, readonly unknown[]]) =>
-      all.length === 1 ? `1 ${kind.slice(0, -1)}` : `${all.length} ${kind}`,
+    const counts = Object.entries(inventory).map(([kind, objects]: readonly [string, readonly unknown[]]) =>
+      objects.length === 1 ? `1 ${kind.slice(0, -1)}` : `${objects.length} ${kind}`,
     );
     return print(counts.join(', '));
   }
-  if (isKind(verb) && action === undefined) return list(verb);
+  if (isInventoryKind(verb) && action === undefined) return printObjects(verb);
   const [name = '', megs, owner] = rest;
   if (verb === 'hosts' && action === 'delete' && rest.length === 1)
     return withDatabase(databaseLogin(), (session) => removeHost(session, name)).then(() => print(`Removed ${name}`));
   if (verb === 'pools' || verb === 'volumes') {
     if (action === 'create' && rest.length === 3)
-      return change('POST', verb, { name, megs: Number(megs), [verb === 'pools' ? 'host' : 'pool']: owner });
+      return requestChange('POST', verb, { name, megs: Number(megs), [verb === 'pools' ? 'host' : 'pool']: owner });
     if (action === 'delete' && rest.length === 1)
-      return change('DELETE', `${verb}/${encodeURIComponent(name)}`, undefined);
+      return requestChange('DELETE', `${verb}/${encodeURIComponent(name)}`, undefined);
   }
   throw new Refusal(400, usage);
 }

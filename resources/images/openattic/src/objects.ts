@@ -2,7 +2,7 @@ import type { Session } from './catalogue.ts';
 import { Refusal } from './refusal.ts';
 import { storage } from './storage.ts';
 
-/** What can be created and deleted. */
+/** The kinds of storage object that can be created and deleted. A pool belongs to a host, and a volume to a pool. */
 export type Kind = 'pools' | 'volumes';
 export const kinds: readonly Kind[] = ['pools', 'volumes'];
 
@@ -28,14 +28,14 @@ export function parseCreateObjectRequest(kind: Kind, body: unknown): CreateObjec
 }
 
 /** The host that carries out a request for a new object. @throws Refusal if there is none */
-export async function getNewObjectHost(session: Session, wanted: CreateObjectRequest): Promise<string> {
-  const { host, pool } = wanted;
+export async function getNewObjectHost(session: Session, request: CreateObjectRequest): Promise<string> {
+  const { host, pool } = request;
   const { rows } =
     pool === undefined
       ? await session.query<{ host: string }>('SELECT name AS host FROM host WHERE name = $1', [host])
       : await session.query<{ host: string }>('SELECT host FROM pool WHERE name = $1', [pool]);
-  const [found] = rows;
-  if (found !== undefined) return found.host;
+  const [row] = rows;
+  if (row !== undefined) return row.host;
   throw new Refusal(404, pool === undefined ? `There is no host "${host}".` : `There is no pool "${pool}".`);
 }
 
@@ -46,12 +46,16 @@ export async function getObjectHost(session: Session, kind: Kind, name: string):
       ? 'SELECT host FROM pool WHERE name = $1'
       : 'SELECT pool.host FROM volume JOIN pool ON pool.name = volume.pool WHERE volume.name = $1';
   const { rows } = await session.query<{ host: string }>(query, [name]);
-  const [found] = rows;
-  if (found !== undefined) return found.host;
+  const [row] = rows;
+  if (row !== undefined) return row.host;
   throw new Refusal(404, `There is no ${kind.slice(0, -1)} "${name}".`);
 }
 
-/** Creates an object of this host: first its row, then the file, and neither if one fails. @throws Refusal */
+/**
+ * Creates an object on this host: first its row, then its storage. If the storage cannot be created, the row is rolled
+ * back.
+ * @throws Refusal
+ */
 export function create(
   session: Session,
   kind: Kind,
@@ -59,7 +63,7 @@ export function create(
 ): Promise<void> {
   return inTransaction(session, async () => {
     if (kind === 'pools') {
-      await insert(session, 'INSERT INTO pool (name, host, megs, type) VALUES ($1, $2, $3, $4)', [
+      await insertUnique(session, 'INSERT INTO pool (name, host, megs, type) VALUES ($1, $2, $3, $4)', [
         ...[name, host, megs, storage.types.pool],
       ]);
       storage.makePool(name, megs);
@@ -71,7 +75,7 @@ export function create(
     );
     const free = rows[0]?.free ?? 0;
     if (free < megs) throw new Refusal(409, `"${pool}" has only ${free} MB free.`);
-    await insert(session, 'INSERT INTO volume (name, pool, megs, type) VALUES ($1, $2, $3, $4)', [
+    await insertUnique(session, 'INSERT INTO volume (name, pool, megs, type) VALUES ($1, $2, $3, $4)', [
       ...[name, pool, megs, storage.types.volume],
     ]);
     storage.makeVolume(pool, name, megs);
@@ -106,11 +110,11 @@ export function removeHost(session: Session, name: string): Promise<void> {
   });
 }
 
-async function insert(session: Session, query: string, values: readonly unknown[]): Promise<void> {
+async function insertUnique(session: Session, query: string, values: readonly unknown[]): Promise<void> {
   try {
     await session.query(query, [...values]);
   } catch (error) {
-    // unique_violation
+    // 23505 is PostgreSQL's code for unique_violation.
     if ((error as { code?: string }).code !== '23505') throw error;
     throw new Refusal(409, `"${String(values[0])}" exists already.`);
   }

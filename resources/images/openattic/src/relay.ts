@@ -1,14 +1,14 @@
 import { request as send } from 'node:http';
 import { Refusal } from './refusal.ts';
 
-/** The header that names the host which passed a request on. Such a request is never passed on again. */
+/** The header that names the host which forwarded a request. Such a request is never forwarded again. */
 export const relayedBy = 'x-openattic-proxy-host';
 
 export interface RelayedRequest {
   readonly method: string;
   readonly path: string;
   readonly body: string;
-  /** The caller's. It is valid on every host, because all use the same database. */
+  /** The caller's API token. It is valid on every host, because all use the same database. */
   readonly token: string;
   /** Name and address of the host that owns the object. */
   readonly owner: string;
@@ -16,12 +16,16 @@ export interface RelayedRequest {
   readonly own: string;
 }
 
-/** Forwards a request to the openATTIC host that owns the object. @throws Refusal if that host does not respond */
+/**
+ * Forwards a request to the openATTIC host that owns the object. A successful response lists the hosts that handled it
+ * in `by`, to which this host adds itself.
+ * @throws Refusal if the owner does not respond
+ */
 export function relay(request: RelayedRequest): Promise<{ readonly status: number; readonly body: unknown }> {
   const { method, path, body, token, owner, address, own } = request;
   return new Promise((resolve, reject) => {
     const headers = { authorization: `Token ${token}`, [relayedBy]: own, 'content-length': Buffer.byteLength(body) };
-    const sent = send({ host: address, port: 8080, method, path, headers, timeout: 10_000 }, (response) => {
+    const outgoing = send({ host: address, port: 8080, method, path, headers, timeout: 10_000 }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (piece: string) => (text += piece));
       response.on('end', () => {
@@ -32,10 +36,10 @@ export function relay(request: RelayedRequest): Promise<{ readonly status: numbe
         });
       });
     });
-    sent.on('timeout', () => sent.destroy(new Error('no answer within 10 s')));
-    sent.on('error', ({ message }) =>
+    outgoing.on('timeout', () => outgoing.destroy(new Error('no answer within 10 s')));
+    outgoing.on('error', ({ message }) =>
       reject(new Refusal(502, `${owner} owns this object, but does not respond: ${message}`, `Start ${owner}.`)),
     );
-    sent.end(body);
+    outgoing.end(body);
   });
 }

@@ -6,7 +6,7 @@ import { Refusal } from './refusal.ts';
 
 /** How a host makes its pools and volumes. Sizes are in MiB. */
 interface Storage {
-  /** What they really are. */
+  /** The kind of storage behind a pool and a volume, as shown to the user. */
   readonly types: { readonly pool: string; readonly volume: string };
   makePool(pool: string, megs: number): void;
   removePool(pool: string): void;
@@ -16,7 +16,7 @@ interface Storage {
 
 const poolFolder = (pool: string) => join(root, 'pools', pool);
 
-const files: Storage = {
+const fileStorage: Storage = {
   types: { pool: 'directory', volume: 'sparse file' },
   makePool: (pool) => void mkdirSync(poolFolder(pool), { recursive: true }),
   removePool: (pool) => rmdirSync(poolFolder(pool)),
@@ -25,7 +25,7 @@ const files: Storage = {
 };
 
 /** Each pool has a loop device of its own. `openattic-init` attaches them again after a restart. */
-const lvm: Storage = {
+const lvmStorage: Storage = {
   types: { pool: 'volume group on a loop device', volume: 'logical volume' },
   makePool: (pool, megs) => {
     // LVM uses the first MiB for itself.
@@ -53,7 +53,7 @@ function removeDisk(pool: string): void {
   rmSync(diskFile(`pool-${pool}`));
 }
 
-/** @throws Refusal with the program's own message */
+/** Runs a program and returns its output. @throws Refusal with the program's own message */
 function run(program: string, ...args: readonly string[]): string {
   const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: 'utf8', timeout: 30_000 });
   if (status !== 0) throw new Refusal(409, `${program} failed: ${error?.message ?? stderr.trim()}`);
@@ -61,4 +61,4 @@ function run(program: string, ...args: readonly string[]): string {
 }
 
 /** LVM if this host has the device-mapper, otherwise directories and sparse files. */
-export const storage: Storage = existsSync('/dev/mapper/control') ? lvm : files;
+export const storage: Storage = existsSync('/dev/mapper/control') ? lvmStorage : fileStorage;

@@ -25,10 +25,10 @@ export function hostName(): string {
  * @throws Refusal
  */
 export function validateHostName(name: string): string {
-  const [short = '', domain] = name.split('.');
+  const [shortName = '', domain] = name.split('.');
   if (domain === undefined) throw new Refusal(400, `The host name "${name}" has no domain.`, namesHint);
-  if (/^\d+$/.test(short) || short.length > 15)
-    throw new Refusal(400, `"${short}" must have fewer than 16 characters, and not only digits.`, namesHint);
+  if (/^\d+$/.test(shortName) || shortName.length > 15)
+    throw new Refusal(400, `"${shortName}" must have fewer than 16 characters, and not only digits.`, namesHint);
   return name;
 }
 

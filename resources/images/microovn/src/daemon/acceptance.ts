@@ -31,7 +31,8 @@ export async function acceptJoin(
     await member.database.change((snapshot) => {
       const token = snapshot.tokens.find((other) => other.secretHash === hash);
       if (token === undefined) throw new DaemonApiError(404, 'CoreTokenRecord not found');
-      if (token.expires !== 0 && token.expires < Date.now()) throw new DaemonApiError(403, 'Token expired');
+      const canExpire = token.expires !== 0;
+      if (canExpire && token.expires < Date.now()) throw new DaemonApiError(403, 'Token expired');
       if (request.name !== token.name || !dnsNames(certificate).includes(token.name))
         throw new DaemonApiError(403, 'Joining server certificate SAN does not contain join token name');
       if (snapshot.members.some((other) => other.name === request.name))
@@ -48,6 +49,7 @@ export async function acceptJoin(
       throw new DaemonApiError(409, 'This "core_cluster_members" entry already exists');
     throw error;
   }
+  // Wait until this node sees the new row, so that the response lists the new member too.
   const snapshot = await member.database.waitFor(
     (current) => (current.members.some(({ name }) => name === request.name) ? current : null),
     10_000,

@@ -4,28 +4,31 @@ import type { MemberRole, MicroOvnService } from '../api.ts';
 import type { AssignedMemberRole } from './roles.ts';
 import type { KeyPair } from './x509.ts';
 
-/** A row of table Member (`microovn.ovsschema`). */
+/** A member of the MicroOVN cluster: a row of table Member in the cluster database (`microovn.ovsschema`). */
 export interface ClusterMemberRow {
   readonly uuid: string;
   readonly name: string;
   /** `ip:port` of the daemon, IPv6 in brackets. */
   readonly address: string;
-  /** PEM of its server certificate. */
+  /** The member's server certificate, as PEM. */
   readonly certificate: string;
   readonly role: MemberRole;
-  /** The role assigned by the leader. `null` until the member has received its first heartbeat. */
+  /**
+   * The role that the leader wants the member to have, whereas `role` is the one in effect. `null` until the member has
+   * received its first heartbeat.
+   */
   readonly assignment: AssignedMemberRole | null;
-  /** Set before it leaves, so that the leader gives its vote to another member first. */
+  /** Set before the member leaves, so that the leader first gives the member's vote to another member. */
   readonly leaving: boolean;
   /** Running services. */
   readonly services: readonly MicroOvnService[];
-  /** Services that its join has not started yet. */
+  /** Services that the member's join has not started yet. */
   readonly planned: readonly MicroOvnService[];
   /** Order in which members joined, starting at 0. Numbers of removed members are not reused. */
   readonly position: number;
-  /** Milliseconds since 1970, by the clock of the member that accepted it. */
+  /** When the member joined, in milliseconds since 1970 by the clock of the member that accepted the join. */
   readonly joined: number;
-  /** Milliseconds since 1970 by its own clock when its daemon last reached the database. */
+  /** When the member's daemon last announced its start, in milliseconds since 1970 by the member's own clock. */
   readonly started: number;
   /** Time of the last heartbeat that it responded to, in milliseconds since 1970. 0 if there was none. */
   readonly lastHeartbeat: number;
@@ -53,7 +56,7 @@ export const configKey = {
   centralIps: 'ovn.central-ips',
 } as const;
 
-/** Columns that can have several elements. `update2` sends differences for them. */
+/** The columns that hold sets, by table. OVSDB's `update2` notification sends only the difference for such a column. */
 export const setColumns = { Member: ['services', 'planned', 'extensions'] } as const;
 
 /** Converts the monitored OVSDB tables into the contents of the cluster database. */
@@ -64,10 +67,10 @@ export function readClusterContents(tables: OvsdbTables): ClusterContents {
     tokens: rows('Token').map((row) => ({
       name: readStringColumn(row['name']),
       secretHash: readStringColumn(row['secret_hash']),
-      expires: number(row['expires']),
+      expires: readNumberColumn(row['expires']),
     })),
     config: new Map(rows('Config').map((row) => [readStringColumn(row['key']), readStringColumn(row['value'])])),
-    generation: Math.max(0, ...rows('Cluster').map((row) => number(row['generation']))),
+    generation: Math.max(0, ...rows('Cluster').map((row) => readNumberColumn(row['generation']))),
   };
 }
 
@@ -82,31 +85,31 @@ function readMember([uuid, row]: readonly [string, OvsdbRow]): ClusterMemberRow 
     role: (readStringColumn(row['role']) || 'PENDING') as MemberRole,
     assignment: assignment === '' ? null : (assignment as AssignedMemberRole),
     leaving: row['leaving'] === true,
-    services: toStrings(row['services']) as readonly MicroOvnService[],
-    planned: toStrings(row['planned']) as readonly MicroOvnService[],
-    position: number(row['position']),
-    joined: number(row['joined']),
-    started: number(row['started']),
-    lastHeartbeat: number(row['last_heartbeat']),
-    schemaInternal: number(row['schema_internal']),
-    schemaExternal: number(row['schema_external']),
-    extensions: toStrings(row['extensions']),
+    services: readStringSetColumn(row['services']) as readonly MicroOvnService[],
+    planned: readStringSetColumn(row['planned']) as readonly MicroOvnService[],
+    position: readNumberColumn(row['position']),
+    joined: readNumberColumn(row['joined']),
+    started: readNumberColumn(row['started']),
+    lastHeartbeat: readNumberColumn(row['last_heartbeat']),
+    schemaInternal: readNumberColumn(row['schema_internal']),
+    schemaExternal: readNumberColumn(row['schema_external']),
+    extensions: readStringSetColumn(row['extensions']),
     encapIp: readStringColumn(row['encap_ip']),
   };
 }
 
-function toStrings(value: Json | undefined): readonly string[] {
+function readStringSetColumn(value: Json | undefined): readonly string[] {
   return readSetColumn(value).map(String);
 }
 
-function number(value: Json | undefined): number {
+function readNumberColumn(value: Json | undefined): number {
   return typeof value === 'number' ? value : 0;
 }
 
 /** The CA for OVN certificates. */
-export function getClusterAuthority(snapshot: ClusterContents): KeyPair {
+export function getClusterAuthority(contents: ClusterContents): KeyPair {
   return {
-    certificate: snapshot.config.get(configKey.caCertificate) ?? '',
-    key: snapshot.config.get(configKey.caKey) ?? '',
+    certificate: contents.config.get(configKey.caCertificate) ?? '',
+    key: contents.config.get(configKey.caKey) ?? '',
   };
 }

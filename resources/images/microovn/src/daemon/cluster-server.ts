@@ -44,7 +44,7 @@ export class ClusterServer {
 
   /** Creates a new database with this node as its only voter, and waits until the server is ready. */
   async create(address: string): Promise<void> {
-    this.#clear();
+    this.#deleteFiles();
     await runSystemProgram('ovsdb-tool', ['create-cluster', this.paths.databaseFile, SCHEMA, toRaftAddress(address)]);
     await this.#serve(this.paths.databaseFile);
     await this.waitUntilConnected(60_000);
@@ -67,8 +67,9 @@ export class ClusterServer {
     ]);
     await this.#serve(databaseFile);
     await this.waitUntilConnected(20_000);
-    // A member that has lost its replica is still listed with its old server, which would count towards the quorum.
-    await this.#kickAll(({ address: at, isSelf }) => at === toRaftAddress(address) && !isSelf);
+    // If this member lost its replica earlier, its old server is still listed under the same address. Remove that
+    // entry, which would count towards the quorum.
+    await this.#kickAll((server) => server.address === toRaftAddress(address) && !server.isSelf);
   }
 
   /** Runs the server as a non-voting relay of the voters, unless it already does. `voters` are daemon addresses. */
@@ -96,17 +97,20 @@ export class ClusterServer {
   /** Stops the server and deletes the replica. */
   async stop(): Promise<void> {
     if (supervisor.isEnabled('cluster')) await supervisor.stop('cluster');
-    this.#clear();
+    this.#deleteFiles();
   }
 
-  /** Removes the servers of another member from the Raft cluster; needs a majority. */
+  /**
+   * Removes the servers of another member from the Raft cluster, which needs a majority.
+   * @param address the member's daemon address, `ip:6686`
+   */
   kick(address: string): Promise<void> {
     return this.kickServer(toRaftAddress(address));
   }
 
   /**
-   * Removes every server with that Raft address, e.g. `ssl:172.28.31.12:6645`. A rebuilt server leaves its old
-   * entry with the same address, and OVSDB then finds neither of them by address (ovsdb/raft.c
+   * Removes every server with that Raft address, e.g. `ssl:172.28.31.12:6645`. It removes them by ID, because a rebuilt
+   * server shares its address with its old entry, and OVSDB then finds neither by address (ovsdb/raft.c
    * raft_lookup_server_best_match).
    */
   kickServer(address: string): Promise<void> {
@@ -147,8 +151,9 @@ export class ClusterServer {
     return parseRaftServers(await unixctl(this.paths.databaseControl, 'cluster/status', [DATABASE_NAME]));
   }
 
-  async #serve(database: string): Promise<void> {
-    writeFileIfChanged(this.paths.databaseMode, `DATABASE='${database}'\n`);
+  /** Starts the server. @param databaseSpec what it serves: the path of the Raft replica, or `relay:NAME:REMOTES` */
+  async #serve(databaseSpec: string): Promise<void> {
+    writeFileIfChanged(this.paths.databaseMode, `DATABASE='${databaseSpec}'\n`);
     await supervisor.start('cluster');
   }
 
@@ -156,7 +161,7 @@ export class ClusterServer {
     return /^DATABASE='(.*)'$/m.exec(readFileSync(this.paths.databaseMode, 'utf8'))?.[1] ?? '';
   }
 
-  #clear(): void {
+  #deleteFiles(): void {
     mkdirSync(this.paths.database, { recursive: true, mode: 0o700 });
     rmSync(this.paths.databaseMode, { force: true });
     rmSync(this.paths.databaseFile, { force: true });

@@ -31,7 +31,10 @@ import { log } from './log.ts';
 const STATUS_TIMEOUT_MS = 3000;
 const PEER_TIMEOUT_MS = 30_000;
 
-/** The part of the `Daemon` that the handlers use. */
+/**
+ * The part of the `Daemon` that the handlers use. `requireMember` throws if this node is not a member, or was removed
+ * by force. `requireMemberEvenIfRemoved` throws only in the first case.
+ */
 interface ControlledDaemon {
   member(): NodeMember;
   formed(): NodeMember;
@@ -66,10 +69,10 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
         localMember.enable(params.name),
       ),
     'DELETE /1.0/service/:name': ({ params, query }) => {
-      const allowsLast = query.allowDisableLastCentral === 'true';
-      const path = `/1.0/service/${params.name}${allowsLast ? '?allowDisableLastCentral=true' : ''}`;
+      const allowsLastCentral = query.allowDisableLastCentral === 'true';
+      const path = `/1.0/service/${params.name}${allowsLastCentral ? '?allowDisableLastCentral=true' : ''}`;
       return changeServiceOnTarget(member(), query.target, 'DELETE', path, (localMember) =>
-        localMember.disable(params.name, allowsLast),
+        localMember.disable(params.name, allowsLastCentral),
       );
     },
     'GET /1.0/certificates': async () => {
@@ -81,11 +84,11 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
     'PUT /1.0/ca': ({ body }) => setAuthority(member(), body),
     'GET /1.0/config': async ({ query }) => {
       const { config } = await member().database.ready();
-      return { value: config.get(checkKey(query.key)) ?? null };
+      return { value: config.get(validateConfigKey(query.key)) ?? null };
     },
     'PUT /1.0/config': async ({ body }) => {
       const localMember = member();
-      const key = checkKey(body.key);
+      const key = validateConfigKey(body.key);
       const problem = findCentralAddressesProblem(body.value, (text) => isIP(text) !== 0);
       if (problem !== null) throw new DaemonApiError(400, `configuration for key '${key}' not valid: ${problem}`);
       await localMember.database.change(() => [deleteConfig(key), insertConfig(key, body.value)]);
@@ -93,7 +96,7 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
     },
     'DELETE /1.0/config': async ({ query }) => {
       const localMember = member();
-      const key = checkKey(query.key);
+      const key = validateConfigKey(query.key);
       await localMember.database.change(() => [deleteConfig(key)]);
       return null;
     },
@@ -145,7 +148,9 @@ async function issueToken(
   if (problem !== null) throw new DaemonApiError(400, `Token name "${name}" is not a valid FQDN: ${problem}`);
   const secret = newSecret();
   const now = Date.now();
-  const row = { name, secret_hash: secretHash(secret), expires: seconds === 0 ? 0 : Math.ceil(now + seconds * 1000) };
+  // 0 means that the token never expires.
+  const expires = seconds === 0 ? 0 : Math.ceil(now + seconds * 1000);
+  const row = { name, secret_hash: secretHash(secret), expires };
   try {
     await localMember.database.transact([purgeTokens(now), { op: 'insert', table: 'Token', row }]);
   } catch (error) {
@@ -169,10 +174,10 @@ async function changeServiceOnTarget(
   target: string | undefined,
   method: 'PUT' | 'DELETE',
   path: string,
-  local: (member: NodeMember) => Promise<ServiceChange>,
+  changeLocally: (member: NodeMember) => Promise<ServiceChange>,
 ): Promise<ServiceChange> {
   const { members } = await localMember.database.ready();
-  if (target === undefined || target === localMember.identity.name) return local(localMember);
+  if (target === undefined || target === localMember.identity.name) return changeLocally(localMember);
   const other = members.find(({ name }) => name === target);
   if (other === undefined)
     throw new DaemonApiError(
@@ -211,17 +216,20 @@ async function reissue(
 /** Replaces the cluster's CA with the given one or a generated one, and reissues the certificates of all members. */
 async function setAuthority(
   localMember: NodeMember,
-  given: { certificate: string; key: string } | null,
+  givenAuthority: { certificate: string; key: string } | null,
 ): Promise<CaResult> {
   const snapshot = await localMember.database.ready();
-  const defect = given === null ? null : findCaProblem(given);
-  const isSame = given !== null && defect === null && isSameCertificate(given.certificate, snapshot);
-  if (defect !== null || isSame) {
-    log(`certificates: the CA was not replaced: ${defect ?? 'it is the one in use'}`);
+  const caProblem = givenAuthority === null ? null : findCaProblem(givenAuthority);
+  const isAlreadyInUse =
+    givenAuthority !== null && caProblem === null && isCurrentCaCertificate(givenAuthority.certificate, snapshot);
+  if (caProblem !== null || isAlreadyInUse) {
+    log(`certificates: the CA was not replaced: ${caProblem ?? 'it is the one in use'}`);
     return { issued: false, hosts: [], errors: [] };
   }
-  const authority = given ?? newAuthority();
-  await localMember.database.change(() => replaceAuthority(authority, given === null));
+  const authority = givenAuthority ?? newAuthority();
+  // Only a generated CA is renewed automatically.
+  const autoRenew = givenAuthority === null;
+  await localMember.database.change(() => replaceAuthority(authority, autoRenew));
   const errors: string[] = [];
   const hosts = await Promise.all(
     snapshot.members.map(async (other) => {
@@ -252,11 +260,11 @@ async function reissueOnMember(
   })) as PeerReissueResponse;
 }
 
-function isSameCertificate(certificate: string, snapshot: ClusterContents): boolean {
+function isCurrentCaCertificate(certificate: string, snapshot: ClusterContents): boolean {
   return fingerprint(certificate) === fingerprint(snapshot.config.get(configKey.caCertificate) ?? certificate);
 }
 
-function checkKey(key: string): string {
+function validateConfigKey(key: string): string {
   if (!CONFIG_KEYS.some((known) => known === key))
     throw new DaemonApiError(400, `config key '${key}' is not a recognized config option`);
   return key;

@@ -21,7 +21,7 @@ import { runTypedCommand, TYPED_COMMAND } from './typed-command.ts';
 export class Daemon {
   #member: NodeMember | null = null;
   /** Whether a bootstrap, join or removal is running. */
-  #busy = false;
+  #isBusy = false;
   #isExiting = false;
   readonly #startedAt = Date.now();
   #server: Server | null = null;
@@ -45,7 +45,7 @@ export class Daemon {
       renew(member);
       renewDaily(member);
     }
-    await this.#serve();
+    await this.#serveControlSocket();
   }
 
   /**
@@ -59,7 +59,7 @@ export class Daemon {
   }
 
   /**
-   * Like `member`, but works even if others have removed this node by force.
+   * Like `requireMember`, but works even if others have removed this node by force.
    * @throws DaemonApiError 503 if this node is not a member
    */
   formed(): NodeMember {
@@ -71,18 +71,18 @@ export class Daemon {
     const member = this.#member;
     if (member === null) return { database: 'uninitialised', name: null, address: null };
     const hasJustStarted = Date.now() - this.#startedAt < 10_000;
-    const database = member.database.snapshot !== null ? 'online' : hasJustStarted ? 'starting' : 'offline';
+    const stateWithoutConnection = hasJustStarted ? 'starting' : 'offline';
+    const database = member.database.snapshot !== null ? 'online' : stateWithoutConnection;
     return { database, name: member.identity.name, address: member.identity.address };
   }
 
   /**
-   * Bootstraps or joins. If this fails after it changed the node, the node is reset, and the daemon restarts
-   * after its response.
+   * Bootstraps a new cluster, or joins an existing one. If that fails after it has changed the node, the node is reset.
    */
   async form(request: ControlRequest): Promise<void> {
-    if (this.#member !== null || this.#busy)
+    if (this.#member !== null || this.#isBusy)
       throw new DaemonApiError(503, 'Unable to initialize cluster: Database is online');
-    this.#busy = true;
+    this.#isBusy = true;
     try {
       const settings = this.#settings();
       const member =
@@ -92,10 +92,10 @@ export class Daemon {
       this.#member = member;
       renewDaily(member);
     } catch (error) {
-      if (error instanceof FormationError) await resetNode(this.paths, false);
+      if (error instanceof FormationError) await resetNode(this.paths, /* keepsBackup */ false);
       throw error instanceof FormationError ? new DaemonApiError(500, error.message) : error;
     } finally {
-      this.#busy = false;
+      this.#isBusy = false;
     }
   }
 
@@ -106,7 +106,7 @@ export class Daemon {
     // Wait one turn of the event loop, so that the response is sent first.
     setImmediate(() => {
       this.#member?.close();
-      resetNode(this.paths, true)
+      resetNode(this.paths, /* keepsBackup */ true)
         .then(() => process.exit(0))
         .catch((error: unknown) => {
           log(`reset: ${describeThrownValue(error)}`);
@@ -125,7 +125,7 @@ export class Daemon {
     return { electionTimer: this.electionTimer, onRemoved: () => this.removed() };
   }
 
-  async #serve(): Promise<void> {
+  async #serveControlSocket(): Promise<void> {
     rmSync(this.paths.control, { force: true });
     const routes = createControlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;
     const handleRest = restListener(routes);

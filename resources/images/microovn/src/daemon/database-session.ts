@@ -18,13 +18,13 @@ export interface DatabaseSource {
 }
 
 /**
- * An OVSDB session with one server of MicroOVN's cluster database. It uses monitors to mirror the contents and the
- * server's Raft state.
+ * An OVSDB session with one server of MicroOVN's cluster database. It mirrors two things through OVSDB monitors: the
+ * contents, and the server's own Raft state from the built-in database `_Server`.
  */
 export class DatabaseSession {
-  readonly #server = new OvsdbTables();
-  readonly #contents = new OvsdbTables(setColumns);
-  readonly #session: JsonRpcSession;
+  readonly #serverTables = new OvsdbTables();
+  readonly #contentTables = new OvsdbTables(setColumns);
+  readonly #rpc: JsonRpcSession;
   #onChange: () => void = () => {};
   #lastMessageAt = Date.now();
 
@@ -33,23 +33,23 @@ export class DatabaseSession {
     socket: Socket,
   ) {
     const stream = toTextStream(socket, () => (this.#lastMessageAt = Date.now()));
-    this.#session = new JsonRpcSession(source.name, stream, nodeTimers);
+    this.#rpc = new JsonRpcSession(source.name, stream, nodeTimers);
   }
 
   /**
    * Opens a session with a server that is connected to a majority.
-   * @param generation the minimum generation of the contents. A server that has just joined is connected before it is
-   *   up to date, and acting on stale contents would undo decisions
+   * @param generation the minimum generation (change counter) of the contents. A server that has just joined is
+   *   connected before it is up to date, and acting on stale contents would undo decisions
    * @throws Error if the server is not connected, or does not respond or catch up in time
    */
   static async open(source: DatabaseSource, generation: number): Promise<DatabaseSession> {
     const session = new DatabaseSession(source, await source.open());
     try {
-      await session.#follow();
+      await session.#startMonitors();
       await until(`${source.name} to catch up`, 2000, () =>
         Promise.resolve(session.snapshot().generation >= generation ? true : null),
       );
-      if (session.#session.closed) throw new Error('closed');
+      if (session.#rpc.closed) throw new Error('closed');
       return session;
     } catch (error) {
       session.close();
@@ -64,21 +64,21 @@ export class DatabaseSession {
 
   /** Whether the server is connected to a majority. */
   get isConnected(): boolean {
-    return this.#row?.['connected'] === true;
+    return this.#serverStateRow?.['connected'] === true;
   }
 
   /** Whether this node's own server leads the database. */
   get leads(): boolean {
-    return this.source.isLocal && this.#row?.['leader'] === true;
+    return this.source.isLocal && this.#serverStateRow?.['leader'] === true;
   }
 
   snapshot(): ClusterContents {
-    return readClusterContents(this.#contents);
+    return readClusterContents(this.#contentTables);
   }
 
   /** Runs a transaction. @throws LabError 'source/silent' at the timeout, or if the session closes */
   transact(operations: readonly Operation[], timeoutMs: number): Promise<Json> {
-    return this.#session.call('transact', [DATABASE_NAME, ...operations], timeoutMs);
+    return this.#rpc.call('transact', [DATABASE_NAME, ...operations], timeoutMs);
   }
 
   /** Calls the listener after each change of the contents or of the server's state. */
@@ -87,44 +87,45 @@ export class DatabaseSession {
   }
 
   onClose(listener: (reason: string) => void): void {
-    this.#session.onClose(listener);
+    this.#rpc.onClose(listener);
   }
 
   close(): void {
-    this.#session.close();
+    this.#rpc.close();
   }
 
-  async #follow(): Promise<void> {
-    // Buffer early updates: one can arrive in the same chunk as the initial contents, before these are stored.
+  async #startMonitors(): Promise<void> {
+    // An update can arrive in the same chunk as a monitor's initial contents, before those are stored. Buffer such
+    // updates until then.
     const earlyUpdates = new Map<OvsdbTables, Json[]>([
-      [this.#server, []],
-      [this.#contents, []],
+      [this.#serverTables, []],
+      [this.#contentTables, []],
     ]);
-    this.#session.onNotify((method, params) => {
+    this.#rpc.onNotify((method, params) => {
       if (method !== 'update2' || !Array.isArray(params)) return;
       const [monitor, updates] = params as unknown as readonly [Json, Json];
-      const tables = monitor === 'server' ? this.#server : this.#contents;
-      const waiting = earlyUpdates.get(tables);
-      if (waiting !== undefined) waiting.push(updates);
+      const tables = monitor === 'server' ? this.#serverTables : this.#contentTables;
+      const buffer = earlyUpdates.get(tables);
+      if (buffer !== undefined) buffer.push(updates);
       else {
         tables.apply(updates);
         this.#onChange();
       }
     });
-    const load = async (tables: OvsdbTables, params: readonly Json[], timeoutMs: number) => {
-      tables.apply(await this.#session.call('monitor_cond', params, timeoutMs));
+    const startMonitor = async (tables: OvsdbTables, params: readonly Json[], timeoutMs: number) => {
+      tables.apply(await this.#rpc.call('monitor_cond', params, timeoutMs));
       for (const updates of earlyUpdates.get(tables) ?? []) tables.apply(updates);
       earlyUpdates.delete(tables);
     };
-    await this.#session.call('set_db_change_aware', [true], 2000);
+    await this.#rpc.call('set_db_change_aware', [true], 2000);
     const columns = ['name', 'model', 'connected', 'leader'];
-    await load(this.#server, ['_Server', 'server', { Database: [{ columns }] }], 2000);
+    await startMonitor(this.#serverTables, ['_Server', 'server', { Database: [{ columns }] }], 2000);
     if (!this.isConnected) throw new Error('no majority');
     const allTables = { Member: [{}], Token: [{}], Config: [{}], Cluster: [{}] };
-    await load(this.#contents, [DATABASE_NAME, 'contents', allTables], 5000);
+    await startMonitor(this.#contentTables, [DATABASE_NAME, 'contents', allTables], 5000);
   }
 
-  get #row(): OvsdbRow | undefined {
-    return [...this.#server.table('Database').values()].find((row) => row['name'] === DATABASE_NAME);
+  get #serverStateRow(): OvsdbRow | undefined {
+    return [...this.#serverTables.table('Database').values()].find((row) => row['name'] === DATABASE_NAME);
   }
 }

@@ -10,16 +10,16 @@ import { fingerprint } from './x509.ts';
  * voters, then the others.
  */
 export function listDatabaseSources({ identity, paths, server, trusted }: LocalMember): readonly DatabaseSource[] {
-  const cluster = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };
+  const pinnedCertificates = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };
   const rank = (role: string) => ['voter', 'PENDING', 'spare', 'stand-by'].indexOf(role);
-  const remote = trusted
+  const remoteSources = trusted
     .filter(({ name }) => name !== identity.name)
     .sort((a, b) => rank(a.role) - rank(b.role))
     .map(({ name, address }) => ({
       name,
       isLocal: false,
-      open: () => connectPinned(bareAddress(address), CLIENT_PORT, cluster, 1500),
+      open: () => connectPinned(bareAddress(address), CLIENT_PORT, pinnedCertificates, 1500),
     }));
-  if (server.mode !== 'raft') return remote;
-  return [{ name: 'this node', isLocal: true, open: () => connectUnix(paths.databaseSocket, 1500) }, ...remote];
+  if (server.mode !== 'raft') return remoteSources;
+  return [{ name: 'this node', isLocal: true, open: () => connectUnix(paths.databaseSocket, 1500) }, ...remoteSources];
 }

@@ -22,24 +22,24 @@ const IDLE_TIMEOUT_MS = 15_000;
 export class ClusterDatabase {
   #session: DatabaseSession | null = null;
   #snapshot: ClusterContents | null = null;
-  /** The highest generation of the contents seen so far. */
+  /** The highest generation seen so far. The generation is a counter in the database that each `change` increases. */
   #generation = 0;
   #stopped = false;
   #searching = false;
   /** The number of transactions that await a response. */
   #pendingTransactions = 0;
   #isReselectPending = false;
-  #retry: (() => void) | null = null;
+  #skipSearchDelay: (() => void) | null = null;
   readonly #listeners = new Set<() => void>();
-  readonly #changes = new Queue();
-  readonly #watch: NodeJS.Timeout;
+  readonly #changeQueue = new Queue();
+  readonly #idleWatchdog: NodeJS.Timeout;
 
   /** @param sources returns the servers to try, in order of preference. Called for each search */
   constructor(private readonly sources: () => readonly DatabaseSource[]) {
-    this.#watch = setInterval(() => {
+    this.#idleWatchdog = setInterval(() => {
       if (this.#session !== null && this.#session.idleMs > IDLE_TIMEOUT_MS) this.#session.close();
     }, 5000);
-    this.#watch.unref();
+    this.#idleWatchdog.unref();
     void this.#search();
   }
 
@@ -57,7 +57,9 @@ export class ClusterDatabase {
     return this.#session?.source.isLocal === true;
   }
 
-  /** Calls the listener when the contents, the leader or the connection change. Returns a function that removes it. */
+  /**
+   * Calls the listener when the contents, the leader or the connection change. Returns a function that unsubscribes.
+   */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -69,17 +71,17 @@ export class ClusterDatabase {
    */
   reselect(): void {
     if (this.usesLocal) return;
-    if (this.#session === null) this.#retry?.();
+    if (this.#session === null) this.#skipSearchDelay?.();
     else if (this.#pendingTransactions > 0) this.#isReselectPending = true;
     else this.#session.close();
   }
 
   stop(): void {
     this.#stopped = true;
-    clearInterval(this.#watch);
+    clearInterval(this.#idleWatchdog);
     this.#listeners.clear();
     this.#session?.close();
-    this.#retry?.();
+    this.#skipSearchDelay?.();
   }
 
   /**
@@ -148,7 +150,7 @@ export class ClusterDatabase {
    * @param plan returns the operations for the current contents, or throws to refuse the change
    */
   change(plan: (snapshot: ClusterContents) => readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
-    return this.#changes.run(async () => {
+    return this.#changeQueue.run(async () => {
       const deadlineAt = Date.now() + timeoutMs;
       let snapshot = await this.ready(timeoutMs);
       for (;;) {
@@ -157,7 +159,8 @@ export class ClusterDatabase {
           await this.transact([...checkAndBumpGeneration(snapshot.generation), ...operations], timeoutMs);
           return;
         } catch (error) {
-          if (!(error instanceof TransactionError) || error.kind !== 'wait' || Date.now() > deadlineAt) throw error;
+          const isConflict = error instanceof TransactionError && error.kind === 'wait';
+          if (!isConflict || Date.now() > deadlineAt) throw error;
         }
         const seenGeneration = snapshot.generation;
         snapshot = await this.waitFor(
@@ -169,31 +172,32 @@ export class ClusterDatabase {
     });
   }
 
+  /** Tries the servers in order of preference until one accepts a session, with a growing delay between rounds. */
   async #search(): Promise<void> {
     if (this.#searching) return;
     this.#searching = true;
     for (let delayMs = 20; !this.#stopped; delayMs = Math.min(delayMs * 2, 1000)) {
       for (const source of this.sources()) {
         // A session can close immediately, in which case the search continues.
-        if ((await this.#adopt(source)) && this.#session !== null) {
+        if ((await this.#tryConnect(source)) && this.#session !== null) {
           this.#searching = false;
           return;
         }
         if (this.#stopped) return;
       }
       await new Promise<void>((resolve) => {
-        const stop = nodeTimers.after(delayMs, resolve);
-        this.#retry = () => {
-          stop();
+        const cancelTimer = nodeTimers.after(delayMs, resolve);
+        this.#skipSearchDelay = () => {
+          cancelTimer();
           resolve();
         };
       });
-      this.#retry = null;
+      this.#skipSearchDelay = null;
     }
   }
 
   /** Opens a session, and uses it if the server is connected and up to date. */
-  async #adopt(source: DatabaseSource): Promise<boolean> {
+  async #tryConnect(source: DatabaseSource): Promise<boolean> {
     let session: DatabaseSession;
     try {
       session = await DatabaseSession.open(source, this.#generation);
@@ -207,14 +211,14 @@ export class ClusterDatabase {
       return false;
     }
     this.#session = session;
-    session.onChange(() => this.#changed(session));
-    session.onClose((reason) => this.#lost(session, reason));
+    session.onChange(() => this.#onSessionChange(session));
+    session.onClose((reason) => this.#onSessionClose(session, reason));
     log(`database: connected to ${source.name}`);
-    this.#changed(session);
+    this.#onSessionChange(session);
     return true;
   }
 
-  #changed(session: DatabaseSession): void {
+  #onSessionChange(session: DatabaseSession): void {
     if (this.#session !== session) return;
     if (!session.isConnected) {
       session.close();
@@ -225,7 +229,7 @@ export class ClusterDatabase {
     this.#notify();
   }
 
-  #lost(session: DatabaseSession, reason: string): void {
+  #onSessionClose(session: DatabaseSession, reason: string): void {
     if (this.#session !== session) return;
     log(`database: ${session.source.name} ended: ${reason}`);
     this.#session = null;

@@ -13,6 +13,8 @@ export interface DerElement {
 export function parseDerElements(contents: Buffer): readonly DerElement[] {
   const elements: DerElement[] = [];
   for (let offset = 0; offset < contents.length;) {
+    // An element is a tag byte, a length and the contents. A first length byte below 0x80 is the length itself.
+    // Otherwise it is 0x80 plus the number of following bytes that hold the length.
     const firstLengthByte = contents.readUInt8(offset + 1);
     const lengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte - 0x80;
     const length = lengthBytes === 0 ? firstLengthByte : contents.readUIntBE(offset + 2, lengthBytes);

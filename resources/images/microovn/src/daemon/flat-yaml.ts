@@ -38,6 +38,7 @@ export function readFlatYaml(path: string): Readonly<Record<string, string>> | n
   if (!existsSync(path)) return null;
   const values: Record<string, string> = {};
   for (const line of readFileSync(path, 'utf8').split('\n')) {
+    // Matches a key and a JSON string, e.g. `name: "node-1"`.
     const match = /^([a-z_]+): ("(?:[^"\\]|\\.)*")$/.exec(line);
     if (match?.[1] !== undefined && match[2] !== undefined) values[match[1]] = JSON.parse(match[2]) as string;
   }

@@ -25,8 +25,12 @@ import { decodeToken, type JoinToken } from './token.ts';
 import { findCaProblem, type KeyPair } from './x509.ts';
 import { log } from './log.ts';
 
-type Bootstrap = Extract<ControlRequest, { action: 'bootstrap' }>;
-type Join = Extract<ControlRequest, { action: 'join' }>;
+/**
+ * Formation is how a node becomes a member of a MicroOVN cluster: by a bootstrap or a join. While it runs, the file
+ * `paths.unfinished` exists, so that the next daemon can roll back after a crash.
+ */
+type BootstrapControlRequest = Extract<ControlRequest, { action: 'bootstrap' }>;
+type JoinControlRequest = Extract<ControlRequest, { action: 'join' }>;
 
 /** Services of a new cluster's first member. */
 const ALL_SERVICES: readonly MicroOvnService[] = ['central', 'chassis', 'switch'];
@@ -45,12 +49,12 @@ export class FormationError extends Error {
  */
 export async function bootstrapMicroOvnCluster(
   paths: MicroOvnPaths,
-  request: Bootstrap,
+  request: BootstrapControlRequest,
   settings: MemberSettings,
 ): Promise<NodeMember> {
   checkNameAndAddress(request);
-  const defect = request.ca === undefined ? null : findCaProblem(request.ca);
-  if (defect !== null) throw new DaemonApiError(400, `Invalid CA certificate: ${defect}`);
+  const caProblem = request.ca === undefined ? null : findCaProblem(request.ca);
+  if (caProblem !== null) throw new DaemonApiError(400, `Invalid CA certificate: ${caProblem}`);
   const { name, address } = request;
   const identity: MemberIdentity = {
     name,
@@ -60,29 +64,30 @@ export async function bootstrapMicroOvnCluster(
     cluster: newClusterCertificate(name),
   };
   writeFlatYaml(paths.unfinished, { action: 'bootstrap' });
-  let member: NodeMember | null = null;
+  let memberToCleanUp: NodeMember | null = null;
   try {
     saveIdentity(paths, identity);
     const authority = request.ca ?? newAuthority();
     const services = request.services ?? ALL_SERVICES;
-    const current = new NodeMember(paths, identity, settings);
-    member = current;
-    const { server, database } = current;
+    const newMember = new NodeMember(paths, identity, settings);
+    memberToCleanUp = newMember;
+    const { server, database } = newMember;
     await awaitAll([
-      current.exclusively(() => current.services.start(services, [], authority)),
-      current.listen(),
+      newMember.exclusively(() => newMember.services.start(services, [], authority)),
+      newMember.listen(),
       (async () => {
         await server.create(address);
         database.reselect();
         const certificate = identity.server.certificate;
-        const first = { name, address, certificate, encapIp: identity.encapIp, planned: services };
-        await database.transact(buildInitialContents(first, authority, request.ca === undefined), FORMATION_TIMEOUT_MS);
+        const firstMember = { name, address, certificate, encapIp: identity.encapIp, planned: services };
+        const autoRenewsCa = request.ca === undefined;
+        await database.transact(buildInitialContents(firstMember, authority, autoRenewsCa), FORMATION_TIMEOUT_MS);
       })(),
     ]);
-    await finish(current, services);
-    return current;
+    await finishFormation(newMember, services);
+    return newMember;
   } catch (error) {
-    member?.close();
+    memberToCleanUp?.close();
     throw new FormationError(`Failed to run post-bootstrap actions: ${describeThrownValue(error)}`, { cause: error });
   }
 }
@@ -94,7 +99,7 @@ export async function bootstrapMicroOvnCluster(
  */
 export async function joinMicroOvnCluster(
   paths: MicroOvnPaths,
-  request: Join,
+  request: JoinControlRequest,
   settings: MemberSettings,
 ): Promise<NodeMember> {
   checkNameAndAddress(request);
@@ -102,10 +107,10 @@ export async function joinMicroOvnCluster(
   const token = decodeToken(request.token);
   const { name, address } = request;
   const encapIp = request.encapsulationAddress ?? defaultEncapsulation(address);
-  const server = newServerCertificate(name, address);
+  const serverKeyPair = newServerCertificate(name, address);
   // These files are needed after a crash, to remove this member from the cluster again.
-  writeFileIfChanged(paths.serverCertificate, server.certificate);
-  writeFileIfChanged(paths.serverKey, server.key);
+  writeFileIfChanged(paths.serverCertificate, serverKeyPair.certificate);
+  writeFileIfChanged(paths.serverKey, serverKeyPair.key);
   const { join_addresses: addresses } = token;
   writeFlatYaml(paths.unfinished, {
     action: 'join',
@@ -117,7 +122,7 @@ export async function joinMicroOvnCluster(
   try {
     const { secret } = token;
     const services = request.services ?? null;
-    response = await requestAdmission(token, server, {
+    response = await requestAdmission(token, serverKeyPair, {
       name,
       address,
       secret,
@@ -130,28 +135,28 @@ export async function joinMicroOvnCluster(
     throw error;
   }
   log(`join: accepted with ${response.services.join(', ')}`);
-  let member: NodeMember | null = null;
+  let memberToCleanUp: NodeMember | null = null;
   try {
-    const identity: MemberIdentity = { name, address, encapIp, server, cluster: response.cluster };
+    const identity: MemberIdentity = { name, address, encapIp, server: serverKeyPair, cluster: response.cluster };
     // Save the truststore before the identity: a daemon that crashes in between needs to know the other members to undo
     // the join.
     saveTruststore(paths, response.members);
     saveIdentity(paths, identity);
-    const current = new NodeMember(paths, identity, settings);
-    member = current;
+    const newMember = new NodeMember(paths, identity, settings);
+    memberToCleanUp = newMember;
     const { services, centrals, authority } = response;
     await awaitAll([
-      current.exclusively(() => current.services.start(services, centrals, authority)),
-      current
+      newMember.exclusively(() => newMember.services.start(services, centrals, authority)),
+      newMember
         .listen()
-        .then(() => current.announce(FORMATION_TIMEOUT_MS))
+        .then(() => newMember.announce(FORMATION_TIMEOUT_MS))
         .then(() => log('join: the cluster database answers')),
     ]);
-    await finish(current, services);
-    return current;
+    await finishFormation(newMember, services);
+    return newMember;
   } catch (error) {
-    await member?.leave();
-    member?.close();
+    await memberToCleanUp?.leave();
+    memberToCleanUp?.close();
     throw new FormationError(`Failed to run post-join actions: ${describeThrownValue(error)}`, { cause: error });
   }
 }
@@ -161,7 +166,7 @@ async function awaitAll(work: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason;
 }
 
-async function finish(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
+async function finishFormation(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
   const { name } = member.identity;
   const plan = () => [updateMember(name, { services: set(services), planned: set([]) })];
   await member.database.change(plan, FORMATION_TIMEOUT_MS);
@@ -170,7 +175,8 @@ async function finish(member: NodeMember, services: readonly MicroOvnService[]):
 }
 
 /**
- * Sends the join request to one member after another until one responds. If that one refuses, the others are not tried.
+ * Sends the join request to one member after another, until one accepts it. A refusal (a status below 500) is final, so
+ * the remaining members are not tried.
  */
 async function requestAdmission(token: JoinToken, client: KeyPair, body: JoinRequest): Promise<JoinResponse> {
   const addresses = token.join_addresses;
@@ -225,7 +231,7 @@ export async function rollBackUnfinished(paths: MicroOvnPaths, settings: MemberS
     await member.leave();
     member.close();
   } else if (unfinished['action'] === 'join') await withdrawJoin(paths, unfinished);
-  await resetNode(paths, false);
+  await resetNode(paths, /* keepsBackup */ false);
 }
 
 /** Tells an existing member to remove this node, after a join that was interrupted before its identity was saved. */

@@ -17,55 +17,57 @@ const MAX_MISSED_ROUNDS = 2;
 const PENDING_TIMEOUT_MS = 60_000;
 
 /**
- * The heartbeat of the MicroOVN cluster: probes all members, assigns their database roles, and deletes expired tokens.
- * It runs on the member whose server leads the database, every 10 s, and immediately when a member joins, starts or
- * leaves.
+ * The heartbeat of the MicroOVN cluster. Each round probes all members, assigns their database roles, and deletes
+ * expired tokens. It runs on the member whose server leads the database: a regular round every 10 s, and an extra round
+ * when a member joins, starts or leaves.
+ * A member's `assignment` is the role that it should have. Its `role` is the one in effect, which is `PENDING` for a
+ * new member.
  */
 export class Heartbeat {
-  readonly #missed = new Map<string, number>();
-  /** Raft servers that did not belong to a voter in the previous round. */
-  #strays: ReadonlySet<string> = new Set();
-  #signature = '';
+  readonly #missedRoundsByMember = new Map<string, number>();
+  /** Addresses of the Raft servers that did not belong to a voter in the previous regular round. */
+  #previousStrays: ReadonlySet<string> = new Set();
+  #membershipSignature = '';
   #running = false;
-  #again = false;
+  #isRoundRequested = false;
   #stopped = false;
-  #retry: NodeJS.Timeout | null = null;
-  readonly #tick: NodeJS.Timeout;
+  #retryTimer: NodeJS.Timeout | null = null;
+  readonly #regularTimer: NodeJS.Timeout;
 
   constructor(private readonly member: LocalMember) {
     member.database.onChange(() => this.#onDatabaseChange());
-    this.#tick = setInterval(() => void this.#run(true), INTERVAL_MS);
-    this.#tick.unref();
+    this.#regularTimer = setInterval(() => void this.#run(true), INTERVAL_MS);
+    this.#regularTimer.unref();
   }
 
   stop(): void {
     this.#stopped = true;
-    clearInterval(this.#tick);
-    if (this.#retry !== null) clearTimeout(this.#retry);
+    clearInterval(this.#regularTimer);
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
   }
 
   /** Starts a round if this member leads and the membership has changed since the last check. */
   #onDatabaseChange(): void {
     const { leads, snapshot } = this.member.database;
     if (!leads || snapshot === null) {
-      this.#signature = '';
-      this.#missed.clear();
+      this.#membershipSignature = '';
+      this.#missedRoundsByMember.clear();
       return;
     }
     const signature = snapshot.members.map(({ name, started, leaving }) => `${name} ${started} ${leaving}`).join(',');
-    if (signature === this.#signature) return;
-    this.#signature = signature;
+    if (signature === this.#membershipSignature) return;
+    this.#membershipSignature = signature;
     void this.#run(false);
   }
 
-  async #run(isTick: boolean): Promise<void> {
-    this.#again = true;
+  async #run(isRegularRound: boolean): Promise<void> {
+    this.#isRoundRequested = true;
     if (this.#running) return;
     this.#running = true;
-    while (this.#again && !this.#stopped) {
-      this.#again = false;
+    while (this.#isRoundRequested && !this.#stopped) {
+      this.#isRoundRequested = false;
       try {
-        await this.#round(isTick);
+        await this.#round(isRegularRound);
       } catch (error) {
         log(`heartbeat: ${describeThrownValue(error)}`);
       }
@@ -73,7 +75,7 @@ export class Heartbeat {
     this.#running = false;
   }
 
-  async #round(isTick: boolean): Promise<void> {
+  async #round(isRegularRound: boolean): Promise<void> {
     const { database, identity } = this.member;
     const initialSnapshot = database.snapshot;
     if (!database.leads || initialSnapshot === null) return;
@@ -84,11 +86,11 @@ export class Heartbeat {
       }),
     );
     for (const { name } of initialSnapshot.members) {
-      if (responded.has(name)) this.#missed.delete(name);
-      else if (isTick) this.#missed.set(name, (this.#missed.get(name) ?? 0) + 1);
+      if (responded.has(name)) this.#missedRoundsByMember.delete(name);
+      else if (isRegularRound) this.#missedRoundsByMember.set(name, (this.#missedRoundsByMember.get(name) ?? 0) + 1);
     }
     if (this.#stopped || !database.leads) return;
-    await this.#removeServers(database.snapshot ?? initialSnapshot, responded, isTick);
+    await this.#removeServers(database.snapshot ?? initialSnapshot, responded, isRegularRound);
     await database.change((snapshot) => this.#planUpdates(snapshot, responded, identity.name));
     // On a busy machine, a joining member can miss its first round. It should not have to wait for the next
     // regular one.
@@ -97,18 +99,21 @@ export class Heartbeat {
   }
 
   #scheduleRetry(): void {
-    if (this.#retry !== null) clearTimeout(this.#retry);
-    this.#retry = setTimeout(() => void this.#run(false), RETRY_DELAY_MS);
-    this.#retry.unref();
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
+    this.#retryTimer = setTimeout(() => void this.#run(false), RETRY_DELAY_MS);
+    this.#retryTimer.unref();
   }
 
   #isOnline(member: ClusterMemberRow, responded: ReadonlySet<string>): boolean {
     if (responded.has(member.name)) return true;
-    return member.role !== 'PENDING' && (this.#missed.get(member.name) ?? 0) < MAX_MISSED_ROUNDS;
+    return member.role !== 'PENDING' && (this.#missedRoundsByMember.get(member.name) ?? 0) < MAX_MISSED_ROUNDS;
   }
 
-  /** Assigns the roles as if leaving members were already gone. */
-  #roles(snapshot: ClusterContents, responded: ReadonlySet<string>): ReadonlyMap<string, AssignedMemberRole> {
+  /**
+   * Assigns the roles as if leaving members that respond were already gone. While a member is leaving, only members
+   * that responded in this round count as online.
+   */
+  #assignRoles(snapshot: ClusterContents, responded: ReadonlySet<string>): ReadonlyMap<string, AssignedMemberRole> {
     const staying = snapshot.members.filter(({ name, leaving }) => !leaving || !responded.has(name));
     const isMemberLeaving = staying.length < snapshot.members.length;
     const candidates = staying.map((member): RoleCandidate => ({
@@ -120,9 +125,9 @@ export class Heartbeat {
   }
 
   /** Returns the database operations that record the result of a round. */
-  #planUpdates(snapshot: ClusterContents, responded: ReadonlySet<string>, self: string): readonly Operation[] {
+  #planUpdates(snapshot: ClusterContents, responded: ReadonlySet<string>, ownName: string): readonly Operation[] {
     const now = Date.now();
-    const roles = this.#roles(snapshot, responded);
+    const roles = this.#assignRoles(snapshot, responded);
     const updates = snapshot.members.flatMap((member) => {
       if (member.role === 'PENDING' && !responded.has(member.name) && member.joined < now - PENDING_TIMEOUT_MS)
         return [deleteMember(member.name)];
@@ -130,46 +135,52 @@ export class Heartbeat {
       const row: { [column: string]: string | number } = {};
       if (responded.has(member.name)) row['last_heartbeat'] = now;
       if (assignment !== undefined && assignment !== member.assignment) row['assignment'] = assignment;
-      // In these cases the role takes effect without any action by the member: the leader already votes, a new spare
-      // has no replica, and a member that lost its vote while offline has nothing to give up.
-      const isDone =
-        (assignment === 'voter' && member.name === self) ||
+      // In three cases the role takes effect without any action by the member: the leader already votes, a new spare
+      // has no replica, and an offline voter has already been removed from Raft.
+      const takesEffectAtOnce =
+        (assignment === 'voter' && member.name === ownName) ||
         (assignment === 'spare' && member.role === 'PENDING' && member.assignment === null) ||
         (assignment !== 'voter' && member.role === 'voter' && !responded.has(member.name));
-      if (assignment !== undefined && isDone && member.role !== assignment) row['role'] = assignment;
+      if (assignment !== undefined && takesEffectAtOnce && member.role !== assignment) row['role'] = assignment;
       return Object.keys(row).length === 0 ? [] : [updateMember(member.name, row)];
     });
     return [purgeTokens(now), ...updates];
   }
 
   /**
-   * Removes the Raft servers of members that are gone or replaced, and makes voters rejoin whose server was removed by
-   * hand.
+   * Removes the Raft servers of offline members that lose their vote. A regular round also removes servers that belong
+   * to no voter, and makes a voter rejoin if its server was removed by hand.
    */
-  async #removeServers(snapshot: ClusterContents, responded: ReadonlySet<string>, isTick: boolean): Promise<void> {
+  async #removeServers(
+    snapshot: ClusterContents,
+    responded: ReadonlySet<string>,
+    isRegularRound: boolean,
+  ): Promise<void> {
     const { server, database } = this.member;
-    const roles = this.#roles(snapshot, responded);
+    const roles = this.#assignRoles(snapshot, responded);
     for (const other of snapshot.members) {
       if (other.role === 'voter' && roles.get(other.name) !== 'voter' && !responded.has(other.name)) {
         log(`heartbeat: ${other.name} is offline and loses its vote`);
         await server.kick(other.address);
       }
     }
-    if (!isTick) return;
+    if (!isRegularRound) return;
     const servers = await server.servers();
     const voters = snapshot.members.filter((other) => other.assignment === 'voter' || other.role === 'voter');
     const voterAddresses = new Set(voters.map((other) => toRaftAddress(other.address)));
     const strays = servers.filter((address) => !voterAddresses.has(address));
+    // Remove a stray server only when it is seen in two rounds in a row.
     for (const address of strays) {
-      if (!this.#strays.has(address)) continue;
+      if (!this.#previousStrays.has(address)) continue;
       log(`heartbeat: ${address} belongs to no voter and is removed`);
       await server.kickServer(address);
     }
-    this.#strays = new Set(strays);
+    this.#previousStrays = new Set(strays);
     const votersWithoutServer = voters.filter(
       ({ name, role, address }) =>
         role === 'voter' && roles.get(name) === 'voter' && !servers.includes(toRaftAddress(address)),
     );
+    // Such a member keeps its assignment as a voter, so recording it as a spare makes it join Raft again.
     if (votersWithoutServer.length > 0)
       await database.change(() => votersWithoutServer.map((other) => updateMember(other.name, { role: 'spare' })));
   }

@@ -65,7 +65,7 @@ export function loadIdentity(paths: MicroOvnPaths): MemberIdentity | null {
   if (values === null) return null;
   const { name, address, encap_ip: encapIp } = values;
   if (name === undefined || address === undefined || encapIp === undefined) return null;
-  const pair = (certificate: string, key: string): KeyPair => ({
+  const readKeyPair = (certificate: string, key: string): KeyPair => ({
     certificate: readFileSync(certificate, 'utf8'),
     key: readFileSync(key, 'utf8'),
   });
@@ -73,15 +73,18 @@ export function loadIdentity(paths: MicroOvnPaths): MemberIdentity | null {
     name,
     address,
     encapIp,
-    server: pair(paths.serverCertificate, paths.serverKey),
-    cluster: pair(paths.clusterCertificate, paths.clusterKey),
+    server: readKeyPair(paths.serverCertificate, paths.serverKey),
+    cluster: readKeyPair(paths.clusterCertificate, paths.clusterKey),
   };
 }
 
-/** Updates `truststore/` to match `members`. Only writes files that have changed. */
+/**
+ * Updates the folder `truststore/`, which has one file for each member, to match `members`. Only writes files that have
+ * changed.
+ */
 export function saveTruststore(paths: MicroOvnPaths, members: readonly TrustedMember[]): void {
   mkdirSync(paths.truststore, { recursive: true, mode: 0o700 });
-  const obsoleteFiles = new Set(trustFiles(paths));
+  const obsoleteFiles = new Set(listTruststoreFiles(paths));
   for (const { name, address, role, certificate } of members) {
     obsoleteFiles.delete(`${name}.yaml`);
     writeFlatYaml(`${paths.truststore}/${name}.yaml`, { name, address, role, certificate });
@@ -89,12 +92,12 @@ export function saveTruststore(paths: MicroOvnPaths, members: readonly TrustedMe
   for (const file of obsoleteFiles) rmSync(join(paths.truststore, file));
 }
 
-const trustFiles = (paths: MicroOvnPaths): readonly string[] =>
+const listTruststoreFiles = (paths: MicroOvnPaths): readonly string[] =>
   readdirSync(paths.truststore).filter((file) => file.endsWith('.yaml'));
 
 export function loadTruststore(paths: MicroOvnPaths): readonly TrustedMember[] {
   if (!existsSync(paths.truststore)) return [];
-  return trustFiles(paths).flatMap((file) => {
+  return listTruststoreFiles(paths).flatMap((file) => {
     const { name, address, role, certificate } = readFlatYaml(join(paths.truststore, file)) ?? {};
     if (name === undefined || address === undefined || role === undefined || certificate === undefined) return [];
     return [{ name, address, role, certificate }];

@@ -8,6 +8,7 @@ import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
 
 /** Settings of a member from its bootstrap or join, and from the node's environment. */
 export interface MemberSettings {
+  /** The Raft election timer of new Northbound and Southbound databases, in milliseconds. */
   readonly electionTimer: number;
   /** Called when the node has left the cluster. Exits this process, after which runit starts a new one. */
   readonly onRemoved: () => void;
@@ -20,13 +21,17 @@ export interface LocalMember {
   readonly settings: MemberSettings;
   readonly server: ClusterServer;
   readonly database: ClusterDatabase;
+  /** The members whose certificates this node accepts. Available without the database. */
   readonly trusted: readonly TrustedMember[];
+  /** Whether the other members removed this one by force while it was unreachable. */
   readonly isForgotten: boolean;
+  /** Finds this member's own row in the contents of the cluster database. */
   self(snapshot: ClusterContents): ClusterMemberRow;
   callMember(address: string, call: PeerRequest): Promise<unknown>;
   isResponsive(member: ClusterMemberRow, timeoutMs: number): Promise<boolean>;
   enable(service: MicroOvnService): Promise<ServiceChange>;
   disable(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange>;
+  /** Reissues the certificates that are not from the cluster's current CA. */
   adoptAuthority(): Promise<void>;
   leave(): Promise<void>;
 }

@@ -26,7 +26,8 @@ const RENEW_DAYS = 10;
 
 /**
  * This node as a member of the MicroOVN cluster. It owns the connection to the cluster database, the OVN services, the
- * certificates and the background tasks.
+ * certificates and the background tasks. The service `central` consists of the OVN databases and northd. The
+ * "environment" is the file `ovn.env`, which tells OVN's clients the addresses of those databases.
  */
 export class NodeMember implements LocalMember {
   readonly server: ClusterServer;
@@ -35,11 +36,11 @@ export class NodeMember implements LocalMember {
   readonly database: ClusterDatabase;
   readonly #pinned: PinnedCertificates;
   readonly #heartbeat: Heartbeat;
-  readonly #roles: RoleKeeper;
+  readonly #roleKeeper: RoleKeeper;
   /** Serialises changes to this node's services, certificates and environment. */
-  readonly #work = new Queue();
+  readonly #workQueue = new Queue();
   #listener: Server | null = null;
-  #following = false;
+  #isUpdateQueued = false;
   #leaving = false;
   #trusted: readonly TrustedMember[];
 
@@ -61,7 +62,7 @@ export class NodeMember implements LocalMember {
     );
     this.database = new ClusterDatabase(() => listDatabaseSources(this));
     this.#heartbeat = new Heartbeat(this);
-    this.#roles = new RoleKeeper(this);
+    this.#roleKeeper = new RoleKeeper(this);
     this.database.onChange(() => this.#onDatabaseChange());
   }
 
@@ -85,13 +86,10 @@ export class NodeMember implements LocalMember {
     this.#listener = server;
   }
 
-  /**
-   * Records that this member has started. The leader then sends heartbeats immediately.
-   * @param limit milliseconds
-   */
-  async announce(limit?: number): Promise<void> {
+  /** Records that this member has started. The leader then sends heartbeats immediately. */
+  async announce(timeoutMs?: number): Promise<void> {
     const plan = () => [updateMember(this.identity.name, { started: Date.now(), leaving: false })];
-    await this.database.change(plan, limit);
+    await this.database.change(plan, timeoutMs);
   }
 
   self(snapshot: ClusterContents): ClusterMemberRow {
@@ -121,14 +119,14 @@ export class NodeMember implements LocalMember {
   }
 
   /** Checks whether the daemon of a member responds, even with an error. */
-  async isResponsive(member: ClusterMemberRow, limit: number): Promise<boolean> {
+  async isResponsive(member: ClusterMemberRow, timeoutMs: number): Promise<boolean> {
     if (member.name === this.identity.name) return true;
     try {
       await this.callMember(member.address, {
         method: 'GET',
         path: '/core/1.0/ready',
-        connectTimeoutMs: limit,
-        responseTimeoutMs: limit,
+        connectTimeoutMs: timeoutMs,
+        responseTimeoutMs: timeoutMs,
       });
       return true;
     } catch (error) {
@@ -136,9 +134,9 @@ export class NodeMember implements LocalMember {
     }
   }
 
-  /** Runs a change of this node's services after the current one has ended. */
+  /** Runs a change of this node's services after all earlier changes have finished. */
   exclusively<T>(work: () => Promise<T>): Promise<T> {
-    return this.#work.run(work);
+    return this.#workQueue.run(work);
   }
 
   /** Starts a service on this member. */
@@ -148,7 +146,7 @@ export class NodeMember implements LocalMember {
       const { services, name } = this.self(snapshot);
       if (services.includes(service)) throw new DaemonApiError(409, 'this service is already enabled');
       await this.services.start([service], listCentralAddresses(snapshot), getClusterAuthority(snapshot));
-      return this.#record(name, (current) => [...current, service]);
+      return this.#recordServices(name, (current) => [...current, service]);
     });
   }
 
@@ -161,25 +159,28 @@ export class NodeMember implements LocalMember {
       const snapshot = await this.database.ready();
       const { services, name } = this.self(snapshot);
       if (!services.includes(service)) throw new DaemonApiError(409, 'this service is not enabled');
-      const others = snapshot.members.some((member) => member.name !== name && member.services.includes('central'));
-      if (service === 'central' && !others && !allowLastCentral)
+      const hasOtherCentrals = snapshot.members.some(
+        (member) => member.name !== name && member.services.includes('central'),
+      );
+      if (service === 'central' && !hasOtherCentrals && !allowLastCentral)
         throw new DaemonApiError(409, 'cannot disable last central node without explicit confirmation');
-      await this.services.stop(service, others);
-      return this.#record(name, (current) => current.filter((other) => other !== service));
+      await this.services.stop(service, hasOtherCentrals);
+      return this.#recordServices(name, (current) => current.filter((other) => other !== service));
     });
   }
 
-  async #record(
+  /** Records a change of this member's services in the cluster database, and updates the environment. */
+  async #recordServices(
     name: string,
-    next: (current: readonly MicroOvnService[]) => readonly MicroOvnService[],
+    changeServices: (current: readonly MicroOvnService[]) => readonly MicroOvnService[],
   ): Promise<ServiceChange> {
     await this.database.change((snapshot) => [
-      updateMember(name, { services: set(next(this.self(snapshot).services)) }),
+      updateMember(name, { services: set(changeServices(this.self(snapshot).services)) }),
     ]);
-    const after = await this.database.ready();
-    const environmentGenerated = await this.#updateEnvironment(after);
+    const updatedSnapshot = await this.database.ready();
+    const environmentGenerated = await this.#updateEnvironment(updatedSnapshot);
     return {
-      centrals: after.members.filter((member) => member.services.includes('central')).length,
+      centrals: updatedSnapshot.members.filter((member) => member.services.includes('central')).length,
       environmentGenerated,
     };
   }
@@ -202,7 +203,7 @@ export class NodeMember implements LocalMember {
     return listRequiredCertificates(this.self(await this.database.ready()).services);
   }
 
-  /** Renews certificates that expire within `days`, and the CA unless it is the user's own. */
+  /** Renews this member's certificates that are invalid or expire within `days`. */
   async renew(days = RENEW_DAYS): Promise<void> {
     const snapshot = await this.database.ready();
     const names = await this.certificateNames();
@@ -216,8 +217,8 @@ export class NodeMember implements LocalMember {
    */
   async leave(): Promise<void> {
     this.#leaving = true;
-    this.#roles.stop();
-    const step = async (what: string, work: () => Promise<unknown>) => {
+    this.#roleKeeper.stop();
+    const runLoggingFailure = async (what: string, work: () => Promise<unknown>) => {
       try {
         await work();
       } catch (error) {
@@ -226,22 +227,25 @@ export class NodeMember implements LocalMember {
     };
     const snapshot = this.database.snapshot;
     const ownRecord = snapshot?.members.find((member) => member.name === this.identity.name);
-    const running = ownRecord === undefined ? [] : [...ownRecord.services, ...ownRecord.planned];
+    const ownServices = ownRecord === undefined ? [] : [...ownRecord.services, ...ownRecord.planned];
     for (const service of ['chassis', 'central', 'switch'] as const) {
-      if (!running.includes(service)) continue;
+      if (!ownServices.includes(service)) continue;
       if (ownRecord?.services.includes(service) === true) {
-        await step(`disable ${service}`, () => this.disable(service, false));
-      } else await step(`stop ${service}`, () => this.services.stop(service, true));
+        await runLoggingFailure(`disable ${service}`, () => this.disable(service, /* allowLastCentral */ false));
+      } else {
+        // An unfinished join has only planned this service, so there is no record to change.
+        await runLoggingFailure(`stop ${service}`, () => this.services.stop(service, /* hasOtherCentrals */ true));
+      }
     }
-    await step('remove the record', () => this.database.change(() => [deleteMember(this.identity.name)]));
+    await runLoggingFailure('remove the record', () => this.database.change(() => [deleteMember(this.identity.name)]));
     this.#heartbeat.stop();
-    await step('leave the database', () => this.server.leave());
+    await runLoggingFailure('leave the database', () => this.server.leave());
   }
 
   /** Stops the background tasks of this member. Its services keep running. */
   close(): void {
     this.#heartbeat.stop();
-    this.#roles.stop();
+    this.#roleKeeper.stop();
     this.database.stop();
     this.#listener?.close();
     this.#listener?.closeAllConnections();
@@ -252,10 +256,10 @@ export class NodeMember implements LocalMember {
     const snapshot = this.database.snapshot;
     if (snapshot === null || this.#leaving) return;
     if (snapshot.members.length > 0) this.trust(snapshot.members);
-    if (this.#following) return;
-    this.#following = true;
+    if (this.#isUpdateQueued) return;
+    this.#isUpdateQueued = true;
     void this.exclusively(async () => {
-      this.#following = false;
+      this.#isUpdateQueued = false;
       const current = this.database.snapshot;
       if (current === null || this.#leaving) return;
       const ownRecord = current.members.find((member) => member.name === this.identity.name);

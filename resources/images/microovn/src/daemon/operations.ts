@@ -5,13 +5,14 @@ import { EXTENSIONS, SCHEMA_VERSIONS } from './peer-api.ts';
 import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 import type { KeyPair } from './x509.ts';
 
+/** How many members get the service `central` (the OVN databases and northd) by default. */
+
+const DEFAULT_CENTRAL_COUNT = 3;
+
 /**
- * How many members get `central` by default. This module builds the OVSDB operations on the cluster database (RFC 7047
- * section 5.2).
+ * A member that is about to be added to MicroOVN's cluster database. `planned` lists the services that its join has yet
+ * to start.
  */
-
-const PLACED_CENTRALS = 3;
-
 export interface NewMember {
   readonly name: string;
   readonly address: string;
@@ -23,13 +24,14 @@ export interface NewMember {
 /** Builds the operation that adds a member in the role `PENDING`. @param snapshot `null` in a new database */
 export function insertMember(member: NewMember, snapshot: ClusterContents | null): Operation {
   const { name, address, certificate, encapIp, planned } = member;
+  const lastPosition = Math.max(-1, ...(snapshot?.members ?? []).map((other) => other.position));
   const row = {
     name,
     address,
     certificate,
     role: 'PENDING',
     planned: set(planned),
-    position: 1 + Math.max(-1, ...(snapshot?.members ?? []).map((other) => other.position)),
+    position: 1 + lastPosition,
     joined: Date.now(),
     schema_internal: SCHEMA_VERSIONS.internal,
     schema_external: SCHEMA_VERSIONS.external,
@@ -39,6 +41,7 @@ export function insertMember(member: NewMember, snapshot: ClusterContents | null
   return { op: 'insert', table: 'Member', row };
 }
 
+/** Builds the OVSDB operation (RFC 7047 section 5.2) that sets the columns in `row` for a member. */
 export function updateMember(name: string, row: Operation): Operation {
   return { op: 'update', table: 'Member', where: [['name', '==', name]], row };
 }
@@ -48,10 +51,14 @@ export function deleteMember(name: string): Operation {
 }
 
 /** Builds the operations that create the initial contents of a new database. */
-export function buildInitialContents(first: NewMember, authority: KeyPair, autoRenew: boolean): readonly Operation[] {
+export function buildInitialContents(
+  firstMember: NewMember,
+  authority: KeyPair,
+  autoRenew: boolean,
+): readonly Operation[] {
   return [
     { op: 'insert', table: 'Cluster', row: { generation: 1 } },
-    insertMember(first, null),
+    insertMember(firstMember, null),
     ...insertAuthority(authority, autoRenew),
   ];
 }
@@ -96,7 +103,7 @@ export function consumeJoinToken(name: string, secretHash: string): readonly Ope
   ];
 }
 
-/** An OVSDB set. */
+/** Encodes values as an OVSDB set. */
 export function set(values: readonly string[]): Operation[string] {
   return ['set', [...values]];
 }
@@ -106,9 +113,9 @@ export function set(values: readonly string[]): Operation[string] {
  * to, and `ovn.central-ips` is not set.
  */
 export function chooseDefaultServices(snapshot: ClusterContents): readonly MicroOvnService[] {
-  const placed = snapshot.members.filter(({ services, planned }) => [...services, ...planned].includes('central'));
-  const isOpen = placed.length < PLACED_CENTRALS && !snapshot.config.has(configKey.centralIps);
-  return isOpen ? ['central', 'chassis', 'switch'] : ['chassis', 'switch'];
+  const centrals = snapshot.members.filter(({ services, planned }) => [...services, ...planned].includes('central'));
+  const needsCentral = centrals.length < DEFAULT_CENTRAL_COUNT && !snapshot.config.has(configKey.centralIps);
+  return needsCentral ? ['central', 'chassis', 'switch'] : ['chassis', 'switch'];
 }
 
 /**

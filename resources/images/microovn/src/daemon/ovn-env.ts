@@ -2,7 +2,10 @@ import { isIPv6 } from 'node:net';
 
 /** The input for all values in `ovn.env`. */
 export interface OvnEnvironment {
-  /** Addresses without port of all members with `central`, oldest first, or those in `ovn.central-ips`. */
+  /**
+   * Addresses (without port) of the OVN database servers: the members with the service `central`, oldest first, or
+   * those in the setting `ovn.central-ips`.
+   */
   readonly centrals: readonly string[];
   /** Address of this member, without port. */
   readonly local: string;
@@ -31,7 +34,8 @@ export function bareAddress(address: string): string {
  * `OVN_SB_CONNECT` and `OVN_LOCAL_IP`. MicroOVN's wrappers for the OVN programs read it.
  */
 export function ovnEnvironmentFile({ centrals, local }: OvnEnvironment): string {
-  // The server that a new database server joins. Only the first one has its own address here.
+  // The existing server that a new database server joins. This is the member's own address only if there is no other
+  // server.
   const initial = centrals.find((address) => address !== local) ?? centrals[0] ?? '';
   const values = {
     OVN_INITIAL_NB: initial,
@@ -50,6 +54,6 @@ export function ovnEnvironmentFile({ centrals, local }: OvnEnvironment): string 
  */
 export function findCentralAddressesProblem(value: string, isAddress: (text: string) => boolean): string | null {
   if (value === '') return 'no IPs provided';
-  const wrong = value.split(',').find((text) => !isAddress(text));
-  return wrong === undefined ? null : `cannot parse IP address '${wrong}'`;
+  const invalidAddress = value.split(',').find((text) => !isAddress(text));
+  return invalidAddress === undefined ? null : `cannot parse IP address '${invalidAddress}'`;
 }

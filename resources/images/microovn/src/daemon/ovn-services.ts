@@ -32,15 +32,15 @@ export interface OvnMemberSettings {
   readonly electionTimer: number;
 }
 
-/**
- * Time limit for joining a database cluster, in ms. Longer than two elections with MicroOVN's election timer of
- * 16 s.
- */
+/** The timeout for joining a database cluster. Longer than two elections with MicroOVN's election timer of 16 s. */
 const CONNECT_TIMEOUT_MS = 60_000;
 
-/** Starts, stops and configures OVN and OVS on this member. Its methods must not be called at the same time. */
+/**
+ * Starts, stops and configures the services of this MicroOVN member: `central` (the OVN databases and northd),
+ * `chassis` (ovn-controller) and `switch` (Open vSwitch). Its methods must not be called concurrently.
+ */
 export class OvnServices {
-  readonly #local: string;
+  readonly #localAddress: string;
 
   constructor(
     private readonly paths: MicroOvnPaths,
@@ -49,7 +49,7 @@ export class OvnServices {
     /** Returns the database addresses for clients, or null until the cluster database has responded. */
     private readonly announced: () => readonly string[] | null,
   ) {
-    this.#local = bareAddress(member.address);
+    this.#localAddress = bareAddress(member.address);
   }
 
   /**
@@ -57,34 +57,39 @@ export class OvnServices {
    * @param centrals addresses without port of the members that already run `central`
    */
   async start(services: readonly MicroOvnService[], centrals: readonly string[], authority: KeyPair): Promise<void> {
-    const central = services.includes('central');
+    const hasCentral = services.includes('central');
     const [hasSwitch, hasChassis] = [services.includes('switch'), services.includes('chassis')];
-    // Open vSwitch needs no keys, and starts while they are made.
+    // Open vSwitch needs no certificates, so it starts while they are issued.
     if (hasSwitch) await supervisor.start('switch-database', 'switch');
     this.pki.issue(listRequiredCertificates(services), authority);
-    const remotes = () => [...new Set([...(this.announced() ?? centrals), ...(central ? [this.#local] : [])])];
-    this.writeEnvironment(remotes());
+    const listRemotes = () => [
+      ...new Set([...(this.announced() ?? centrals), ...(hasCentral ? [this.#localAddress] : [])]),
+    ];
+    this.writeEnvironment(listRemotes());
     const setUpSwitch = async () => {
       if (!hasSwitch && !hasChassis) return;
       await until('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
       await this.#configureSwitch(hasChassis);
     };
-    const results = await Promise.allSettled([central ? this.#startDatabases(centrals) : null, setUpSwitch()]);
+    const results = await Promise.allSettled([hasCentral ? this.#startDatabases(centrals) : null, setUpSwitch()]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     // The clients start last: a refused connection costs them a second, and a changed address restarts ovn-northd.
-    const finalRemotes = remotes();
+    const finalRemotes = listRemotes();
     this.writeEnvironment(finalRemotes);
-    if (central) await supervisor.start('ovn-northd');
+    if (hasCentral) await supervisor.start('ovn-northd');
     await this.setRemote(finalRemotes);
     if (hasChassis) await supervisor.start('chassis');
     log('services: all are started');
   }
 
-  /** @param others whether other members still run `central`, so that this one can leave their Raft clusters */
-  async stop(service: MicroOvnService, others: boolean): Promise<void> {
+  /**
+   * Stops a service and deletes its certificates.
+   * @param hasOtherCentrals whether other members still run `central`, so that this one can leave their Raft clusters
+   */
+  async stop(service: MicroOvnService, hasOtherCentrals: boolean): Promise<void> {
     switch (service) {
       case 'central':
-        await this.#stopCentral(others);
+        await this.#stopCentral(hasOtherCentrals);
         this.pki.remove(['ovnnb', 'ovnsb', 'ovn-northd']);
         return;
       case 'chassis':
@@ -99,7 +104,11 @@ export class OvnServices {
 
   /** Writes `ovn.env`. Returns whether it has changed. */
   writeEnvironment(centrals: readonly string[]): boolean {
-    return writeFileIfChanged(this.paths.environment, ovnEnvironmentFile({ centrals, local: this.#local }), 0o644);
+    return writeFileIfChanged(
+      this.paths.environment,
+      ovnEnvironmentFile({ centrals, local: this.#localAddress }),
+      0o644,
+    );
   }
 
   /**
@@ -107,17 +116,17 @@ export class OvnServices {
    * change tries again.
    */
   async follow(services: readonly MicroOvnService[], centrals: readonly string[]): Promise<void> {
-    const step = async (what: string, work: () => Promise<unknown>) => {
+    const runLoggingFailure = async (what: string, work: () => Promise<unknown>) => {
       try {
         await work();
       } catch (error) {
         log(`environment: ${what}: ${describeThrownValue(error)}`);
       }
     };
-    if (services.includes('switch')) await step('ovn-remote', () => this.setRemote(centrals));
-    if (services.includes('central')) await step('northd', () => supervisor.restart('ovn-northd'));
+    if (services.includes('switch')) await runLoggingFailure('ovn-remote', () => this.setRemote(centrals));
+    if (services.includes('central')) await runLoggingFailure('northd', () => supervisor.restart('ovn-northd'));
     if (services.includes('chassis')) {
-      await step('controller', () =>
+      await runLoggingFailure('controller', () =>
         this.#sendControlCommand('ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), this.paths.ovnRun, [
           'sb-cluster-state-reset',
         ]),
@@ -159,8 +168,8 @@ export class OvnServices {
 
   /**
    * Configures Open vSwitch for OVN.
-   * @param withBridge also creates br-int. If ovn-controller has to create it, its first connection fails and costs a
-   *   second
+   * @param withBridge also creates the bridge br-int. Otherwise ovn-controller creates it, but then fails to connect at
+   *   first and loses a second
    */
   async #configureSwitch(withBridge: boolean): Promise<void> {
     const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';
@@ -172,51 +181,58 @@ export class OvnServices {
       'ovn-bridge-datapath-type': datapath,
     };
     const settings = Object.entries(ids).map(([key, value]) => `external_ids:${key}="${value}"`);
-    const bridge = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
-    const args = ['set', 'Open_vSwitch', '.', ...settings, ...(withBridge ? bridge.split(' ') : [])];
+    const addBridgeCommand = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
+    const args = ['set', 'Open_vSwitch', '.', ...settings, ...(withBridge ? addBridgeCommand.split(' ') : [])];
     // The server may have created the socket without listening on it yet.
     const options = ['--timeout=10', '--retry', '--no-wait', `--db=unix:${this.paths.switchSocket}`];
     await runSystemProgram('ovs-vsctl', [...options, '--', ...args]);
   }
 
   async #startDatabases(centrals: readonly string[]): Promise<void> {
-    const others = centrals.filter((address) => address !== this.#local);
+    const otherCentrals = centrals.filter((address) => address !== this.#localAddress);
     mkdirSync(this.paths.central, { recursive: true, mode: 0o700 });
-    await Promise.all(bothDatabases.map((database) => this.#makeFile(database, others)));
+    await Promise.all(bothDatabases.map((database) => this.#createDatabaseFile(database, otherCentrals)));
     await supervisor.start(...bothDatabases.map((database) => databases[database].unit));
     await Promise.all(
       bothDatabases.map(async (database) => {
         const { name } = databases[database];
-        await waitForServerState(this.#socket(database), name, 'connected', CONNECT_TIMEOUT_MS);
+        await waitForServerState(this.#databaseSocket(database), name, 'connected', CONNECT_TIMEOUT_MS);
         log(`services: ${name} is connected`);
       }),
     );
   }
 
-  async #makeFile(database: OvnDatabase, others: readonly string[]): Promise<void> {
-    const file = this.#file(database);
+  /** Creates the database file unless it exists: to join `otherCentrals`, or as a new cluster if there are none. */
+  async #createDatabaseFile(database: OvnDatabase, otherCentrals: readonly string[]): Promise<void> {
+    const file = this.#databaseFile(database);
     if (existsSync(file)) return;
     const { name, raftPort } = databases[database];
-    const raft = (address: string) => `ssl:${bracketIpv6(address)}:${raftPort}`;
-    if (others.length > 0) {
-      await runSystemProgram('ovsdb-tool', ['join-cluster', file, name, raft(this.#local), ...others.map(raft)]);
+    const toRaftAddress = (address: string) => `ssl:${bracketIpv6(address)}:${raftPort}`;
+    if (otherCentrals.length > 0) {
+      await runSystemProgram('ovsdb-tool', [
+        'join-cluster',
+        file,
+        name,
+        toRaftAddress(this.#localAddress),
+        ...otherCentrals.map(toRaftAddress),
+      ]);
       return;
     }
-    // From bin/install.sh. It says where the servers listen for clients.
+    // bin/install.sh prepares these initial contents, which say where the servers listen for clients.
     const contents = `/usr/local/lib/microovn/ovn-${database}.db`;
     const timer = `--election-timer=${this.member.electionTimer}`;
-    await runSystemProgram('ovsdb-tool', [timer, 'create-cluster', file, contents, raft(this.#local)]);
+    await runSystemProgram('ovsdb-tool', [timer, 'create-cluster', file, contents, toRaftAddress(this.#localAddress)]);
   }
 
-  async #stopCentral(others: boolean): Promise<void> {
+  async #stopCentral(hasOtherCentrals: boolean): Promise<void> {
     await supervisor.stop('ovn-northd');
-    if (others) {
+    if (hasOtherCentrals) {
       await Promise.all(
         bothDatabases.map(async (database) => {
           const { name } = databases[database];
           try {
             const control = join(this.paths.ovnRun, `ovn${database}_db.ctl`);
-            await leaveRaft({ control, socket: this.#socket(database) }, name, 30_000);
+            await leaveRaft({ control, socket: this.#databaseSocket(database) }, name, 30_000);
           } catch (error) {
             log(`${name}: left without confirmation from the other servers: ${describeThrownValue(error)}`);
           }
@@ -224,9 +240,10 @@ export class OvnServices {
       );
     }
     await supervisor.stop(...bothDatabases.map((database) => databases[database].unit));
+    // E.g. `2026-01-31_14-05-09`.
     const stamp = new Date().toISOString().replace('T', '_').replace(/\..*/, '').replaceAll(':', '-');
     for (const database of bothDatabases) {
-      const file = this.#file(database);
+      const file = this.#databaseFile(database);
       if (existsSync(file)) renameSync(file, file.replace(/\.db$/, `_backup_${stamp}.db`));
     }
   }
@@ -254,11 +271,11 @@ export class OvnServices {
     await unixctl(join(folder, `${daemon}.${pid}.ctl`), method, args);
   }
 
-  #file(database: OvnDatabase): string {
+  #databaseFile(database: OvnDatabase): string {
     return join(this.paths.central, `ovn${database}_db.db`);
   }
 
-  #socket(database: OvnDatabase): string {
+  #databaseSocket(database: OvnDatabase): string {
     return join(this.paths.ovnRun, `ovn${database}_db.sock`);
   }
 }

@@ -11,7 +11,7 @@ export type MicroOvnPaths = ReturnType<typeof buildMicroOvnPaths>;
 export function buildMicroOvnPaths(state: string) {
   const common = dirname(state);
   const data = join(common, 'data');
-  const run = join(common, 'run');
+  const runDir = join(common, 'run');
   const central = join(data, 'central', 'db');
   return {
     common,
@@ -29,17 +29,17 @@ export function buildMicroOvnPaths(state: string) {
     truststore: join(state, 'truststore'),
     database: join(state, 'database'),
     databaseFile: join(state, 'database', 'microovn.db'),
-    /** Options of the service `cluster`, as a line for sh. */
+    /** The options of the runit service `cluster`, which serves MicroOVN's own database, as a shell assignment. */
     databaseMode: join(state, 'database', 'server.env'),
-    databaseRun: join(run, 'cluster'),
-    databaseSocket: join(run, 'cluster', 'db.sock'),
-    databaseControl: join(run, 'cluster', 'db.ctl'),
+    databaseRun: join(runDir, 'cluster'),
+    databaseSocket: join(runDir, 'cluster', 'db.sock'),
+    databaseControl: join(runDir, 'cluster', 'db.ctl'),
     environment: join(data, 'env', 'ovn.env'),
     pki: join(data, 'pki'),
     central,
-    ovnRun: join(run, 'ovn'),
-    switchRun: join(run, 'switch'),
-    switchSocket: join(run, 'switch', 'db.sock'),
+    ovnRun: join(runDir, 'ovn'),
+    switchRun: join(runDir, 'switch'),
+    switchSocket: join(runDir, 'switch', 'db.sock'),
     switchData: join(data, 'switch', 'db'),
   } as const;
 }

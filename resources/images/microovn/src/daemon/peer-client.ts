@@ -10,9 +10,9 @@ export interface PeerRequest {
   /** With its query, e.g. `/core/1.0/ready`. */
   readonly path: string;
   readonly body?: unknown;
-  /** Time limit for connecting, in ms. */
+  /** The timeout for connecting. */
   readonly connectTimeoutMs: number;
-  /** Time limit for the response after that, in ms. */
+  /** The timeout for the response, counted from when the connection is established. */
   readonly responseTimeoutMs: number;
 }
 
@@ -26,18 +26,19 @@ export async function callPeer(address: string, pinned: PinnedCertificates, call
   try {
     const port = Number(address.slice(address.lastIndexOf(':') + 1));
     const socket = await connectPinned(bareAddress(address), port, pinned, call.connectTimeoutMs);
-    const { status, text } = await exchange(socket, call);
+    const { status, text } = await sendRequest(socket, call);
     const value: unknown = JSON.parse(text);
     if (status === 200) return value;
     throw new DaemonApiError(status, (value as ApiError).error);
   } catch (error) {
     if (error instanceof DaemonApiError) throw error;
+    // Imitates Go's HTTP errors, which write `GET` as `Get`.
     const verb = call.method.charAt(0) + call.method.slice(1).toLowerCase();
     throw new Error(`${verb} "${url}": ${describeThrownValue(error)}`, { cause: error });
   }
 }
 
-function exchange(
+function sendRequest(
   socket: Awaited<ReturnType<typeof connectPinned>>,
   call: PeerRequest,
 ): Promise<{ status: number; text: string }> {
@@ -49,7 +50,7 @@ function exchange(
     outgoing.on('response', (response) => {
       let text = '';
       response.setEncoding('utf8');
-      response.on('data', (piece: string) => (text += piece));
+      response.on('data', (chunk: string) => (text += chunk));
       response.on('error', reject);
       response.on('end', () => {
         clearTimeout(timer);

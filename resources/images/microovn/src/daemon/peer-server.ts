@@ -15,8 +15,8 @@ import { fingerprint } from './x509.ts';
 
 /** Builds the handlers for HTTPS requests from the MicroOVN daemons of other nodes. */
 export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, RestHandler>> {
-  /** Accepts only members, which are identified by their certificate. */
-  const trusted =
+  /** Wraps a handler so that it accepts only members, which are identified by their certificate. */
+  const membersOnly =
     (handler: RestHandler): RestHandler =>
     (input) => {
       const presented = fingerprint(getPeerCertificate(input));
@@ -24,12 +24,13 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
         throw new DaemonApiError(403, 'not authorized');
       return handler(input);
     };
-  const service = (input: RestInput) => input.params['name'] as MicroOvnService;
+  const getServiceParam = (input: RestInput) => input.params['name'] as MicroOvnService;
   return {
-    'GET /core/1.0/ready': trusted(() => Promise.resolve(null)),
+    'GET /core/1.0/ready': membersOnly(() => Promise.resolve(null)),
     'POST /core/internal/cluster': (input) =>
       acceptJoin(member, parseJoinRequest(input.body), getPeerCertificate(input)),
-    // Used by a node whose join has failed. Its certificate proves that it is this member.
+    // A node whose join has failed removes itself with this request. It must present the certificate in the record that
+    // it deletes.
     'DELETE /core/internal/cluster/:name': async (input) => {
       const presented = fingerprint(getPeerCertificate(input));
       await member.database.change((snapshot) => {
@@ -39,19 +40,19 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
         return [deleteMember(record.name)];
       });
     },
-    'POST /core/internal/hooks/pre-remove': trusted(async (input) => {
+    'POST /core/internal/hooks/pre-remove': membersOnly(async (input) => {
       await transferVote(member);
       await member.leave();
       input.afterwards(member.settings.onRemoved);
     }),
-    'PUT /1.0/service/:name': trusted((input) => member.enable(service(input))),
-    'DELETE /1.0/service/:name': trusted((input) =>
-      member.disable(service(input), input.query['allowDisableLastCentral'] === 'true'),
+    'PUT /1.0/service/:name': membersOnly((input) => member.enable(getServiceParam(input))),
+    'DELETE /1.0/service/:name': membersOnly((input) =>
+      member.disable(getServiceParam(input), input.query['allowDisableLastCentral'] === 'true'),
     ),
-    'GET /1.0/ovsdb/schema/:database/expected': trusted((input) =>
+    'GET /1.0/ovsdb/schema/:database/expected': membersOnly((input) =>
       Promise.resolve({ version: expectedSchema(input.params['database'] as OvnDatabase) }),
     ),
-    'PUT /core/internal/certificates': trusted((input) => reissueAll(member, parseAuthority(input.body))),
+    'PUT /core/internal/certificates': membersOnly((input) => reissueAll(member, parseAuthority(input.body))),
   };
 }
 

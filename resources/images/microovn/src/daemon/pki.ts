@@ -31,10 +31,10 @@ export function listRequiredCertificates(services: readonly MicroOvnService[]): 
 }
 
 /**
- * The certificates of this member's OVN daemons in `data/pki`. The daemons reload changed files automatically,
- * but only if the key changes after its certificate: Open vSwitch checks only the key, and reads the
- * certificate when the key has changed. If the key changes first, the new pair is never loaded
- * (lib/stream-ssl.c, stream_ssl_set_key_and_cert, OVS 3.5.0).
+ * The certificates of this member's OVN daemons in `data/pki`. A certificate must be written before its key. The
+ * daemons reload changed files automatically, but Open vSwitch watches only the key, and reads the certificate when the
+ * key has changed. If the key changed first, the new pair would never be loaded (lib/stream-ssl.c,
+ * stream_ssl_set_key_and_cert, OVS 3.5.0).
  * @see https://github.com/openvswitch/ovs-issues/issues/365
  */
 export class Pki {
@@ -93,8 +93,8 @@ export class Pki {
    * reads it at the same time could load a key and a certificate that do not match.
    */
   adopt(names: readonly CertificateName[], authority: KeyPair): void {
-    const old = this.trusts(authority.certificate) ? this.stale(names, authority.certificate, 0) : names;
-    if (old.length > 0) this.issue(old, authority);
+    const outdatedNames = this.trusts(authority.certificate) ? this.stale(names, authority.certificate, 0) : names;
+    if (outdatedNames.length > 0) this.issue(outdatedNames, authority);
   }
 
   /** The certificates that are missing, do not match their key, are from another CA, or expire within `days`. */
@@ -128,7 +128,7 @@ export class Pki {
   list(enabled: readonly CertificateName[], autoRenew: boolean): MemberCertificates {
     if (!existsSync(this.caPath)) throw new DaemonApiError(500, `open ${this.caPath}: no such file or directory`);
     const file = (path: string) => ({ path, present: existsSync(path) });
-    const entry = (name: CertificateName) =>
+    const describeCertificate = (name: CertificateName) =>
       enabled.includes(name)
         ? {
             cert: file(this.certificatePath(name)),
@@ -139,11 +139,11 @@ export class Pki {
     return {
       ca: { cert: file(this.caPath), autoRenew, expires: readExpiry(this.caPath) },
       services: {
-        ovnnb: entry('ovnnb'),
-        ovnsb: entry('ovnsb'),
-        'ovn-northd': entry('ovn-northd'),
-        'ovn-controller': entry('ovn-controller'),
-        client: entry('client'),
+        ovnnb: describeCertificate('ovnnb'),
+        ovnsb: describeCertificate('ovnsb'),
+        'ovn-northd': describeCertificate('ovn-northd'),
+        'ovn-controller': describeCertificate('ovn-controller'),
+        client: describeCertificate('client'),
       },
     };
   }

@@ -9,9 +9,10 @@ const VOTE_TRANSFER_TIMEOUT_MS = 20_000;
 const PROBE_TIMEOUT_MS = 2000;
 
 /**
- * Waits until the cluster database no longer needs this member's vote. With two members, the other one has to get a
- * vote; with three, one has to give up its vote. The leader assigns the roles as if this member were already gone, and
- * this function waits until they are in effect.
+ * Waits until the cluster database no longer needs this member's vote. In a cluster of two, the remaining member has to
+ * become the voter. In a cluster of three, one of the remaining two has to give up its vote, because a cluster of two
+ * has only one voter. The leader assigns the roles as if this member were already gone, and this function waits until
+ * they are in effect.
  * @throws DaemonApiError `Found no voters to transfer leadership to` if no other member can take over, in which case
  *   this member stays
  */
@@ -21,17 +22,17 @@ export async function transferVote(member: LocalMember): Promise<void> {
   const { database } = member;
   const others = (await database.ready()).members.filter((other) => other.name !== name);
   const responses = await Promise.all(others.map((other) => member.isResponsive(other, PROBE_TIMEOUT_MS)));
-  if (!responses.includes(true)) throw new DaemonApiError(500, NO_VOTERS);
-  let before = 0;
+  if (!responses.includes(true)) throw new DaemonApiError(500, NO_VOTERS_MESSAGE);
+  let previousHeartbeat = 0;
   await database.change((snapshot) => {
-    before = member.self(snapshot).lastHeartbeat;
+    previousHeartbeat = member.self(snapshot).lastHeartbeat;
     return [updateMember(name, { leaving: true })];
   });
   try {
     await database.waitFor(
-      (current) => (isHandedOver(current, name, before) ? true : null),
+      (current) => (isVoteTransferred(current, name, previousHeartbeat) ? true : null),
       VOTE_TRANSFER_TIMEOUT_MS,
-      NO_VOTERS,
+      NO_VOTERS_MESSAGE,
     );
   } catch (error) {
     await database
@@ -41,26 +42,27 @@ export async function transferVote(member: LocalMember): Promise<void> {
   }
 }
 
-const NO_VOTERS = 'Found no voters to transfer leadership to';
+const NO_VOTERS_MESSAGE = 'Found no voters to transfer leadership to';
 
 /**
- * @param before the previous `lastHeartbeat` of the leaving member. A newer one is written together with the
- * new roles
+ * Checks whether the leader has assigned new roles, and the remaining members have applied them.
+ * @param previousHeartbeat the leaving member's `lastHeartbeat` when it announced that it leaves. The leader writes a
+ *   newer one together with the new roles
  */
-function isHandedOver({ members }: ClusterContents, name: string, before: number): boolean {
+function isVoteTransferred({ members }: ClusterContents, name: string, previousHeartbeat: number): boolean {
   const staying = members.filter((other) => other.name !== name && !other.leaving);
   return (
-    members.some((other) => other.name === name && other.lastHeartbeat !== before) &&
+    members.some((other) => other.name === name && other.lastHeartbeat !== previousHeartbeat) &&
     staying.some(({ role }) => role === 'voter') &&
     staying.every(({ role, assignment }) => (role === 'voter') === (assignment === 'voter'))
   );
 }
 
 /**
- * Removes a member, which can be this one. A member that was removed by force while it was away also uses this
+ * Removes a member, which can be this one. A member that was removed by force while it was unreachable also uses this
  * to reset itself.
- * @param force also remove a member that does not respond. Its record and its vote are removed, but not its OVN
- * servers and its chassis
+ * @param force also remove a member that does not respond. Its record and its vote are removed, but not its OVN servers
+ *   and its chassis
  * @returns whether this node has left
  */
 export async function removeMember(member: LocalMember, name: string, force: boolean): Promise<boolean> {

@@ -7,7 +7,7 @@ import { log } from './log.ts';
 
 const RENEW_DAYS = 10;
 
-/** Renews certificates that expire within 10 days. Never rejects. */
+/** Renews the CA and the certificates that expire within 10 days, in the background. Failures are logged. */
 export function renew(member: NodeMember): void {
   renewAuthority(member)
     .then(() => member.renew(RENEW_DAYS))
@@ -30,20 +30,27 @@ export function renewDaily(member: NodeMember): void {
 
 /**
  * Milliseconds until the next renewal.
- * @param chance random number from 0 to 1 that chooses the time between 02:00 and 02:30
+ * @param randomFraction random number from 0 to 1 that chooses the time between 02:00 and 02:30
  */
-export function getMsUntilRenewal(now: Date, chance: number): number {
-  const next = new Date(now);
-  next.setHours(2, 0, Math.floor(chance * 1800), 0);
-  if (next.getTime() <= now.getTime()) next.setDate(next.getDate() + 1);
-  return next.getTime() - now.getTime();
+export function getMsUntilRenewal(now: Date, randomFraction: number): number {
+  const nextRenewal = new Date(now);
+  nextRenewal.setHours(2, 0, Math.floor(randomFraction * 1800), 0);
+  if (nextRenewal.getTime() <= now.getTime()) nextRenewal.setDate(nextRenewal.getDate() + 1);
+  return nextRenewal.getTime() - now.getTime();
 }
 
-/** Renews the CA. The members notice the new one in the database, and reissue their certificates. */
+/**
+ * Renews the CA if this member leads the database, and the CA was generated (not supplied by the user) and expires
+ * soon. The members notice the new CA in the database, and reissue their certificates.
+ */
 async function renewAuthority(member: NodeMember): Promise<void> {
   const snapshot = await member.database.ready();
-  const isOurs = snapshot.config.get(configKey.caAutoRenew) === 'yes';
-  if (!member.database.leads || !isOurs || !expiresWithinDays(getClusterAuthority(snapshot).certificate, RENEW_DAYS))
+  const isGeneratedCa = snapshot.config.get(configKey.caAutoRenew) === 'yes';
+  if (
+    !member.database.leads ||
+    !isGeneratedCa ||
+    !expiresWithinDays(getClusterAuthority(snapshot).certificate, RENEW_DAYS)
+  )
     return;
-  await member.database.change(() => replaceAuthority(newAuthority(), true));
+  await member.database.change(() => replaceAuthority(newAuthority(), /* autoRenew */ true));
 }

@@ -4,12 +4,13 @@ import type { MicroOvnPaths } from './paths.ts';
 import * as supervisor from './supervisor.ts';
 
 /**
- * Resets this node so that it is not a member any more: stops all services and deletes the state. With `keep`,
- * moves data and logs to `backup_<seconds since 1970>` instead of deleting them, like MicroOVN.
+ * Resets this node so that it is not a member any more: stops all services and deletes the state, except for the
+ * daemon's control socket. With `keepsBackup`, moves data and logs to `backup_<seconds since 1970>` instead of deleting
+ * the data, like MicroOVN.
  */
-export async function resetNode(paths: MicroOvnPaths, keep: boolean): Promise<void> {
+export async function resetNode(paths: MicroOvnPaths, keepsBackup: boolean): Promise<void> {
   await supervisor.stop(...supervisor.units);
-  if (keep) {
+  if (keepsBackup) {
     const backup = join(paths.common, `backup_${Math.floor(Date.now() / 1000)}`);
     mkdirSync(backup, { recursive: true, mode: 0o700 });
     for (const folder of [paths.data, paths.logs])

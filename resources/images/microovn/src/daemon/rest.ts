@@ -22,12 +22,12 @@ const MAX_BODY_BYTES = 1024 * 1024;
  * @param routes the handlers by `METHOD /path/:parameter`
  */
 export function restListener(routes: Readonly<Record<string, RestHandler>>): RequestListener {
-  const table = Object.entries(routes).map(([route, handler]) => {
+  const routeTable = Object.entries(routes).map(([route, handler]) => {
     const [method = '', path = ''] = route.split(' ');
     return { method, segments: path.split('/'), handler };
   });
   return (request, response) => {
-    void handleRequest(table, request, response);
+    void handleRequest(routeTable, request, response);
   };
 }
 
@@ -38,22 +38,24 @@ interface Route {
 }
 
 async function handleRequest(
-  table: readonly Route[],
+  routeTable: readonly Route[],
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   try {
     const url = new URL(request.url ?? '/', 'http://control.socket');
-    const path = url.pathname.split('/').map(decodeURIComponent);
-    const route = table.find(
+    const requestSegments = url.pathname.split('/').map(decodeURIComponent);
+    const route = routeTable.find(
       ({ method, segments }) =>
         method === request.method &&
-        segments.length === path.length &&
-        segments.every((segment, i) => segment.startsWith(':') || segment === path[i]),
+        segments.length === requestSegments.length &&
+        segments.every((segment, i) => segment.startsWith(':') || segment === requestSegments[i]),
     );
     if (route === undefined) throw new DaemonApiError(404, 'Not Found');
     const params = Object.fromEntries(
-      route.segments.flatMap((segment, i) => (segment.startsWith(':') ? [[segment.slice(1), path[i] ?? '']] : [])),
+      route.segments.flatMap((segment, i) =>
+        segment.startsWith(':') ? [[segment.slice(1), requestSegments[i] ?? '']] : [],
+      ),
     );
     const body = await readJsonBody(request);
     const value = await route.handler({
@@ -63,23 +65,23 @@ async function handleRequest(
       request,
       afterwards: (work) => response.once('close', work),
     });
-    send(response, 200, value ?? null);
+    sendJson(response, 200, value ?? null);
   } catch (error) {
     const status = error instanceof DaemonApiError ? error.status : 500;
     log(`rest: ${request.method ?? ''} ${request.url ?? ''}: ${status} ${describeThrownValue(error)}`);
-    send(response, status, { error: describeThrownValue(error), code: status } satisfies ApiError);
+    sendJson(response, status, { error: describeThrownValue(error), code: status } satisfies ApiError);
   }
 }
 
 async function readJsonBody(request: IncomingMessage): Promise<unknown> {
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let length = 0;
-  for await (const piece of request as AsyncIterable<Buffer>) {
-    length += piece.length;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    length += chunk.length;
     if (length > MAX_BODY_BYTES) throw new DaemonApiError(413, 'Request body too large');
-    pieces.push(piece);
+    chunks.push(chunk);
   }
-  const text = Buffer.concat(pieces).toString('utf8');
+  const text = Buffer.concat(chunks).toString('utf8');
   if (text === '') return null;
   try {
     return JSON.parse(text) as unknown;
@@ -88,7 +90,7 @@ async function readJsonBody(request: IncomingMessage): Promise<unknown> {
   }
 }
 
-function send(response: ServerResponse, status: number, value: unknown): void {
+function sendJson(response: ServerResponse, status: number, value: unknown): void {
   response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
   response.end(JSON.stringify(value));
 }

@@ -16,19 +16,19 @@ const CONTACT_TIMEOUT_MS = 5000;
  */
 export class RoleKeeper {
   #running = false;
-  #again = false;
+  #isRunRequested = false;
   #stopped = false;
-  #retry: NodeJS.Timeout | null = null;
+  #retryTimer: NodeJS.Timeout | null = null;
   readonly #pollTimer: NodeJS.Timeout;
 
   constructor(private readonly member: LocalMember) {
     member.database.onChange(() => void this.#run());
-    // Poll this node's own server, which can become ready later than another without any event. Only a session with it
-    // shows whether this node leads.
+    // Only a session with this node's own server shows whether this node leads. That server can become ready without
+    // any event, so poll it and then switch to it.
     this.#pollTimer = setInterval(() => {
       const { database, server } = this.member;
       if (!database.usesLocal && server.mode === 'raft')
-        void server.isConnected().then((is) => is && !this.#stopped && database.reselect());
+        void server.isConnected().then((isConnected) => isConnected && !this.#stopped && database.reselect());
     }, POLL_INTERVAL_MS);
     this.#pollTimer.unref();
   }
@@ -36,20 +36,20 @@ export class RoleKeeper {
   stop(): void {
     this.#stopped = true;
     clearInterval(this.#pollTimer);
-    if (this.#retry !== null) clearTimeout(this.#retry);
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
   }
 
   async #run(): Promise<void> {
-    this.#again = true;
+    this.#isRunRequested = true;
     if (this.#running) return;
     this.#running = true;
-    while (this.#again && !this.#stopped) {
-      this.#again = false;
+    while (this.#isRunRequested && !this.#stopped) {
+      this.#isRunRequested = false;
       const snapshot = this.member.database.snapshot;
       const ownRecord = snapshot?.members.find(({ name }) => name === this.member.identity.name);
       if (snapshot === null || ownRecord === undefined || ownRecord.assignment === null) continue;
       try {
-        await this.#become(ownRecord.assignment, ownRecord, snapshot);
+        await this.#applyRole(ownRecord.assignment, ownRecord, snapshot);
       } catch (error) {
         log(`role: ${ownRecord.assignment}: ${describeThrownValue(error)}`);
         this.#scheduleRetry();
@@ -58,25 +58,25 @@ export class RoleKeeper {
     this.#running = false;
   }
 
-  async #become(role: AssignedMemberRole, ownRecord: ClusterMemberRow, snapshot: ClusterContents): Promise<void> {
+  async #applyRole(role: AssignedMemberRole, ownRecord: ClusterMemberRow, snapshot: ClusterContents): Promise<void> {
     const { server, database } = this.member;
     const voters = snapshot.members.filter((other) => other.role === 'voter' && other.name !== ownRecord.name);
-    const addresses = voters.map(({ address }) => address);
+    const voterAddresses = voters.map(({ address }) => address);
     switch (role) {
       case 'voter': {
-        const votes = server.mode === 'raft' && (ownRecord.role === 'voter' || (await server.isConnected()));
-        if (!votes) {
+        const isVotingAlready = server.mode === 'raft' && (ownRecord.role === 'voter' || (await server.isConnected()));
+        if (!isVotingAlready) {
           // Without another voter, this would create a separate database.
-          if (addresses.length === 0) return;
-          log(`role: becomes a voter beside ${addresses.join(', ')}`);
-          await server.join(ownRecord.address, addresses);
+          if (voterAddresses.length === 0) return;
+          log(`role: becomes a voter beside ${voterAddresses.join(', ')}`);
+          await server.join(ownRecord.address, voterAddresses);
           database.reselect();
         }
         break;
       }
       case 'stand-by':
         if (server.mode === 'raft') await this.#giveUpVote();
-        if (addresses.length > 0) await server.relay(addresses);
+        if (voterAddresses.length > 0) await server.relay(voterAddresses);
         break;
       case 'spare':
         if (server.mode === 'raft') await this.#giveUpVote();
@@ -90,9 +90,9 @@ export class RoleKeeper {
   }
 
   /**
-   * Gives up the vote. A server that was removed while it was away is not connected, and need not leave. But a
-   * server that only needs longer to connect must leave properly, because one of two voters cannot continue
-   * alone.
+   * Gives up the vote. First waits for the server to connect, because a connected server must leave Raft properly: one
+   * of two voters cannot continue alone. A server that does not connect was removed while it was offline, and is only
+   * stopped.
    */
   async #giveUpVote(): Promise<void> {
     const { server, database } = this.member;
@@ -108,7 +108,7 @@ export class RoleKeeper {
   }
 
   #scheduleRetry(): void {
-    if (this.#retry !== null) clearTimeout(this.#retry);
-    this.#retry = setTimeout(() => void this.#run(), RETRY_DELAY_MS);
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
+    this.#retryTimer = setTimeout(() => void this.#run(), RETRY_DELAY_MS);
   }
 }

@@ -26,23 +26,32 @@ export function assignRoles(
   leader: string,
 ): ReadonlyMap<string, AssignedMemberRole> {
   const eligible = members.filter((member) => member.role !== 'PENDING' || member.online);
-  const large = eligible.length >= VOTERS;
-  const voters = choose(eligible, large ? VOTERS : 1, ['voter', 'stand-by', 'spare', 'PENDING'], leader);
-  // A member that lost its vote while it was away is a spare until it is back.
+  const hasEnoughForAllVoters = eligible.length >= VOTERS;
+  const voters = chooseMembers(
+    eligible,
+    hasEnoughForAllVoters ? VOTERS : 1,
+    ['voter', 'stand-by', 'spare', 'PENDING'],
+    leader,
+  );
+  // A voter that loses its vote while offline becomes a spare, not a stand-by.
   const nonVoters = eligible.filter(
     (member) => !voters.includes(member) && (member.online || member.role === 'stand-by'),
   );
-  const standBys = choose(nonVoters, large ? STAND_BYS : 0, ['stand-by', 'voter', 'spare', 'PENDING'], leader);
-  return new Map(
-    eligible.map((member) => [
-      member.name,
-      voters.includes(member) ? 'voter' : standBys.includes(member) ? 'stand-by' : 'spare',
-    ]),
+  const standBys = chooseMembers(
+    nonVoters,
+    hasEnoughForAllVoters ? STAND_BYS : 0,
+    ['stand-by', 'voter', 'spare', 'PENDING'],
+    leader,
   );
+  const getRole = (member: RoleCandidate): AssignedMemberRole => {
+    if (voters.includes(member)) return 'voter';
+    return standBys.includes(member) ? 'stand-by' : 'spare';
+  };
+  return new Map(eligible.map((member) => [member.name, getRole(member)]));
 }
 
 /** Chooses `count` members: the leader first, then online ones, then by their current role and their order. */
-function choose(
+function chooseMembers(
   members: readonly RoleCandidate[],
   count: number,
   preference: readonly MemberRole[],

@@ -28,7 +28,8 @@ export async function serverState(socketPath: string, database: string, waitMs =
     }
     const response = await session.call('transact', ['_Server', { op: 'select', ...databaseRow }], 2000);
     const row = (response as readonly { rows?: readonly { connected?: Json }[] }[])[0]?.rows?.[0];
-    return row === undefined ? 'gone' : row.connected === true ? 'connected' : 'disconnected';
+    if (row === undefined) return 'gone';
+    return row.connected === true ? 'connected' : 'disconnected';
   } finally {
     session.close();
   }
@@ -39,10 +40,10 @@ const MAJORITY_WAIT_MS = 250;
 
 /** Waits until a server has this state. */
 export async function waitForServerState(socketPath: string, database: string, state: ServerState, timeoutMs: number) {
-  const missing = new Error(`there is no socket ${socketPath}`);
+  const missingSocketError = new Error(`there is no socket ${socketPath}`);
   await until(`${database} to be ${state}`, timeoutMs, async () => {
     // A failed connection costs far more than this check, and the starting server needs the CPU.
-    if (!existsSync(socketPath)) throw missing;
+    if (!existsSync(socketPath)) throw missingSocketError;
     const currentState = await serverState(socketPath, database, state === 'connected' ? MAJORITY_WAIT_MS : 0);
     if (currentState === state) return true;
     throw new Error(`it is ${currentState}`);
@@ -55,7 +56,7 @@ export interface ServerSockets {
   readonly socket: string;
 }
 
-/** Time limit for the election of another leader, in ms. */
+/** The timeout for the election of another leader. */
 const STEP_DOWN_TIMEOUT_MS = 2000;
 
 /**
@@ -76,8 +77,8 @@ export async function leaveRaft(
 }
 
 /**
- * Makes a leader step down. The command is meant for tests, so it only makes leaving faster, and nothing else
- * depends on it.
+ * Makes a leader step down. OVSDB offers this command only for tests, so callers must tolerate its failure. It only
+ * makes leaving faster.
  */
 async function stepDown(control: string, database: string): Promise<void> {
   await unixctl(control, 'cluster/failure-test', ['transfer-leadership']);

@@ -11,26 +11,29 @@ export const nodeTimers: Timers = {
   },
 };
 
-/** @param onHeard called for each received chunk, to notice when the other side stops responding */
-export function toTextStream(socket: Socket, onHeard: () => void = () => {}): TextStream {
+/**
+ * Adapts a socket to the text stream of a JSON-RPC session.
+ * @param onChunk called for each received chunk, so that the caller can notice when the other side stops responding
+ */
+export function toTextStream(socket: Socket, onChunk: () => void = () => {}): TextStream {
   socket.setEncoding('utf8');
-  let reason = 'the other side closed it';
-  socket.on('error', (error) => (reason = error.message));
+  let closeReason = 'the other side closed it';
+  socket.on('error', (error) => (closeReason = error.message));
   return {
     write: (text) => void socket.write(text),
     onText: (listener) =>
       void socket.on('data', (text: string) => {
-        onHeard();
+        onChunk();
         listener(text);
       }),
-    onClose: (listener) => void socket.on('close', () => listener(reason)),
+    onClose: (listener) => void socket.on('close', () => listener(closeReason)),
     close: () => socket.destroy(),
   };
 }
 
-/** @param timeout milliseconds until it must be connected */
-export function connectUnix(path: string, timeout: number): Promise<Socket> {
-  return connected(connect({ path }), 'connect', timeout);
+/** Connects to a Unix socket. */
+export function connectUnix(path: string, timeoutMs: number): Promise<Socket> {
+  return waitUntilConnected(connect({ path }), 'connect', timeoutMs);
 }
 
 /** The certificates for a connection between nodes. */
@@ -40,19 +43,18 @@ export interface PinnedCertificates {
   readonly client: KeyPair;
 }
 
-/** Loading a key takes about as long as a handshake. */
+/** TLS contexts are cached, because loading a key takes about as long as a handshake. */
 const contexts = new WeakMap<KeyPair, SecureContext>();
 
 /**
- * Opens a TLS connection to a member. Sends nothing before it has checked the certificate of the other side. It
- * compares the fingerprint, because the certificate contains the name of the cluster, not of a host.
- * @param timeout milliseconds until it must be connected
+ * Opens a TLS connection to a member, and checks the member's certificate before anything is sent. The check compares
+ * fingerprints, because the certificate names the cluster rather than a host.
  */
 export async function connectPinned(
   host: string,
   port: number,
   pinned: PinnedCertificates,
-  timeout: number,
+  timeoutMs: number,
 ): Promise<TLSSocket> {
   const { key, certificate } = pinned.client;
   // Without `ca`, Node would load all public authorities, although only the fingerprint counts.
@@ -60,7 +62,7 @@ export async function connectPinned(
   contexts.set(pinned.client, secureContext);
   const socket = connectSecurely({ host, port, secureContext, rejectUnauthorized: false });
   socket.setNoDelay(true);
-  await connected(socket, 'secureConnect', timeout);
+  await waitUntilConnected(socket, 'secureConnect', timeoutMs);
   const peer = socket.getPeerX509Certificate();
   if (peer === undefined || fingerprint(peer) !== pinned.fingerprint) {
     socket.destroy();
@@ -69,9 +71,9 @@ export async function connectPinned(
   return socket;
 }
 
-function connected(socket: Socket, event: 'connect' | 'secureConnect', timeout: number): Promise<Socket> {
+function waitUntilConnected(socket: Socket, event: 'connect' | 'secureConnect', timeoutMs: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => socket.destroy(new Error(`no connection within ${timeout} ms`)), timeout);
+    const timer = setTimeout(() => socket.destroy(new Error(`no connection within ${timeoutMs} ms`)), timeoutMs);
     socket.once('close', () => reject(new Error('connection closed')));
     socket.once('error', reject);
     socket.once(event, () => {
@@ -85,20 +87,29 @@ function connected(socket: Socket, event: 'connect' | 'secureConnect', timeout: 
 
 /**
  * Sends a command to the control socket of an OVS or OVN daemon, like `ovs-appctl -t PATH METHOD ARGS`.
- * @param timeout milliseconds
  * @returns the response
  * @throws LabError if the daemon refuses or does not respond
  */
-export async function unixctl(path: string, method: string, args: readonly string[], timeout = 5000): Promise<string> {
-  const response = await callSocket(path, method, args, timeout);
+export async function unixctl(
+  path: string,
+  method: string,
+  args: readonly string[],
+  timeoutMs = 5000,
+): Promise<string> {
+  const response = await callSocket(path, method, args, timeoutMs);
   return typeof response === 'string' ? response : JSON.stringify(response);
 }
 
-/** One JSON-RPC call on a connection of its own. `timeout` in milliseconds. */
-export async function callSocket(path: string, method: string, params: readonly Json[], timeout = 5000): Promise<Json> {
-  const session = new JsonRpcSession(path, toTextStream(await connectUnix(path, timeout)), nodeTimers);
+/** Makes one JSON-RPC call on a new connection. */
+export async function callSocket(
+  path: string,
+  method: string,
+  params: readonly Json[],
+  timeoutMs = 5000,
+): Promise<Json> {
+  const session = new JsonRpcSession(path, toTextStream(await connectUnix(path, timeoutMs)), nodeTimers);
   try {
-    return await session.call(method, params, timeout);
+    return await session.call(method, params, timeoutMs);
   } finally {
     session.close();
   }

@@ -37,24 +37,24 @@ export async function start(...names: readonly Unit[]): Promise<void> {
   await sendControl('up', names);
 }
 
-const dueRestarts = new Set<Unit>();
+const postponedRestarts = new Set<Unit>();
 
 /**
- * Restarts a unit if it is running. One that has just started keeps running for the rest of its first second, since it
- * would otherwise be down for a whole one. This does not wait for that.
+ * Restarts a unit if it is running. runit pauses for a second if a service exits within its first second. The restart
+ * of a unit that has just started is therefore postponed, and this function returns without waiting for it.
  */
 export async function restart(name: Unit): Promise<void> {
-  if (dueRestarts.has(name)) return;
+  if (postponedRestarts.has(name)) return;
   const delayMs = getRestartDelayMs(readFileSync(join(SERVICES_FOLDER, name, 'supervise', 'status')), Date.now());
   if (delayMs === 0) return sendControl('term', [name]);
-  dueRestarts.add(name);
+  postponedRestarts.add(name);
   setTimeout(() => {
-    dueRestarts.delete(name);
+    postponedRestarts.delete(name);
     restart(name).catch((error: unknown) => log(`restart of ${name}: ${describeThrownValue(error)}`));
   }, delayMs);
 }
 
-/** Does not restart a running unit after it has ended. */
+/** Tells runit not to restart the unit when it exits. */
 export async function once(name: Unit): Promise<void> {
   await sendControl('once', [name]);
 }
@@ -71,9 +71,9 @@ export function isEnabled(name: Unit): boolean {
 }
 
 /** The letters that `sv` writes to `supervise/control` (runsv(8)). Writing them directly saves a process. */
-const letters = { up: 'u', term: 't', once: 'o' } as const;
+const controlLetters = { up: 'u', term: 't', once: 'o' } as const;
 
-async function sendControl(verb: keyof typeof letters, names: readonly Unit[]): Promise<void> {
+async function sendControl(verb: keyof typeof controlLetters, names: readonly Unit[]): Promise<void> {
   for (const name of names) {
     // Right after the node has started, the supervisor of a service may not be ready.
     await until(`runit to supervise ${name}`, 5000, async () => {
@@ -82,7 +82,7 @@ async function sendControl(verb: keyof typeof letters, names: readonly Unit[]): 
         constants.O_WRONLY | constants.O_NONBLOCK,
       );
       try {
-        writeSync(control, letters[verb]);
+        writeSync(control, controlLetters[verb]);
       } finally {
         closeSync(control);
       }

@@ -32,8 +32,8 @@ export function encodeToken(token: JoinToken): string {
  *   token gets Quorate's own message
  */
 export function decodeToken(text: string): JoinToken {
-  const bad = findBase64ErrorOffset(text);
-  if (bad !== null) throw new DaemonApiError(400, `illegal base64 data at input byte ${bad}`);
+  const errorOffset = findBase64ErrorOffset(text);
+  if (errorOffset !== null) throw new DaemonApiError(400, `illegal base64 data at input byte ${errorOffset}`);
   const json = Buffer.from(text, 'base64').toString('utf8');
   let value: unknown;
   try {
@@ -53,25 +53,29 @@ function isToken(value: unknown): value is JoinToken {
 }
 
 /**
- * The offset in Go's `CorruptInputError` for invalid padded base64, or `null` if it is valid. This is the
- * offset of an invalid byte, or of the first byte of an incomplete group of four, or the length if a second `=`
- * is missing. Line ends are ignored.
+ * Returns the offset that Go's `CorruptInputError` reports for invalid padded base64, or `null` if the text is valid.
+ * Base64 consists of groups of four digits, and a last group of two or three digits is padded with `=`. Line ends are
+ * ignored.
  * @see https://github.com/golang/go/blob/master/src/encoding/base64/base64.go decodeQuantum
  */
 function findBase64ErrorOffset(text: string): number | null {
   const bytes = [...Buffer.from(text)].map((code, at) => ({ char: String.fromCharCode(code), at }));
-  const shown = bytes.filter(({ char }) => char !== '\n' && char !== '\r');
-  const wrong = shown.findIndex(({ char }) => !/[A-Za-z0-9+/]/.test(char));
-  const isPadding = (index: number) => shown[index]?.char === '=';
-  const digits = wrong === -1 ? shown.length : wrong;
-  const filled = digits % 4;
-  if (wrong === -1) return filled === 0 ? null : bytes.length - filled;
-  const at = (index: number) => shown[index]?.at ?? bytes.length;
-  if (!isPadding(wrong) || filled < 2) return at(wrong);
-  const end = wrong + (filled === 2 ? 2 : 1);
-  if (filled === 2 && shown.length === wrong + 1) return bytes.length;
-  if (filled === 2 && !isPadding(wrong + 1)) return at(wrong + 1) - 1;
-  return end < shown.length ? at(end) : null;
+  const chars = bytes.filter(({ char }) => char !== '\n' && char !== '\r');
+  const firstNonDigit = chars.findIndex(({ char }) => !/[A-Za-z0-9+/]/.test(char));
+  const isPadding = (index: number) => chars[index]?.char === '=';
+  const digitCount = firstNonDigit === -1 ? chars.length : firstNonDigit;
+  const digitsInLastGroup = digitCount % 4;
+  // Without padding, the last group must be complete.
+  if (firstNonDigit === -1) return digitsInLastGroup === 0 ? null : bytes.length - digitsInLastGroup;
+  const offsetOf = (index: number) => chars[index]?.at ?? bytes.length;
+  // An invalid character, or padding too early in a group.
+  if (!isPadding(firstNonDigit) || digitsInLastGroup < 2) return offsetOf(firstNonDigit);
+  const paddingEnd = firstNonDigit + (digitsInLastGroup === 2 ? 2 : 1);
+  // Two digits need a second `=`.
+  if (digitsInLastGroup === 2 && chars.length === firstNonDigit + 1) return bytes.length;
+  if (digitsInLastGroup === 2 && !isPadding(firstNonDigit + 1)) return offsetOf(firstNonDigit + 1) - 1;
+  // Nothing may follow the padding.
+  return paddingEnd < chars.length ? offsetOf(paddingEnd) : null;
 }
 
 /** Go's message for the two common cases: an invalid first character, and text that ends too early. */

@@ -1,6 +1,6 @@
 import type { Json } from '../../../../../shared/ovsdb/session.ts';
 
-/** One operation of a transaction (RFC 7047 section 5.2). */
+/** One operation of an OVSDB transaction (RFC 7047 section 5.2). */
 export type Operation = { readonly [key: string]: Json };
 
 /** Why a transaction failed. `wait`: the contents have changed in the meantime. `unique`: a name is already used. */
@@ -15,7 +15,7 @@ export class TransactionError extends Error {
   }
 }
 
-/** @throws TransactionError for the first operation that failed */
+/** Checks the results of an OVSDB transaction. @throws TransactionError for the first operation that failed */
 export function checkResults(results: Json): void {
   for (const result of Array.isArray(results) ? (results as readonly Json[]) : []) checkResult(result);
 }
@@ -24,13 +24,16 @@ function checkResult(result: Json): void {
   if (result === null || typeof result !== 'object' || Array.isArray(result)) return;
   const { error, details } = result as { error?: Json; details?: Json };
   if (typeof error !== 'string') return;
-  const kind = error === 'timed out' ? 'wait' : error === 'constraint violation' ? 'unique' : 'other';
+  let kind: TransactionError['kind'] = 'other';
+  // OVSDB reports a `wait` operation whose condition is false as `timed out`.
+  if (error === 'timed out') kind = 'wait';
+  else if (error === 'constraint violation') kind = 'unique';
   throw new TransactionError(kind, `${error}: ${typeof details === 'string' ? details : ''}`);
 }
 
 /**
- * Lets a transaction fail with kind `wait` if the contents have changed since this generation, and increases
- * the generation.
+ * Builds the operations for optimistic concurrency. The generation is a change counter in table Cluster. The
+ * transaction fails with kind `wait` if the counter differs from `generation`, and otherwise increases it.
  */
 export function checkAndBumpGeneration(generation: number): readonly Operation[] {
   return [

@@ -13,16 +13,16 @@ export const TYPED_COMMAND = '/command';
  * stdout, then the contents of stdout and stderr.
  */
 export async function runTypedCommand(request: IncomingMessage, response: ServerResponse): Promise<void> {
-  let [code, stdout, stderr] = [1, '', ''];
+  let [exitCode, stdout, stderr] = [1, '', ''];
   try {
     const argv = (await readText(request)).split('\0').slice(0, -1);
     const out = (text: string) => void (stdout += text);
     const err = (text: string) => void (stderr += text);
-    code = await dispatch(program, argv, { ...createProcessEnvironment(), out, err });
+    exitCode = await dispatch(program, argv, { ...createProcessEnvironment(), out, err });
   } catch (error) {
     stderr += `Error: ${describeThrownValue(error)}\n`;
   }
-  const body = Buffer.from(`${code} ${Buffer.byteLength(stdout)}\n${stdout}${stderr}`);
+  const body = Buffer.from(`${exitCode} ${Buffer.byteLength(stdout)}\n${stdout}${stderr}`);
   response.writeHead(200, { 'content-length': body.length, connection: 'close' }).end(body);
 }
 

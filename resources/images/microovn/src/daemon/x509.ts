@@ -33,7 +33,13 @@ export interface CertificateRequest {
   readonly from?: Date;
 }
 
-const attribute = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
+const BASIC_CONSTRAINTS_OID = '2.5.29.19';
+const KEY_USAGE_OID = '2.5.29.15';
+const EXTENDED_KEY_USAGE_OID = '2.5.29.37';
+const ALTERNATIVE_NAME_OID = '2.5.29.17';
+const TLS_SERVER_OID = '1.3.6.1.5.5.7.3.1';
+const TLS_CLIENT_OID = '1.3.6.1.5.5.7.3.2';
+const attributeOids = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
 
 /**
  * Creates an ECDSA P-256 key and its certificate (RFC 5280). `node:crypto` cannot create certificates, and an `openssl`
@@ -48,6 +54,7 @@ export function issueCertificate(request: CertificateRequest): KeyPair {
   const from = request.from ?? new Date();
   const algorithm = signatureAlgorithm(signer);
   const body = derSequence(
+    // The version (2 means X.509 v3), then the serial number.
     der(derTag.explicit(0), derUnsigned(Buffer.from([2]))),
     derUnsigned(randomBytes(16)),
     algorithm.identifier,
@@ -55,10 +62,10 @@ export function issueCertificate(request: CertificateRequest): KeyPair {
     derSequence(derTime(from), derTime(new Date(from.getTime() + request.days * 86_400_000))),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(derTag.explicit(3), derSequence(...extensions(request))),
+    der(derTag.explicit(3), derSequence(...encodeExtensions(request))),
   );
-  const whole = derSequence(body, algorithm.identifier, derBitString(sign(algorithm.digest, body, signer)));
-  return { certificate: pem(whole), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
+  const signedCertificate = derSequence(body, algorithm.identifier, derBitString(sign(algorithm.digest, body, signer)));
+  return { certificate: toPem(signedCertificate), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
 
 interface Issuer {
@@ -66,7 +73,10 @@ interface Issuer {
   readonly issuerName: Uint8Array;
 }
 
-/** Loading an issuer takes as long as making a key, and one signs several in a row. */
+/**
+ * Issuers are cached, because loading one takes as long as generating a key, and a CA signs several certificates in a
+ * row.
+ */
 const issuers = new WeakMap<KeyPair, Issuer>();
 
 function loadIssuer(pair: KeyPair): Issuer {
@@ -81,33 +91,36 @@ function loadIssuer(pair: KeyPair): Issuer {
 function encodeName(name: DistinguishedName): Uint8Array {
   return derSequence(
     ...name.map(([kind, value]) =>
-      der(derTag.set, derSequence(derOid(attribute[kind]), der(derTag.utf8, Buffer.from(value, 'utf8')))),
+      der(derTag.set, derSequence(derOid(attributeOids[kind]), der(derTag.utf8, Buffer.from(value, 'utf8')))),
     ),
   );
 }
 
-function extensions(request: CertificateRequest): readonly Uint8Array[] {
+function encodeExtensions(request: CertificateRequest): readonly Uint8Array[] {
   const critical = der(derTag.boolean, Buffer.from([0xff]));
-  const make = (id: string, value: Uint8Array, isCritical: boolean) =>
+  const encodeExtension = (id: string, value: Uint8Array, isCritical: boolean) =>
     derSequence(derOid(id), ...(isCritical ? [critical] : []), der(derTag.octetString, value));
   const names = request.alternativeNames ?? [];
-  const alternative = names.length === 0 ? [] : [make('2.5.29.17', derSequence(...names.map(generalName)), false)];
+  const alternative =
+    names.length === 0 ? [] : [encodeExtension(ALTERNATIVE_NAME_OID, derSequence(...names.map(generalName)), false)];
   if (request.isCa === true) {
     return [
-      make('2.5.29.19', derSequence(der(derTag.boolean, Buffer.from([0xff]))), true),
-      // digitalSignature, keyCertSign, cRLSign
-      make('2.5.29.15', derBitString(Buffer.from([0x86]), 1), true),
+      encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(der(derTag.boolean, Buffer.from([0xff]))), true),
+      // The bits of digitalSignature, keyCertSign and cRLSign.
+      encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x86]), 1), true),
       ...alternative,
     ];
   }
   return [
-    make('2.5.29.19', derSequence(), true),
-    make('2.5.29.15', derBitString(Buffer.from([0x80]), 7), true),
-    make('2.5.29.37', derSequence(derOid('1.3.6.1.5.5.7.3.1'), derOid('1.3.6.1.5.5.7.3.2')), false),
+    encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(), true),
+    // Only the bit of digitalSignature.
+    encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x80]), 7), true),
+    encodeExtension(EXTENDED_KEY_USAGE_OID, derSequence(derOid(TLS_SERVER_OID), derOid(TLS_CLIENT_OID)), false),
     ...alternative,
   ];
 }
 
+/** Encodes an alternative name as an IP address (tag 7) or a DNS name (tag 2). */
 function generalName(name: string): Uint8Array {
   if (isIPv4(name)) return der(derTag.implicit(7), Buffer.from(name.split('.').map(Number)));
   return der(derTag.implicit(2), Buffer.from(name, 'ascii'));
@@ -130,12 +143,13 @@ function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: s
 function readEncodedSubject(certificate: string): Uint8Array {
   const [outer] = parseDerElements(new X509Certificate(certificate).raw);
   const [body] = parseDerElements(outer?.contents ?? Buffer.alloc(0));
+  // The subject follows the version, serial number, algorithm, issuer and validity.
   const subject = parseDerElements(body?.contents ?? Buffer.alloc(0))[5];
   if (subject === undefined) throw new Error('the certificate has no subject');
   return subject.whole;
 }
 
-function pem(bytes: Uint8Array): string {
+function toPem(bytes: Uint8Array): string {
   const lines =
     Buffer.from(bytes)
       .toString('base64')
@@ -143,7 +157,10 @@ function pem(bytes: Uint8Array): string {
   return ['-----BEGIN CERTIFICATE-----', ...lines, '-----END CERTIFICATE-----', ''].join('\n');
 }
 
-/** Each request is checked against the certificates of all members, and reading one is slow. */
+/**
+ * Fingerprints are cached, because each request is checked against the certificates of all members, and parsing a
+ * certificate is slow.
+ */
 const fingerprints = new Map<string, string>();
 
 /** SHA-256 over the certificate, 64 lower-case hex digits. */
@@ -162,6 +179,7 @@ export function findCaProblem(pair: KeyPair): string | null {
   try {
     const certificate = new X509Certificate(pair.certificate);
     const key = createPrivateKey(pair.key);
+    // Throws for an unsupported type of key.
     signatureAlgorithm(key);
     // X509_check_ca(3): also false if there is a keyUsage without keyCertSign.
     if (!certificate.ca) return 'the certificate is not a CA with the right to sign certificates';

@@ -21,12 +21,12 @@ export const microOvnStatusCommand: MicroOvnCommand = {
       throw prefixCommandError(thrown, 'failed listing services: ');
     }
     out(`MicroOVN deployment summary:\n${membersText(members)}OVN Database summary:\n`);
-    const parts = [
+    const summaries = [
       describeDatabase(daemon, 'nb'),
       describeDatabase(daemon, 'sb'),
       describeExpiredCertificates(daemon, now().getTime()),
     ];
-    for (const part of parts) out(await part);
+    for (const summary of summaries) out(await summary);
   },
 };
 
@@ -65,6 +65,7 @@ function membersText(members: readonly MemberServices[]): string {
 
 /** Formats one line if every member expects the active schema version, and otherwise a warning with all versions. */
 function databaseText(title: string, active: string, expected: readonly ExpectedSchema[]): string {
+  // `active` and `expected` are empty if the request for them failed.
   if (active !== '' && expected.length > 0 && expected.every(({ version }) => version === active)) {
     return `${title}: OK (${active})\n`;
   }

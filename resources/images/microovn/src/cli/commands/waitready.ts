@@ -17,6 +17,7 @@ export const waitreadyCommand: MicroOvnCommand = {
     for (;;) {
       try {
         const remainingSeconds = (deadlineAt - performance.now()) / 1000;
+        // One request gets the remaining time, but at least one poll interval and at most 30 s.
         await daemon.call('GET /core/1.0/ready', {
           timeout: Math.max(POLL_INTERVAL_SECONDS, Math.min(remainingSeconds, 30)),
         });
