@@ -25,24 +25,27 @@ export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: r
     if (forecast !== null && forecast.leftBehind.length > 0)
       return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => describeLag(one, node)))].join(' ');
   }
-  const lost = loses === undefined ? null : `What is lost: ${loses}`;
-  if (String(settings['force']) === 'true') return lost ?? 'It goes on even if that erases acknowledged writes.';
+  const lossSentence = loses === undefined ? null : `What is lost: ${loses}`;
+  // A setting that was parsed from a command is a string.
+  if (String(settings['force']) === 'true')
+    return lossSentence ?? 'It goes on even if that erases acknowledged writes.';
   if (repairs === 'old primary' && lab.databases.some((one) => getTally(one).state === 'split'))
     return `It is refused if ${node ?? 'the node'} has data of its own. Writes of Keep writing that only it has are lost.`;
   // An old primary is compared first, and only rejoins if nothing is lost.
-  return remedy.backAs !== undefined || repairs === 'old primary' ? null : lost;
+  return remedy.backAs !== undefined || repairs === 'old primary' ? null : lossSentence;
 }
 
 /**
  * Says in a sentence how up to date a replica is relative to the others. Empty unless the product has compared them.
  */
 function describeLag(database: DatabaseView, node: string): readonly string[] {
+  // `sync.lacks` is the number of bytes by which a replica is behind the most up-to-date one.
   const compared = database.replicas.filter(({ answers, sync }) => answers && sync?.lacks !== undefined);
   const lagBytes = compared.find((one) => one.node === node)?.sync?.lacks;
-  const best = compared.filter(({ sync }) => sync?.lacks === 0).map((one) => one.node);
-  if (lagBytes === undefined || best.length === 0) return [];
-  if (lagBytes > 0) return [`${node} is ${formatLogSize(lagBytes)} behind ${formatList(best)}.`];
-  if (best.length > 1) return [`${formatList(best)} are equally up to date.`];
+  const upToDateNodes = compared.filter(({ sync }) => sync?.lacks === 0).map((one) => one.node);
+  if (lagBytes === undefined || upToDateNodes.length === 0) return [];
+  if (lagBytes > 0) return [`${node} is ${formatLogSize(lagBytes)} behind ${formatList(upToDateNodes)}.`];
+  if (upToDateNodes.length > 1) return [`${formatList(upToDateNodes)} are equally up to date.`];
   return [`${node} is the most up-to-date ${getRolePhrases(database).backup}.`];
 }
 

@@ -43,7 +43,10 @@ export interface FaultAnalysis {
 
 type FaultInput = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
 
-/** The codes of warnings that any fault can cause. */
+/**
+ * The codes of effects: warnings that any fault can cause. Symptoms (`isLinkSymptom`) are more specific: servers report
+ * them about each other.
+ */
 const effectCodes: readonly WarningCode[] = [
   'client/refused',
   'client/unreachable',
@@ -76,10 +79,10 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
     return cut === undefined ? null : getEventTime(cut);
   });
   const faultsOfLinks = linkFaults(lab, past);
-  const known = [...faultsOfNodes, ...faultsOfLinks];
+  const nodeAndLinkFaults = [...faultsOfNodes, ...faultsOfLinks];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
   const remaining = lab.warnings.filter(
-    (warning) => warning.code !== 'node/away' && !known.some(({ causes }) => causes.includes(warning)),
+    (warning) => warning.code !== 'node/away' && !nodeAndLinkFaults.some(({ causes }) => causes.includes(warning)),
   );
   const isAboutDownNode = ({ node, peers = [] }: Warning) =>
     [node ?? '', ...peers].some((one) => downNodes.includes(one));
@@ -87,11 +90,13 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
   // Split brain and disk faults are always faults of their own.
   const isEffectOfKnownFault = (warning: Warning) =>
     !['database/split', 'disk/fault'].includes(warning.code) &&
-    (isAboutDownNode(warning) || (known.length > 0 && (isLinkSymptom(warning) || isStoppedByManager(warning))));
+    (isAboutDownNode(warning) ||
+      (nodeAndLinkFaults.length > 0 && (isLinkSymptom(warning) || isStoppedByManager(warning))));
   const candidates = remaining.filter((warning) => !isEffectOfKnownFault(warning));
-  const roots = rootCauses(candidates, known.length > 0);
+  const roots = rootCauses(candidates, nodeAndLinkFaults.length > 0);
   return {
-    faults: [...known, ...warningFaults(roots, lab, past)].toSorted(
+    faults: [...nodeAndLinkFaults, ...warningFaults(roots, lab, past)].toSorted(
+      // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
     effects: remaining.filter((warning) => !roots.includes(warning)),
@@ -106,28 +111,29 @@ const stopsAllServers = (group: DatabaseView): boolean =>
   group.traits.needsAllLinks === true && group.withoutQuorum === undefined && getTally(group).state === 'lost';
 
 /**
- * Returns the warnings that no other one explains.
+ * Returns the warnings that no other warning explains.
  * @param hasKnownFault a node is lost or a link has a fault, which can explain every effect
  */
 function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
-  const suspects = warnings.filter(({ code }) => !effectCodes.includes(code));
-  const causes = suspects.filter((warning) => !isLinkSymptom(warning));
+  const nonEffects = warnings.filter(({ code }) => !effectCodes.includes(code));
+  const causes = nonEffects.filter((warning) => !isLinkSymptom(warning));
   if (hasKnownFault) return causes;
   if (causes.length > 0) {
-    // A status script only reports an outage of its own server, so a standby's outage does not explain why the primary
-    // refuses clients.
+    // `status/outage` is only about the reporting server itself. So if all causes are such outages, they do not explain
+    // why another server refuses clients.
     const areOwnOutages = causes.every(({ code }) => code === 'status/outage');
     const isUnexplained = ({ code, node }: Warning) =>
       areOwnOutages && code === 'client/refused' && causes.every((cause) => cause.node !== node);
     return [...warnings.filter(isUnexplained), ...causes];
   }
-  // An unreachable server with a remedy has a known cause, e.g. it does not listen. That also explains why its standbys
-  // do not reach it.
+  // An unreachable server with a remedy has a known cause, e.g. it does not listen. That cause also explains why its
+  // standbys do not reach it.
   const unreachableWithRemedy = warnings.filter(
     ({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0,
   );
   // With no cause known, report the symptoms as the fault, or failing that the effects.
-  return suspects.length === 0 ? warnings : unreachableWithRemedy.length > 0 ? unreachableWithRemedy : suspects;
+  if (nonEffects.length === 0) return warnings;
+  return unreachableWithRemedy.length > 0 ? unreachableWithRemedy : nonEffects;
 }
 
 /** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
@@ -147,12 +153,9 @@ function describeNodeFault(
   if (state === 'paused') return { state: `${is} paused`, happened: `${was} paused` };
   if (state === 'running' && cut) return { state: `${is} disconnected`, happened: `${was} disconnected` };
   if (state !== 'stopped') return null;
-  const happened =
-    ended === 'killed' || ended === 'stopped'
-      ? `${was} ${ended}`
-      : ended === 'out of memory'
-        ? 'ran out of memory'
-        : 'ended';
+  let happened = 'ended';
+  if (ended === 'killed' || ended === 'stopped') happened = `${was} ${ended}`;
+  else if (ended === 'out of memory') happened = 'ran out of memory';
   return { state: `${is} down`, happened };
 }
 
@@ -167,15 +170,15 @@ function nodeFaults(
   );
   return groups.flatMap(([first, ...others]): readonly IncidentFault[] => {
     const names = [first, ...others].map(({ name }) => name);
-    const words = describeNodeFault(first, names.length);
-    if (words === null) return [];
+    const description = describeNodeFault(first, names.length);
+    if (description === null) return [];
     return [
       {
         key: `node ${first.name}`,
         kind: 'node',
         nodes: names,
-        state: `${formatNodeList(names)} ${words.state}`,
-        happened: `${formatNodeList(names)} ${words.happened}`,
+        state: `${formatNodeList(names)} ${description.state}`,
+        happened: `${formatNodeList(names)} ${description.happened}`,
         at: first.state === 'running' ? cutAt(first.name) : first.since,
         causes: warnings.filter(({ code, node }) => code === 'node/out-of-memory' && names.includes(node ?? '')),
       },
@@ -190,11 +193,12 @@ function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly Inci
   const shape = warnings.filter(({ code }) => code === 'link/cut').length === 1 ? describeCutTopology(lab) : null;
   return warnings.map((warning, index) => {
     const [isCut, message] = [warning.code === 'link/cut', warning.message.replace(/\.$/, '')];
+    const shortState = isCut ? 'Links are cut' : 'Links are bad';
     return {
       key: `links ${index}`,
       kind: 'links',
       nodes: [],
-      state: message.length < maxStateLength ? message : isCut ? 'Links are cut' : 'Links are bad',
+      state: message.length < maxStateLength ? message : shortState,
       happened: (isCut ? shape : null) ?? message,
       at: findOnsetTime(change, events),
       causes: [warning],
@@ -228,12 +232,12 @@ function warningFaults(
     const { node, code } = first;
     const database = databases.find(({ id }) => id === first.database);
     const [state, sentence] = [summariseWarning(first, databases), getFirstSentence(first)];
-    const vague = `${node ?? database?.short ?? 'The lab'} has a problem`;
+    const genericState = `${node ?? database?.short ?? 'The lab'} has a problem`;
     return {
       key: getKey(first),
       kind: 'warning',
       nodes: node === undefined ? [] : [node],
-      state: state ?? (sentence.length <= maxStateLength ? sentence : vague),
+      state: state ?? (sentence.length <= maxStateLength ? sentence : genericState),
       happened: state ?? sentence,
       at: null,
       causes,
@@ -245,17 +249,22 @@ function warningFaults(
 /** Says which node became the second primary of a split brain, and when, if the events show that. */
 function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<IncidentFault, 'happened' | 'at'> {
   const { leaders } = getTally(database);
-  const words = getRolePhrases(database);
+  const phrases = getRolePhrases(database);
   const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
-  const before = event?.attributes['was']?.split(', ') ?? [];
-  const added = leaders.filter((node) => !before.includes(node));
-  if (added.length !== 1 || leaders.length !== 2) return { happened: words.areActive(leaders), at: null };
-  return { happened: `${formatList(added)} became a second ${words.missing}`, at: findOnsetTime(event, events) };
+  const earlierLeaders = event?.attributes['was']?.split(', ') ?? [];
+  const added = leaders.filter((node) => !earlierLeaders.includes(node));
+  if (added.length !== 1 || leaders.length !== 2) return { happened: phrases.areActive(leaders), at: null };
+  return { happened: `${formatList(added)} became a second ${phrases.missing}`, at: findOnsetTime(event, events) };
 }
 
 function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (readonly [T, ...T[]])[] {
   const groups = new Map<string, [T, ...T[]]>();
-  for (const one of items) if (groups.get(getKey(one))?.push(one) === undefined) groups.set(getKey(one), [one]);
+  for (const item of items) {
+    const key = getKey(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
   return [...groups.values()];
 }
 

@@ -29,12 +29,12 @@ const isChanging = (view: LabView): boolean => view.runId !== null || isChangedB
 export class IncidentTracker {
   #incident: StoredIncident | null = null;
   /** The headline that is being timed. Null while the lab is not observed, or has no fault. */
-  #shown: { readonly text: string; readonly since: Millis } | null = null;
+  #timedHeadline: { readonly text: string; readonly since: Millis } | null = null;
   /** The keys of the faults in the last view that had any. */
-  #keys: readonly string[] = [];
+  #lastFaultKeys: readonly string[] = [];
   /** The faults of the last view outside a run, without after-effects, and since when they have been the same. */
-  #last: { readonly faults: readonly IncidentFault[]; readonly since: Millis } = { faults: [], since: -Infinity };
-  /** The faulty links of that view, and when their number last decreased. */
+  #lastFaults: { readonly faults: readonly IncidentFault[]; readonly since: Millis } = { faults: [], since: -Infinity };
+  /** The faulty links of the last view, and when their number last decreased. */
   #links: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = { all: new Set(), fewerAt: -Infinity };
   #wasUnobserved = false;
 
@@ -58,8 +58,9 @@ export class IncidentTracker {
     this.#accumulateHeadlineTime(now);
     const { faults, effects } = analyseFaults(view, []);
     const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
-    const isSameIncident = !this.#wasUnobserved || faults.some(({ key }) => this.#keys.includes(key));
-    // Forget the incident if its faults are gone after a gap in observation, or it is over and the lab is off.
+    const isSameIncident = !this.#wasUnobserved || faults.some(({ key }) => this.#lastFaultKeys.includes(key));
+    // Forget the incident in two cases: its faults are gone after a gap in observation, or it is over and the lab is
+    // off.
     if (!isSameIncident || (isLabOff && !isOngoing)) this.#incident = null;
     this.#wasUnobserved = false;
     // Links are healed node by node, and the cuts that remain meanwhile are no new fault.
@@ -70,27 +71,38 @@ export class IncidentTracker {
       if (this.#incident !== null) this.#incident = { ...this.#incident, isRepaired: true };
       return null;
     }
-    const last = this.#incident;
+    const previousIncident = this.#incident;
+    // A repaired incident is reopened if a fault follows soon. The window is longer for mere after-effects.
     const reopenWindowMs = faults.every(isAftermath) ? aftermathMs : incidentGapMs;
     const continuesLast =
-      last !== null && !startsNewIncident && (!last.isRepaired || now - last.until < reopenWindowMs);
-    const before: StoredIncident = continuesLast
-      ? last
+      previousIncident !== null &&
+      !startsNewIncident &&
+      (!previousIncident.isRepaired || now - previousIncident.until < reopenWindowMs);
+    const baseIncident: StoredIncident = continuesLast
+      ? previousIncident
       : { lab: view.name, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
     const { text } = verdict;
-    const isNew = verdict.mark !== 'run' && !before.headlines.some((one) => one.text === text);
-    const headlines = [...before.headlines, ...(isNew ? [{ text, ground: getVerdictSeverity(verdict), ms: 0 }] : [])];
+    const isNewHeadline = verdict.mark !== 'run' && !baseIncident.headlines.some((one) => one.text === text);
+    const headlines = [
+      ...baseIncident.headlines,
+      ...(isNewHeadline ? [{ text, ground: getVerdictSeverity(verdict), ms: 0 }] : []),
+    ];
     this.#incident = {
-      ...before,
-      faults: (isTransitional ? before.faults : withFaults(before.faults, faults, effects, now)).slice(0, maxEntries),
+      ...baseIncident,
+      faults: (isTransitional ? baseIncident.faults : withFaults(baseIncident.faults, faults, effects, now)).slice(
+        0,
+        maxEntries,
+      ),
       headlines: headlines.slice(0, maxEntries),
-      writes: findWorstWriteEffect([before.writes, getWriteEffect(view)]),
+      writes: findWorstWriteEffect([baseIncident.writes, getWriteEffect(view)]),
       until: now,
       isRepaired: false,
     };
-    this.#shown = { text, since: now };
-    if (faults.length > 0) this.#keys = faults.map(({ key }) => key);
-    return startsNewIncident && last?.isRepaired === false ? { ...last, isReplaced: true } : null;
+    this.#timedHeadline = { text, since: now };
+    if (faults.length > 0) this.#lastFaultKeys = faults.map(({ key }) => key);
+    return startsNewIncident && previousIncident?.isRepaired === false
+      ? { ...previousIncident, isReplaced: true }
+      : null;
   }
 
   /** Records that the lab is no longer observed. */
@@ -104,7 +116,8 @@ export class IncidentTracker {
     const { all: before, fewerAt } = this.#links;
     const all = new Set(listLabLinks(view).map((link) => JSON.stringify(link)));
     const isSubset = all.size > 0 && [...all].every((link) => before.has(link));
-    this.#links = { all, fewerAt: !isSubset ? -Infinity : all.size < before.size ? now : fewerAt };
+    const lastDecreaseAt = all.size < before.size ? now : fewerAt;
+    this.#links = { all, fewerAt: isSubset ? lastDecreaseAt : -Infinity };
     return now - this.#links.fewerAt < changeSettleMs;
   }
 
@@ -113,20 +126,20 @@ export class IncidentTracker {
    * @returns whether they start a new incident: a node or link is broken, and none of the earlier faults remains
    */
   #trackFaults(allFaults: readonly IncidentFault[], now: Millis): boolean {
-    const [last, faults] = [this.#last, allFaults.filter((fault) => !isAftermath(fault))];
+    const [last, faults] = [this.#lastFaults, allFaults.filter((fault) => !isAftermath(fault))];
     const fingerprint = (list: readonly IncidentFault[]) => list.map(({ happened }) => happened).join();
     if (fingerprint(faults) === fingerprint(last.faults)) return false;
-    this.#last = { faults, since: now };
+    this.#lastFaults = { faults, since: now };
     const isKnown = ({ happened, nodes }: IncidentFault) =>
       last.faults.some((one) => one.happened === happened || one.nodes.some((node) => nodes.includes(node)));
-    const isBroken = faults.some(({ kind }) => kind !== 'warning');
-    return isBroken && now - last.since >= changeSettleMs && !faults.some(isKnown);
+    const hasNodeOrLinkFault = faults.some(({ kind }) => kind !== 'warning');
+    return hasNodeOrLinkFault && now - last.since >= changeSettleMs && !faults.some(isKnown);
   }
 
   /** Adds the time since the last view to the headline that was shown. */
   #accumulateHeadlineTime(now: Millis): void {
-    const [incident, shown] = [this.#incident, this.#shown];
-    this.#shown = null;
+    const [incident, shown] = [this.#incident, this.#timedHeadline];
+    this.#timedHeadline = null;
     if (incident === null || shown === null) return;
     const headlines = incident.headlines.map((one) =>
       one.text === shown.text ? { ...one, ms: one.ms + now - shown.since } : one,
@@ -142,14 +155,18 @@ function withFaults(
   effects: readonly Warning[],
   now: Millis,
 ): RecordedFaults {
-  const hasCause = before.some(({ kind }) => kind !== 'warning');
-  const isBroken = faults.some(({ kind }) => kind !== 'warning');
+  // A fault of a node or link is certain, unlike one that only a warning shows.
+  const hadNodeOrLinkFault = before.some(({ kind }) => kind !== 'warning');
+  const hasNodeOrLinkFault = faults.some(({ kind }) => kind !== 'warning');
   // Drop a recent entry that was only transitional: links change one after the other, and a server can notice a fault
   // before the engine reports it.
   const wasTransitional = ({ kind, happened, at }: RecordedFaults[number]) =>
-    kind !== 'node' && isBroken && now - at < changeSettleMs && !faults.some((fault) => fault.happened === happened);
+    kind !== 'node' &&
+    hasNodeOrLinkFault &&
+    now - at < changeSettleMs &&
+    !faults.some((fault) => fault.happened === happened);
   const recorded = before.filter((one) => !wasTransitional(one));
-  for (const { kind, happened, at, causes } of faults.filter((fault) => !hasCause || !isAftermath(fault))) {
+  for (const { kind, happened, at, causes } of faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault))) {
     const quote = [...causes, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
     const index = recorded.findIndex((one) => one.happened === happened);
     const known = recorded[index];

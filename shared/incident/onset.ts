@@ -14,12 +14,13 @@ const reapplyLinksMs = 10_000;
 export const getEventTime = (event: LabEvent): Millis => Date.parse(event.timestamp);
 
 /**
- * Filters out link events that only restore the previous state. These occur when a node starts and its faults are
- * reapplied, and when observation of the lab resumes.
+ * Filters out link events that only restore the previous state. They occur when a node starts, since its link faults
+ * are lost and then reapplied. They also occur when observation of the lab resumes.
  */
 export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly LabEvent[] {
   const repeated = new Set<LabEvent>();
-  // `steady` is the last link event that counts, and `sinceStart` has those that closely followed a node's start.
+  // `steady` is the last link event that counts. `sinceStart` holds the link events that closely followed a node's
+  // start: they are dropped if the links then return to the steady state.
   let steady: LabEvent | undefined;
   let sinceStart: LabEvent[] = [];
   let startedAt = -Infinity;
@@ -27,10 +28,18 @@ export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly La
     if (event.type === 'node' && event.action === 'start') startedAt = getEventTime(event);
     if (event.type !== 'link') continue;
     const isRightAfterStart = getEventTime(event) - startedAt < reapplyLinksMs;
-    if (!isRightAfterStart) [steady, sinceStart] = [sinceStart.at(-1) ?? steady, []];
-    if (event.action === 'change' && steady !== undefined && event.attributes['is'] === steady.attributes['is'])
-      for (const one of [...sinceStart.splice(0), event]) repeated.add(one);
-    else if (isRightAfterStart && steady?.action === 'change') sinceStart.push(event);
+    if (!isRightAfterStart) {
+      // The links did not return to the steady state in time, so the held events count.
+      steady = sinceStart.at(-1) ?? steady;
+      sinceStart = [];
+    }
+    // The attribute `is` describes the state of the links after the event.
+    const restoresSteadyState =
+      event.action === 'change' && steady !== undefined && event.attributes['is'] === steady.attributes['is'];
+    if (restoresSteadyState) {
+      for (const repeatedEvent of [...sinceStart, event]) repeated.add(repeatedEvent);
+      sinceStart = [];
+    } else if (isRightAfterStart && steady?.action === 'change') sinceStart.push(event);
     else steady = event;
   }
   return events.filter((event) => !repeated.has(event));
@@ -42,6 +51,8 @@ export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly La
  */
 export function findOnsetTime(event: LabEvent | undefined, events: readonly LabEvent[]): Millis | null {
   if (event === undefined) return null;
-  const start = events.slice(0, events.indexOf(event)).findLast(({ type }) => type === 'recorder');
-  return start !== undefined && getEventTime(event) - getEventTime(start) < changeSettleMs ? null : getEventTime(event);
+  const observationStart = events.slice(0, events.indexOf(event)).findLast(({ type }) => type === 'recorder');
+  return observationStart !== undefined && getEventTime(event) - getEventTime(observationStart) < changeSettleMs
+    ? null
+    : getEventTime(event);
 }

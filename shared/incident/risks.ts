@@ -11,14 +11,14 @@ import { getQuorum } from '../verdict/quorum.ts';
  * that writes stop.
  */
 export function listIncidentRisks(lab: VerdictInput, { expendable }: Verdict): readonly string[] {
-  const data = lab.databases.filter((one) => !hasVotes(one)).flatMap(dataRisks);
+  const dataRiskSentences = lab.databases.filter((one) => !hasVotes(one)).flatMap(dataRisks);
   const essentialNodes = lab.nodes
     .filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true)
     .map(({ name }) => name)
     .filter((name) => !expendable.includes(name));
   const isFragile = essentialNodes.length > 0 && lab.saving === undefined && canWrite(lab, []).can;
   return [
-    ...new Set(data),
+    ...new Set(dataRiskSentences),
     ...(isFragile ? [`Writes can stop if ${formatNodeList(essentialNodes, 'or')} fails.`] : []),
   ];
 }

@@ -10,7 +10,10 @@ const effectByCause: Partial<Record<ObstacleCause, WriteEffect>> = {
   unknown: 'unknown',
 };
 
-/** Returns the most serious of these effects, and `unknown` only if nothing else is known. */
+/**
+ * Returns the most serious of these effects; `writeEffects` lists all effects in that order. Returns `unknown` only if
+ * nothing else is known.
+ */
 export const findWorstWriteEffect = (effects: readonly (WriteEffect | undefined)[]): WriteEffect =>
   writeEffects.find((one) => effects.includes(one)) ?? 'unknown';
 

@@ -18,25 +18,31 @@ export const describePromoter = (database: DatabaseView): string => `by ${databa
  * Pacemaker`, `2 active · split`, `none active · no writes`.
  */
 export function describeActivity(database: DatabaseView, { state, leaders, canLose }: Quorum): string {
-  const words = getRolePhrases(database);
-  const active = words.active(leaders.length);
+  const phrases = getRolePhrases(database);
+  const active = phrases.active(leaders.length);
   if (state === 'split') return `${active} · split`;
-  if (state === 'no-leader') return `${leaders.length === 0 ? words.none : active} · no writes`;
-  const backups = database.replicas.filter(({ kind, answers }) => kind === 'standby' && answers).length;
-  const synced = listReplicatingBackups(database).length;
-  const ready = listFailoverReadyNodes(database).length;
-  if (backups === 0) return `${active}, no ${words.backup} · can lose 0`;
-  const allBackups = words.backups(backups);
-  const someBackups = ready < synced ? `${ready} of ${allBackups} can take over` : `${synced} of ${allBackups} in sync`;
+  if (state === 'no-leader') return `${leaders.length === 0 ? phrases.none : active} · no writes`;
+  const backupCount = database.replicas.filter(({ kind, answers }) => kind === 'standby' && answers).length;
+  const syncedCount = listReplicatingBackups(database).length;
+  const readyCount = listFailoverReadyNodes(database).length;
+  if (backupCount === 0) return `${active}, no ${phrases.backup} · can lose 0`;
+  const allBackups = phrases.backups(backupCount);
+  const someBackups =
+    readyCount < syncedCount
+      ? `${readyCount} of ${allBackups} can take over`
+      : `${syncedCount} of ${allBackups} in sync`;
   // A backup is ready, but the automatic failover would still not keep writes going.
-  const cannotFailOver = database.promotedBy !== undefined && ready > 0 && canLose === 0;
-  return `${active}, ${ready === backups ? allBackups : someBackups} · ${cannotFailOver ? 'can lose 0' : describePromotion(database)}`;
+  const cannotFailOver = database.promotedBy !== undefined && readyCount > 0 && canLose === 0;
+  return `${active}, ${readyCount === backupCount ? allBackups : someBackups} · ${cannotFailOver ? 'can lose 0' : describePromotion(database)}`;
 }
 
-/** Names the active nodes, e.g. `node-1 is active`, `node-1 is active but disconnected`. */
+/**
+ * Names the active nodes, e.g. `node-1 is active`, `node-1 is active but disconnected`. In the state `no-leader`, an
+ * active node is one that clients cannot reach.
+ */
 export function describeActiveNodes(database: DatabaseView, { state, leaders }: Quorum): string {
-  const where = getRolePhrases(database).areActive(leaders);
-  return state === 'no-leader' ? `${where} but disconnected` : where;
+  const phrase = getRolePhrases(database).areActive(leaders);
+  return state === 'no-leader' ? `${phrase} but disconnected` : phrase;
 }
 
 /**
@@ -47,13 +53,16 @@ export function describeBlockedCommits({ leaders, waiting = [] }: Pick<Quorum, '
   if (waiting.length === 0) return null;
   const working = leaders.filter((node) => !waiting.includes(node));
   const [acknowledge, answer] = waiting.length === 1 ? ['acknowledges', 'answers'] : ['acknowledge', 'answer'];
-  const stuck = `${formatList(waiting)} ${acknowledge} no write, but still ${answer} reads`;
+  const blockedText = `${formatList(waiting)} ${acknowledge} no write, but still ${answer} reads`;
   return working.length === 0
-    ? stuck
-    : `${formatList(working)} ${plural(working.length, 'takes', 'take')} writes; ${stuck}`;
+    ? blockedText
+    : `${formatList(working)} ${plural(working.length, 'takes', 'take')} writes; ${blockedText}`;
 }
 
-/** The parts of a `StripCell` that are needed here. */
+/**
+ * The summary of one database in the strip (the bar that shows the headline): the parts of a `StripCell` that are
+ * needed here.
+ */
 interface Cell {
   readonly short: string;
   readonly traits: ReplicationTraits;
@@ -78,11 +87,11 @@ export function findActivityProblem(cells: readonly Cell[]): { readonly text: st
   }
   const [first] = withoutActive;
   if (first === undefined) return null;
-  const cut = [...new Set(withoutActive.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+  const disconnectedActives = [...new Set(withoutActive.flatMap(({ quorum }) => quorum.leaders))].toSorted();
   if (withoutActive.every(({ quorum }) => quorum.leaders.length > 0))
     return {
       text: `Clients cannot write to ${formatNames(withoutActive)}`,
-      detail: `${getRolePhrases(first).areActive(cut)} but disconnected · ${first.promotion}`,
+      detail: `${getRolePhrases(first).areActive(disconnectedActives)} but disconnected · ${first.promotion}`,
     };
   const text = `${formatNames(withoutActive)} ${plural(withoutActive.length, 'has', 'have')} no ${getRolePhrases(first).missing}`;
   return { text, detail: `No writes · ${first.promotion}` };

@@ -4,8 +4,10 @@ import type { QuorumState, Tally } from '../model/quorum.ts';
 /** The replication state of a backup (standby): whether it is in sync with its source. */
 export interface ReplicationStatus {
   /**
-   * `follows`: its source responds, is active, and is connected. `behind`: the same, but rows are missing.
-   * `outOfSync`: not in sync, even if the backup claims to be. `unknown`: not all of this is known.
+   * - `follows`: the source responds, is active, and is connected.
+   * - `behind`: the same, but rows are missing.
+   * - `outOfSync`: not in sync, even if the backup claims to be.
+   * - `unknown`: there is not enough information.
    */
   readonly state: 'follows' | 'behind' | 'outOfSync' | 'unknown';
   /** The reason, e.g. `node-1 does not respond`. Empty for `follows`. */
@@ -30,10 +32,11 @@ export function getReplicationStatus(
   if (sync.node === replica.node) return outOfSync('it copies from itself');
   if (replica.cut === true) return outOfSync('it is disconnected');
   if (sync.unset === true) return outOfSync('it has no source');
+  // The server that really sends the data: the named source, or else the only active server.
   const sender = source ?? (active.length === 1 ? active[0] : undefined);
   if (sender !== undefined && isCutFrom(replica, sender.node)) return outOfSync(`its link to ${sender.node} is cut`);
-  // A source that is no node is a virtual IP address, which the active server holds. The connection proves nothing: a
-  // connection to a dead server stays listed for minutes.
+  // If the source is not a node, it is a virtual IP address, which the active server holds. So exactly one server must
+  // be active. The backup's connection proves nothing, since a connection to a dead server stays listed for minutes.
   if (source === undefined && active.length !== 1) {
     if (replicas.some(({ asking }) => asking === true)) return { state: 'unknown', why: 'waiting for other servers' };
     const unresponsive = active.length === 0 ? replicas.find(mayBeActive) : undefined;
@@ -52,7 +55,8 @@ export function getReplicationStatus(
     if (!source.answers || source.leads === null) return outOfSync(`${source.node} does not respond`);
     if (!source.leads && sync.cascades !== true) return outOfSync(`${source.node} is not active`);
     if (!source.leads) {
-      // Cascading standbys can form a cycle. Marking this one as unresponsive ends the recursion.
+      // The source is itself a standby (cascading replication), so check its status, too. Such standbys can form a
+      // cycle; marking this replica as unresponsive ends the recursion.
       const upstream = getReplicationStatus(source, {
         replicas: replicas.map((one) => (one === replica ? { ...one, answers: false } : one)),
       });
@@ -92,15 +96,15 @@ export function listFailoverReadyNodes(database: DatabaseView): readonly string[
 
 /**
  * Lists the replicas that a failover manager or an administrator could promote, whether or not they are up to date.
- * That includes an unresponsive one on a running node, since it may respond to them.
+ * That includes an unresponsive replica on a running node, since it may be unresponsive only to Quorate.
  */
 export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replicas'>): readonly Replica[] {
   const isIsolated = (replica: Replica) =>
     replica.cut === true ||
     (replica.cutFrom !== undefined &&
       replicas.every((other) => other === replica || !other.answers || isCutFrom(replica, other.node)));
-  // A manager does not consider a replica that it has blocked itself, or cannot reach. It does not notice one that is
-  // behind or cannot write.
+  // A failover manager skips a replica that it has excluded itself (`passedOver`), or cannot reach. The manager does
+  // not notice that a replica is behind or cannot write.
   const isRuledOut = ({ impaired, passedOver }: Replica) =>
     passedOver !== undefined || (impaired !== undefined && !['behind', 'cannot-write'].includes(impaired.cause));
   return replicas.filter(
@@ -108,6 +112,7 @@ export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replica
       ['standby', 'joining', 'candidate', 'unknown'].includes(one.kind) &&
       one.leads !== true &&
       !isRuledOut(one) &&
+      // With only two replicas, a cut isolates both, so either side may promote its own.
       !(isIsolated(one) && replicas.length > 2),
   );
 }
@@ -115,8 +120,8 @@ export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replica
 /** Whether a backup responds, but does not get or apply the writes. */
 export function hasStaleBackup(database: DatabaseView): boolean {
   return database.replicas.some((replica) => {
-    const following = getReplicationStatus(replica, database);
-    return following !== null && (following.state === 'outOfSync' || replica.impaired?.cause === 'behind');
+    const replication = getReplicationStatus(replica, database);
+    return replication !== null && (replication.state === 'outOfSync' || replica.impaired?.cause === 'behind');
   });
 }
 
@@ -126,9 +131,9 @@ export function hasStaleBackup(database: DatabaseView): boolean {
  */
 export function explainUnfitCandidate(replica: Replica, database: DatabaseView): string | null {
   if (replica.impaired !== undefined) return replica.impaired.message;
-  const following = getReplicationStatus(replica, database);
-  if (following?.state === 'outOfSync') return `${replica.node} is not in sync: ${following.why}`;
-  return following === null ? null : (replica.refusesClients ?? null);
+  const replication = getReplicationStatus(replica, database);
+  if (replication?.state === 'outOfSync') return `${replica.node} is not in sync: ${replication.why}`;
+  return replication === null ? null : (replica.refusesClients ?? null);
 }
 
 /**
@@ -148,7 +153,8 @@ export function tallyActiveReplicas(database: DatabaseView): Tally {
   const kinds = dataReplicas.map(({ kind }) => kind);
   // If no server responds but their nodes report them as stopped, none of them can be active.
   const isKnown = responding.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
-  const state = deriveState(responding, active, asking || !isKnown || dataReplicas.some(mayBeActive));
+  const mayHaveUnseenActive = asking || !isKnown || dataReplicas.some(mayBeActive);
+  const state = deriveState(responding, active, mayHaveUnseenActive);
   const waiting = active.filter(({ commitsWait }) => commitsWait === true).map(({ node }) => node);
   return {
     ...(state === 'split' && waiting.length > 0 ? { waiting } : {}),

@@ -12,8 +12,8 @@ export function listNodesBeyondCut(view: LabView | null, node: string): readonly
   const canRelay = (name: string) =>
     view.nodes.some((one) => one.name === name && one.state === 'running' && !one.cut && one.auxiliary === undefined);
   // A breadth-first search: iterating a Set also visits the entries that are added meanwhile.
-  for (const one of reachable)
-    if (one === node || canRelay(one))
-      for (const { name } of view.nodes) if (!links.isCut(one, name)) reachable.add(name);
+  for (const from of reachable)
+    if (from === node || canRelay(from))
+      for (const { name } of view.nodes) if (!links.isCut(from, name)) reachable.add(name);
   return view.nodes.map(({ name }) => name).filter((name) => !reachable.has(name));
 }

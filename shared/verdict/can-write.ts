@@ -33,14 +33,16 @@ export function evaluateRequirements(requirements: readonly WriteRequirement[], 
   return first === undefined ? { can: true } : { can: false, ...first };
 }
 
+/** A database together with its tally: the count of its votes or active replicas, and the resulting state. */
 interface TalliedDatabase {
   readonly database: DatabaseView;
   readonly tally: Tally;
 }
 
 /**
- * Lists all conditions that writes currently depend on. Each says how many nodes of a set must survive; a condition
- * that is already violated is marked `unsatisfiable`.
+ * Lists all requirements that writes currently depend on. A requirement says that `count` of the nodes in `among` must
+ * survive. With `when`, it only applies if those nodes are lost. A requirement that is already violated is marked
+ * `unsatisfiable`.
  */
 export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
   const tallied = lab.databases.map((database) => ({ database, tally: getTally(database) }));
@@ -67,12 +69,15 @@ export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirem
 /** Returns a database's requirements on its own replicas, relaxed if it keeps running without a quorum. */
 function replicaRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
   const requirements = listDatabaseRequirements(database, tally);
-  // With `freezes` the quorum only matters for a failover (see `managerRequirements`); with `continues` one member is
-  // enough.
-  const others = requirements.filter(({ cause }) => cause !== 'no-quorum');
-  if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return others;
+  // `withoutQuorum` says what the database does when its quorum is lost. With `freezes`, writes continue and only a
+  // failover needs the quorum (see `managerRequirements`). With `continues`, one member is enough.
+  const withoutQuorumRequirement = requirements.filter(({ cause }) => cause !== 'no-quorum');
+  if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return withoutQuorumRequirement;
   if (database.withoutQuorum === undefined) return requirements;
-  return [{ cause: 'no-quorum', why: `${database.short} needs one member`, among: tally.voting, count: 1 }, ...others];
+  return [
+    { cause: 'no-quorum', why: `${database.short} needs one member`, among: tally.voting, count: 1 },
+    ...withoutQuorumRequirement,
+  ];
 }
 
 /** Returns an unsatisfiable requirement if the database's present state already prevents writes, or is unknown. */
@@ -100,25 +105,18 @@ function stateRequirements({ database, tally }: TalliedDatabase): readonly Write
  * still run. That is certain without a response from any server.
  */
 function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
-  const [onlyReplica, other] = replicas.filter(({ kind }) => kind !== 'none');
-  if (
-    onlyReplica === undefined ||
-    other !== undefined ||
-    !replicas.some(({ kind, answers }) => kind === 'none' && answers)
-  )
-    return null;
-  const condition =
-    onlyReplica.kind === 'gone'
-      ? 'not running'
-      : onlyReplica.kind === 'frozen'
-        ? 'paused'
-        : onlyReplica.cut && 'disconnected';
-  return condition === undefined ? null : `${onlyReplica.node} has the only copy, and is ${condition}`;
+  const [onlyReplica, secondReplica] = replicas.filter(({ kind }) => kind !== 'none');
+  const hasRunningClientNode = replicas.some(({ kind, answers }) => kind === 'none' && answers);
+  if (onlyReplica === undefined || secondReplica !== undefined || !hasRunningClientNode) return null;
+  const explain = (condition: string) => `${onlyReplica.node} has the only copy, and is ${condition}`;
+  if (onlyReplica.kind === 'gone') return explain('not running');
+  if (onlyReplica.kind === 'frozen') return explain('paused');
+  return onlyReplica.cut ? explain('disconnected') : null;
 }
 
 /**
- * Lists the databases whose quorum the failover manager (e.g. Patroni, Pacemaker) needs to promote a replica of this
- * one.
+ * Lists the databases whose quorum the failover manager (e.g. Patroni, Pacemaker) needs to promote a replica of the
+ * given database. Without `promotionNeeds`, that is all databases.
  */
 const listManagerDatabases = (
   { promotionNeeds }: DatabaseView,
@@ -143,8 +141,8 @@ function managerRequirements(
 }
 
 /**
- * With cut links, requires the primary, and a candidate to succeed it, to be on the side that has the manager's quorum.
- * The manager only runs servers there.
+ * With cut links, requires the primary, and a candidate to succeed it, to be on the side that has the failover
+ * manager's quorum. The manager only runs servers on that side.
  */
 function partitionRequirements(
   { database, tally: { leader } }: TalliedDatabase,
@@ -177,9 +175,11 @@ function componentRequirements({
 }: TalliedDatabase): readonly WriteRequirement[] {
   const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
   return parts.map(({ name, nodes: partNodes, why, asking }): WriteRequirement => {
+    // Only the instances that can reach the leader count. Without `reachedBy`, all can.
     const nodes = partNodes.filter((node) => node === leader || reachedBy?.includes(node) !== false);
     if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...unsatisfiable };
-    const where = `${name} works ${nodes.length === 0 ? 'on no node' : `${plural(nodes.length, 'only ', '')}on ${formatList(nodes)}`}`;
+    const only = nodes.length === 1 ? 'only ' : '';
+    const where = nodes.length === 0 ? `${name} works on no node` : `${name} works ${only}on ${formatList(nodes)}`;
     return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, among: nodes, count: 1 };
   });
 }
@@ -203,6 +203,7 @@ function describeUnavailability(
   { state, cut, answers }: VerdictInput['nodes'][number],
   isForming: boolean,
 ): string | null {
+  // The engine cannot reach the node, which proves nothing about its clients.
   if (state === 'unreachable') return null;
   if (state === 'paused') return 'is paused';
   if (state !== 'running') return 'is not running';

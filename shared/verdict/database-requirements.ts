@@ -12,8 +12,11 @@ import { unsatisfiable, type WriteRequirement } from './write-requirements.ts';
 import { plural } from '../text/sentences.ts';
 
 /**
- * Lists the conditions on a database's own replicas under which it stays writable, given that it has a leader or can
- * elect one. Each says how many nodes of a set must survive. `can-write.ts` adds the conditions on the rest of the lab.
+ * Lists the requirements on a database's own replicas under which it stays writable, given that it has a leader or can
+ * elect one. `can-write.ts` adds the requirements on the rest of the lab.
+ * A requirement says that `count` of the nodes in `among` must survive; `unsatisfiable` sets these so that it always
+ * fails. It only applies if the nodes in `when` are lost, and the node `unless` is not. `maybe` marks a failure as
+ * possible rather than certain.
  */
 export function listDatabaseRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
   const refusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
@@ -41,24 +44,30 @@ export function quorumRequirement(
   return { cause: 'no-quorum', why, among: voting, count: needed };
 }
 
+/**
+ * The quorum requirement if no links are cut. Its failure is uncertain if the remaining voters may form a new quorum.
+ */
 const plainQuorumRequirement = (database: DatabaseView, tally: Tally): WriteRequirement => ({
   ...quorumRequirement(database.short, tally),
   ...(mayRegroup(database, tally) ? { maybe: true } : {}),
 });
 
 /**
- * Returns the requirements that arise from voters that refuse clients. If any server can serve writes, one that accepts
- * clients must survive. Otherwise losing the leader is a risk, because such a voter could be elected.
+ * Returns the requirements that arise from voters that refuse clients. In a database where any server can serve writes,
+ * a voter that accepts clients must survive. In other databases, losing the leader is a risk, because a refusing voter
+ * could be elected.
  */
 function electionRequirements(
   { replicas, traits, short, outage }: DatabaseView,
   { voting, leader }: Tally,
 ): readonly WriteRequirement[] {
-  const anyServes = traits.leaderless === true || traits.forwardsWrites === true;
-  const refusing = replicas.flatMap(({ node, refusesClients: why }) =>
-    why === undefined || (node === leader && !anyServes) || !voting.includes(node) ? [] : [{ node, why }],
-  );
-  if (anyServes && refusing.length > 0) {
+  const canAnyServerWrite = traits.leaderless === true || traits.forwardsWrites === true;
+  const refusing = replicas.flatMap(({ node, refusesClients: why }) => {
+    // A refusal by the only server that serves writes is already reported as an outage.
+    const isSoleWriter = node === leader && !canAnyServerWrite;
+    return why === undefined || isSoleWriter || !voting.includes(node) ? [] : [{ node, why }];
+  });
+  if (canAnyServerWrite && refusing.length > 0) {
     // The outage already gives the reason, which each node would only repeat.
     if (outage !== undefined) return [];
     const among = voting.filter((node) => !refusing.some((one) => one.node === node));
@@ -106,12 +115,12 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
       listReplicatingBackups(database).map(({ node }) => node),
     count,
   });
-  const count = needsFollowers?.count ?? 0;
-  const commits = count === 0 ? [] : [confirmationRequirement(count)];
+  const confirmationsNeeded = needsFollowers?.count ?? 0;
+  const commitRequirements = confirmationsNeeded === 0 ? [] : [confirmationRequirement(confirmationsNeeded)];
   if (promotedBy === undefined)
     return [
       { cause: 'by-hand', why: `${phrases.areActive(when)} · promotion by hand`, ...unsatisfiable, when },
-      ...commits,
+      ...commitRequirements,
     ];
   return [
     {
@@ -126,28 +135,30 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
     },
     ...unfitSuccessorRequirements(database, leader),
     // After a failover, the promoted standby no longer confirms commits, so one more is needed.
-    ...(count === 0 ? [] : [...commits, { ...confirmationRequirement(count + 1), when }]),
+    ...(confirmationsNeeded === 0
+      ? []
+      : [...commitRequirements, { ...confirmationRequirement(confirmationsNeeded + 1), when }]),
   ];
 }
 
 /**
- * Returns a risk for each unfit replica that the failover manager could promote. Once its predicted successors are
- * lost, too, it may choose any replica.
+ * Returns an uncertain requirement for each unfit replica that the failover manager could promote. The manager only
+ * chooses freely once the leader and all successors that it predicts are lost, so `when` lists those nodes.
  */
 function unfitSuccessorRequirements(database: DatabaseView, leader: string): readonly WriteRequirement[] {
   const when = [leader];
   for (
-    let next = findPredictedSuccessor(database, when);
-    next !== undefined;
-    next = findPredictedSuccessor(database, when)
+    let successor = findPredictedSuccessor(database, when);
+    successor !== undefined;
+    successor = findPredictedSuccessor(database, when)
   )
-    when.push(next);
+    when.push(successor);
   return listPromotableReplicas(database).flatMap((replica): readonly WriteRequirement[] => {
     const why = when.includes(replica.node) ? null : explainUnfitCandidate(replica, database);
     // A manager that checks replication skips a replica that is out of sync, but does not notice one that refuses
     // clients.
-    const isNoticed = database.promotesInSync === true && !listReplicatingBackups(database).includes(replica);
-    if (why === null || isNoticed) return [];
+    const isSkippedByManager = database.promotesInSync === true && !listReplicatingBackups(database).includes(replica);
+    if (why === null || isSkippedByManager) return [];
     const sentence = `${database.promotedBy} could promote ${replica.node}, but ${why}`;
     return [{ cause: 'bad-successor', why: sentence, maybe: true, ...unsatisfiable, when, unless: replica.node }];
   });

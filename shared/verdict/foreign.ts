@@ -15,11 +15,11 @@ export function listForeignReplicas(database: DatabaseView): readonly Replica[] 
     running.filter((other) => other !== one && areInDifferentClusters(database, one, other));
   const countListedNodes = ({ servers }: Replica) => servers.filter(({ node }) => node !== null).length;
   // The server that lists most nodes, and then disagrees with fewest, stands for the lab's own cluster.
-  const [anchor] = running.toSorted(
+  const [referenceServer] = running.toSorted(
     (a, b) =>
       countListedNodes(b) - countListedNodes(a) || listInOtherClusters(a).length - listInOtherClusters(b).length,
   );
-  return anchor === undefined ? [] : listInOtherClusters(anchor);
+  return referenceServer === undefined ? [] : listInOtherClusters(referenceServer);
 }
 
 /**
@@ -52,8 +52,9 @@ export function markForeignReplicas(
  */
 function areInDifferentClusters({ traits }: DatabaseView, a: Replica, b: Replica): boolean {
   if (a.clusterId !== null && b.clusterId !== null) return a.clusterId !== b.clusterId;
-  // A group without a leader may only list those that it has met so far.
+  // In a leaderless database, a server may only list the peers that it has met so far, so an omission proves nothing.
   if (traits.leaderless === true) return false;
+  // Whether the first server is connected to its cluster, and its list of servers lacks the second server.
   const omits = ({ servers, connected }: Replica, { serverId, node }: Replica) =>
     connected === true &&
     servers.length > 0 &&

@@ -7,7 +7,10 @@ const withoutBackground = (cells: readonly StripCell[]) =>
 
 /**
  * Adjusts a verdict for a lab that is not fully formed, which the votes do not show. An interrupted deploy gets a
- * warning colour. A cluster that the user is still forming by hand does not, although it cannot lose a node yet.
+ * warning colour. A cluster that the user is still forming by hand gets no warning colour, although it cannot lose a
+ * node yet.
+ * In a verdict, `mark` is the status icon, `ground` is the background colour, and `cells` are the summaries of the
+ * databases.
  */
 export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput, verdict: Verdict): Verdict {
   const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
@@ -16,14 +19,16 @@ export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput,
     nonMembers.length === 0 ? '' : `${subject} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;
   const detail = verdict.detail || note;
   if (state === 'incomplete' && verdict.mark !== 'danger') {
+    const hasNoMembers = nonMembers.length === nodes.filter(({ auxiliary }) => auxiliary === undefined).length;
     const isUnfinished =
-      nonMembers.length === nodes.filter(({ auxiliary }) => auxiliary === undefined).length ||
+      hasNoMembers ||
       nodes.some((node) => node.state === 'created') ||
       warnings.some(({ remedies = [] }) => remedies.some((remedy) => remedy.do === 'finish'));
     if (isUnfinished) return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', ground: 'warn' };
   }
-  const isGrowing = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isCellHealthy);
-  if (!isGrowing || (verdict.ground !== 'warn' && verdict.mark !== 'ok')) return { ...verdict, detail };
+  const isBeingFormedByHand = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isCellHealthy);
+  const isOkOrWarning = verdict.ground === 'warn' || verdict.mark === 'ok';
+  if (!isBeingFormedByHand || !isOkOrWarning) return { ...verdict, detail };
   const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
   return { ...verdict, detail: `${note} yet`, mark, ground: 'none', cells: withoutBackground(verdict.cells) };
 }

@@ -5,10 +5,10 @@ import { listObstacles, type WriteObstacle } from './write-requirements.ts';
 import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
 
 /**
- * Informational warnings, which do not make a lab unhealthy: those about how it was built, about nodes that are not
- * part of the cluster, and about what the nodes or the headline show anyway.
+ * Informational warnings, which do not make a lab unhealthy. They describe how the lab was built, nodes outside the
+ * cluster, or a fault that the node states or the headline already show.
  */
-const hintCodes: readonly WarningCode[] = [
+const informationalCodes: readonly WarningCode[] = [
   'database/even-voters',
   'database/one-domain',
   'lab/at-risk',
@@ -20,7 +20,8 @@ const hintCodes: readonly WarningCode[] = [
 ];
 
 /** Whether a warning is only informational, and reports no additional fault. */
-export const isInformationalWarning = ({ code }: { readonly code: WarningCode }): boolean => hintCodes.includes(code);
+export const isInformationalWarning = ({ code }: { readonly code: WarningCode }): boolean =>
+  informationalCodes.includes(code);
 
 /**
  * Returns the first sentence of the first warning that reports a fault, without its full stop. Null if there is none.
@@ -47,6 +48,8 @@ const unfinishedReasons = {
 /**
  * Returns the first reason why a lab is not healthy, without a full stop, or null if it is healthy. A healthy lab can
  * still be too small to lose a node.
+ * @param cells the status summary of each database
+ * @param obstacles the reasons why clients cannot write now
  */
 export function explainUnhealthy(
   lab: VerdictInput,

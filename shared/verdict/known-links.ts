@@ -36,6 +36,8 @@ const largeRequestKbit = 64;
 
 /** Estimates the delay that a link's fault adds to a request and its response. 0 for a cut link. */
 const estimateDelayMs = ({ delayMs, jitterMs = 0, loss, rateKbit = Infinity }: LabLink): number =>
+  // The sum of: the delay there and back, the retransmissions, and the time to send a large request at the limited
+  // rate.
   loss === 100 ? 0 : 2 * (delayMs + jitterMs) + loss * delayPerLossPercentMs + (1000 * largeRequestKbit) / rateKbit;
 
 /**
@@ -57,7 +59,8 @@ export class KnownLinks {
     this.slowestMs = this.all.reduce((most, link) => Math.max(most, estimateDelayMs(link)), 0);
     for (const link of this.all) {
       const byReceiver = this.#bySender.get(link.from) ?? new Map<string, LabLink[]>();
-      this.#bySender.set(link.from, byReceiver.set(link.to, [...(byReceiver.get(link.to) ?? []), link]));
+      byReceiver.set(link.to, [...(byReceiver.get(link.to) ?? []), link]);
+      this.#bySender.set(link.from, byReceiver);
     }
   }
 

@@ -15,8 +15,8 @@ export interface LeftoverServer {
 }
 
 /**
- * Lists the stale members of a database. Only the leader's member list is trusted, so this is empty without a leader,
- * and without `Traits.listsVoters`.
+ * Lists the leftover servers of a database. Only the leader's member list is trusted. So the result is empty if there
+ * is no leader, or if the product does not list its voters.
  */
 export function listLeftoverServers(database: DatabaseView): readonly LeftoverServer[] {
   if (database.traits.listsVoters !== true) return [];
@@ -24,33 +24,38 @@ export function listLeftoverServers(database: DatabaseView): readonly LeftoverSe
   const { replicas } = database;
   const servers = replicas.find(({ node }) => node === leader)?.servers ?? [];
   const responding = replicas.filter(({ answers }) => answers);
-  // A listed server that does not respond is stale if its address is no node's, or its node runs another listed server.
+  // A listed server that does not respond is a leftover if its address belongs to no node, or if its node now runs
+  // another listed server.
   return servers
     .filter(({ id }) => !responding.some(({ serverId }) => serverId === id))
     .filter(({ node }) => {
-      const successor = responding.find((replica) => replica.node === node)?.serverId;
-      return node === null || servers.some(({ id }) => id === successor);
+      const runningServerId = responding.find((replica) => replica.node === node)?.serverId;
+      return node === null || servers.some(({ id }) => id === runningServerId);
     });
 }
 
 /**
- * Returns a sentence for each stale member, without full stops, e.g.
+ * Returns a sentence for each leftover server, without full stops, e.g.
  * `OVN NB and OVN SB still count an earlier server of node-2`. Empty if there are none.
  */
 export function describeLeftoverServers(databases: readonly DatabaseView[]): string {
-  const countedBy = new Map<string, string[]>();
+  const databasesByLeftover = new Map<string, string[]>();
   for (const database of databases)
     for (const leftover of listLeftoverServers(database)) {
       const name = formatLeftoverName(leftover);
-      countedBy.set(name, [...new Set([...(countedBy.get(name) ?? []), database.short])]);
+      databasesByLeftover.set(name, [...new Set([...(databasesByLeftover.get(name) ?? []), database.short])]);
     }
-  return [...countedBy]
-    .map(([name, names]) => `${formatList(names)} still ${plural(names.length, 'counts', 'count')} ${name}`)
+  return [...databasesByLeftover]
+    .map(
+      ([name, databaseNames]) =>
+        `${formatList(databaseNames)} still ${plural(databaseNames.length, 'counts', 'count')} ${name}`,
+    )
     .join('; ');
 }
 
-/** Names a stale member, e.g. `an earlier server of node-2`. */
+/** Names a leftover server, e.g. `an earlier server of node-2`. */
 export function formatLeftoverName({ address, node }: LeftoverServer): string {
+  // Takes the host from e.g. `tcp:172.28.31.12:6643` or `ssl:[fd00::12]:6643`.
   const host = /^\w+:\[?(.+?)\]?:\d+$/.exec(address)?.[1] ?? address;
   return node === null ? `a removed server at ${host}` : `an earlier server of ${node}`;
 }

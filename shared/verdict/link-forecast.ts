@@ -36,17 +36,25 @@ export function forecastLinkFaults(
       .filter(({ role }) => (link.network ?? role) === role)
       .map(({ role }) => ({ ...link, network: role }) as LabLink),
   );
-  const linked = viewWithLinks(view, (mode === 'link' ? applyLinkFaults : applyPartition)(listLabLinks(view), added));
-  const links = new KnownLinks(linked);
-  const after = { ...linked, databases: view.databases.map((one) => markLinks(clearLinkEffects(one), links)) };
+  const viewWithFaults = viewWithLinks(
+    view,
+    (mode === 'link' ? applyLinkFaults : applyPartition)(listLabLinks(view), added),
+  );
+  const links = new KnownLinks(viewWithFaults);
+  const forecastView = {
+    ...viewWithFaults,
+    databases: view.databases.map((one) => markLinks(clearLinkEffects(one), links)),
+  };
   const databasesBySentence = new Map<string, string[]>();
-  for (const database of after.databases)
-    for (const sentence of forecastDatabase(database, after, links))
+  for (const database of forecastView.databases)
+    for (const sentence of forecastDatabase(database, forecastView, links))
       databasesBySentence.set(sentence, [...(databasesBySentence.get(sentence) ?? []), database.short]);
   const sentences = [...databasesBySentence].map(([sentence, shorts]) =>
     sentence.replace(namesPlaceholder, formatList(shorts)),
   );
-  const margin = canWrite(after, []).can ? computeVerdict({ ...after, warnings: [] }, 0).clause : undefined;
+  const margin = canWrite(forecastView, []).can
+    ? computeVerdict({ ...forecastView, warnings: [] }, 0).clause
+    : undefined;
   return [
     ...(sentences.length === 0 ? ['The databases are not affected'] : sentences),
     ...(margin === undefined ? [] : [`Afterwards, the lab ${margin}`]),
@@ -54,8 +62,8 @@ export function forecastLinkFaults(
 }
 
 /**
- * Returns a database without the effects of the present link faults: the marks of `markLinks`, and what its servers
- * report because of the cuts.
+ * Returns a database as it would be without the present link faults. Removes the fields that `markLinks` has added, and
+ * resets what the servers report because of the cuts.
  */
 function clearLinkEffects(database: DatabaseView): DatabaseView {
   const replicas = database.replicas.map((marked): Replica => {
@@ -78,7 +86,8 @@ function forecastDatabase(database: DatabaseView, lab: LabView, links: KnownLink
   const { state, leader } = getTally(database);
   if (state === 'unknown') return [];
   const hasCuts = database.replicas.some(({ cutFrom }) => cutFrom !== undefined);
-  const cuts = !hasCuts ? [] : hasVotes(database) ? forecastQuorum(database) : forecastReplication(database, lab);
+  const forecastCuts = () => (hasVotes(database) ? forecastQuorum(database) : forecastReplication(database, lab));
+  const cutSentences = hasCuts ? forecastCuts() : [];
   const leaderReplica = database.replicas.find(({ node }) => node === leader);
   // If the leader is cut from its peers, the sentence about that cut already names the sides.
   const isUnreachableForClients =
@@ -88,7 +97,7 @@ function forecastDatabase(database: DatabaseView, lab: LabView, links: KnownLink
   const clients = isUnreachableForClients
     ? [`${describeClientReach(database, leaderReplica)}, so other clients cannot write to ${namesPlaceholder}`]
     : [];
-  return [...cuts, ...clients, ...forecastSlowLinks(database, links)];
+  return [...cutSentences, ...clients, ...forecastSlowLinks(database, links)];
 }
 
 /** Predicts the effect of cuts on a quorum-based database. */
@@ -106,12 +115,13 @@ function forecastQuorum(database: DatabaseView): readonly string[] {
     return [
       `${namesPlaceholder} needs all links within its group, and chooses ${voting.length} of ${voters} members for it`,
     ];
-  const side = `${formatNodeList(voting)} keep the quorum of ${namesPlaceholder} (${voting.length} of ${voters})`;
-  if (manager !== undefined) return [side];
+  const majoritySentence = `${formatNodeList(voting)} keep the quorum of ${namesPlaceholder} (${voting.length} of ${voters})`;
+  // A failover manager's own quorum database has no clients that write.
+  if (manager !== undefined) return [majoritySentence];
   const failingSide =
     excludedVoters.length === 0 ? [] : [`Writes fail on ${formatNodeList(excludedVoters.map(({ node }) => node))}`];
   return [
-    `${side}, and ${leader === null ? 'elect a new leader' : 'writes go on without an election'}`,
+    `${majoritySentence}, and ${leader === null ? 'elect a new leader' : 'writes go on without an election'}`,
     ...failingSide,
   ];
 }
@@ -125,51 +135,55 @@ function forecastReplication(database: DatabaseView, lab: LabView): readonly str
   const cutOffStandbys = database.replicas.filter(
     (one) => one.kind === 'standby' && one.answers && !listReplicatingBackups(database).includes(one),
   );
-  const names = cutOffStandbys.map(({ node }) => node);
-  const managed = forecastManager(database, lab, primary.node);
-  if (managed !== null) return managed;
+  const cutOffNodes = cutOffStandbys.map(({ node }) => node);
+  const managerSentences = forecastManager(database, lab, primary.node);
+  if (managerSentences !== null) return managerSentences;
   // With an entry node (load balancer), even the clients on the primary's own node connect through it.
   if (primary.reachedBy?.length === 0 && lab.nodes.some(({ entry }) => entry === true))
     return [`Clients no longer reach ${phrases.theActive}, ${primary.node}, so writes to ${namesPlaceholder} stop`];
   if (cutOffStandbys.length === 0) return [`Replication of ${namesPlaceholder} goes on`];
+  // With synchronous replication, `count` of the standbys in `among` must confirm each commit.
   const { count = 0, among = listFailoverReadyNodes(database) } = database.needsFollowers ?? {};
   const commitsBlock =
-    among.filter((node) => !names.includes(node) && primary.cutFrom?.includes(node) !== true).length < count;
+    among.filter((node) => !cutOffNodes.includes(node) && primary.cutFrom?.includes(node) !== true).length < count;
   const clients = primary.reachedBy?.length === 0 ? ', but only from its own clients' : '';
   return [
     commitsBlock
       ? `Commits to ${namesPlaceholder} on ${primary.node} wait, because too few ${phrases.backup}s confirm them`
       : `${primary.node} goes on taking writes to ${namesPlaceholder}${clients}`,
-    `${formatNodeList(names)} ${names.length === 1 ? 'gets' : 'get'} no more writes`,
+    `${formatNodeList(cutOffNodes)} ${cutOffNodes.length === 1 ? 'gets' : 'get'} no more writes`,
     ...(database.promotedBy === undefined
       ? [
-          `Promoting ${formatNodeList(names, 'or')} can cause split brain${commitsBlock ? '' : `, and loses what ${primary.node} acknowledges meanwhile`}`,
+          `Promoting ${formatNodeList(cutOffNodes, 'or')} can cause split brain${commitsBlock ? '' : `, and loses what ${primary.node} acknowledges meanwhile`}`,
         ]
       : []),
   ];
 }
 
 /**
- * Predicts what the failover manager does with the active replica. Null if it leaves it active and promotes no other.
+ * Predicts what the failover manager does with the active replica. Null if the manager leaves that replica active, and
+ * promotes no other.
  */
 function forecastManager(database: DatabaseView, lab: LabView, active: string): readonly string[] | null {
   const { promotedBy, predictions = [] } = database;
-  const group = lab.databases.find(({ traits }) => traits.manager !== undefined);
-  if (promotedBy === undefined || group === undefined) return null;
-  const { state, voting } = getTally(group);
-  const cutFrom = group.replicas.find(({ node }) => node === active)?.cutFrom;
+  const managerDatabase = lab.databases.find(({ traits }) => traits.manager !== undefined);
+  if (promotedBy === undefined || managerDatabase === undefined) return null;
+  const { state, voting } = getTally(managerDatabase);
+  const cutFrom = managerDatabase.replicas.find(({ node }) => node === active)?.cutFrom;
   if (cutFrom === undefined || state === 'unknown') return null;
-  const { withoutQuorum } = group;
-  const split = `${active} stays active, and ${promotedBy} promotes another copy of ${namesPlaceholder} beyond the cut: split brain`;
-  if (withoutQuorum === 'continues') return [split];
+  // Without its quorum, the manager stops its servers by default. It `continues` as usual, or `freezes` them in their
+  // roles.
+  const { withoutQuorum } = managerDatabase;
+  const splitSentence = `${active} stays active, and ${promotedBy} promotes another copy of ${namesPlaceholder} beyond the cut: split brain`;
+  if (withoutQuorum === 'continues') return [splitSentence];
   if (state === 'lost')
     return withoutQuorum === undefined ? [`${promotedBy} stops ${namesPlaceholder} on all nodes`] : null;
-  if (mayRegroup(group, getTally(group)))
+  if (mayRegroup(managerDatabase, getTally(managerDatabase)))
     return [`If ${active} is left out, ${promotedBy} promotes another copy of ${namesPlaceholder}`];
   if (voting.includes(active)) return null;
-  const fails = predictions.find((one) => one.without.join() === active)?.fails;
-  if (fails !== undefined) return [`${active} is left out. ${fails}`];
-  if (withoutQuorum === 'freezes') return [split];
+  const predictedFailure = predictions.find((one) => one.without.join() === active)?.fails;
+  if (predictedFailure !== undefined) return [`${active} is left out. ${predictedFailure}`];
+  if (withoutQuorum === 'freezes') return [splitSentence];
   return [
     `${promotedBy} stops ${namesPlaceholder} on ${active}, and promotes ${formatNodeList(voting, 'or')}`,
     `What ${active} acknowledges until then is lost`,

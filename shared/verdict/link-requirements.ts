@@ -7,8 +7,8 @@ import type { WriteRequirement, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
 /**
- * Lists the working voters, including those that only a cut link keeps from the leader: they can still vote for the
- * next one.
+ * Lists the working voters. That includes voters that are only cut from the present leader, since they can still vote
+ * in the next election.
  */
 function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader }: Tally): readonly Replica[] {
   const works = ({ node, answers, votes, cut, impaired }: Replica) =>
@@ -37,17 +37,21 @@ export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tall
   if (!dependsOnLinks(database, tally)) return null;
   const { leader, voting, needed, voters } = tally;
   const workingVoters = listWorkingVoters(database, tally);
-  const votes = { cause: 'no-quorum', among: workingVoters.map(({ node }) => node), count: needed } as const;
+  const majorityRequirement = {
+    cause: 'no-quorum',
+    among: workingVoters.map(({ node }) => node),
+    count: needed,
+  } as const;
   // A voter that the leader does not reach misses its writes, so the voters that have them will not elect it.
   const electable = workingVoters.filter(({ node }) => voting.includes(node));
   return [
     {
-      ...votes,
+      ...majorityRequirement,
       why: `${database.short} needs ${needed} of ${voters} voters that reach their leader`,
       groups: workingVoters.map((one) => buildVoterGroup(one, workingVoters)),
     },
     {
-      ...votes,
+      ...majorityRequirement,
       why: `With these links, the voters of ${database.short} may not be able to elect a leader`,
       maybe: true,
       groups: electable.map((one) => buildVoterGroup(one, workingVoters, one.node === leader ? [] : one.farFrom)),
@@ -73,7 +77,7 @@ export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: read
 
 /**
  * For products whose members need links to all others (`needsAllLinks`): whether a member that cut links keep out of
- * the group could take the place of a lost one. The product decides that.
+ * the group could take the place of a lost member. Only the product knows which group it will form.
  */
 export function mayRegroup({ traits, replicas }: DatabaseView, { state, members, voting }: Tally): boolean {
   if (traits.needsAllLinks !== true || state === 'lost') return false;
@@ -97,11 +101,15 @@ const describeReachingNodes = (nodes: readonly string[]) =>
 /**
  * Returns the requirements for clients to reach a database despite link faults. Clients run on the lab's nodes, so a
  * surviving node has to reach the server that accepts writes, both now and after a failover.
+ * A replica's `reachedBy` lists the nodes whose clients reach it, and is undefined if all do. A requirement says that
+ * `count` of the nodes in `among` must survive. It only applies if the nodes in `when` are lost, and the node `unless`
+ * is not.
  */
 export function listReachabilityRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
   const { replicas, traits, short } = database;
   const { leader, voting, votes } = tally;
   if (replicas.every(({ reachedBy }) => reachedBy === undefined)) return [];
+  // If every voter accepts writes, it is enough that one survives which some client reaches.
   if (traits.forwardsWrites === true || traits.leaderless === true) {
     const among = replicas.filter((one) => voting.includes(one.node) && one.reachedBy?.length !== 0);
     const why = `No other node reaches a server of ${short}`;
@@ -111,11 +119,13 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
   }
   const leaderReplica = replicas.find(({ node }) => node === leader);
   if (leaderReplica === undefined) return [];
-  const candidates = votes ? voting : database.promotedBy === undefined ? [] : listFailoverReadyNodes(database);
+  const listAutomaticSuccessors = () => (database.promotedBy === undefined ? [] : listFailoverReadyNodes(database));
+  const candidates = votes ? voting : listAutomaticSuccessors();
+  const hasMissingVoters = votes && voting.length < tally.voters;
   const connectedReplicas = replicas.filter(({ answers, cut }) => answers && cut !== true);
-  // Whether some running node could not reach this server as a client. Voters are elected by nodes that can talk to
-  // them, so for them only a cut of just the client port counts. A failover manager uses ports of its own, so it can
-  // promote a server that clients cannot reach.
+  // Whether some running node could not reach this server as a client. With votes, a node that is also cut from the
+  // server as a peer is ignored, because that node would not elect the server. A failover manager uses ports of its
+  // own, so it can promote a server that clients cannot reach.
   const isUnreachableForSome = (one: Replica) =>
     connectedReplicas.some(
       ({ node }) => node !== one.node && one.reachedBy?.includes(node) === false && !(votes && isCutFrom(one, node)),
@@ -129,7 +139,8 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
     maybe: true,
   });
   return [
-    // While the leader runs, a node whose client reaches it must survive.
+    // While the leader runs, a node whose client reaches it must survive. This is left out if all clients reach it, or
+    // if none does and that is already reported as an outage.
     ...(leaderReplica.reachedBy === undefined || (leaderReplica.reachedBy.length === 0 && database.outage !== undefined)
       ? []
       : [
@@ -149,8 +160,9 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
       when: [leaderReplica.node],
       unless: one.node,
     })),
-    // A leader that already lacks some voters can also lose its majority, and be replaced while it is still running.
-    ...unreachableCandidates.slice(0, votes && voting.length < tally.voters ? 1 : 0).map((one): WriteRequirement => ({
+    // If the leader has already lost some voters, it can also lose its majority, and be replaced while it is still
+    // running.
+    ...unreachableCandidates.slice(0, hasMissingVoters ? 1 : 0).map((one): WriteRequirement => ({
       ...badSuccessor(one),
       among: voting.filter((node) => node !== leaderReplica.node),
       count: Math.max(1, tally.needed - 1),

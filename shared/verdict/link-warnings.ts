@@ -12,8 +12,8 @@ import { formatList } from '../text/sentences.ts';
 
 type WarnedLab = Pick<LabView, 'name' | 'networks' | 'databases' | 'warnings'>;
 
-/** The description of one kind of link fault. `ends` is true if all faults of that kind expire by themselves. */
-type LinkFaultText = Pick<Warning, 'code' | 'message'> & { readonly ends: boolean };
+/** The description of one kind of link fault. `isTimed` is true if all faults of that kind expire by themselves. */
+type LinkFaultText = Pick<Warning, 'code' | 'message'> & { readonly isTimed: boolean };
 
 /** A cache: a lab has many views with the same links, and a large partition takes milliseconds to describe. */
 const descriptionCache = new WeakMap<KnownLinks, readonly LinkFaultText[]>();
@@ -36,8 +36,9 @@ const symptoms: readonly WarningCode[] = [
 export const isLinkSymptom = ({ code, peers }: Warning): boolean => symptoms.includes(code) || peers !== undefined;
 
 /**
- * Rewrites the warnings of a lab whose links have faults. Warnings about the faults come first. Warnings that only
- * describe the effect of a cut are dropped, and those that a fault may have caused advise healing the links.
+ * Rewrites the warnings of a lab whose links have faults. Warnings about the faults come first. A warning that only
+ * describes the effect of a cut is dropped. A warning that a fault may have caused is changed to advise healing the
+ * links.
  * @param lab its databases must have been marked by `markLinks`
  */
 export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Warning[] {
@@ -53,6 +54,7 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
   const others = lab.warnings.flatMap((warning): readonly Warning[] => {
     const { code } = warning;
     const isAboutCutDatabase = cutDatabases.some(({ id }) => id === warning.database);
+    // `buildNoQuorumWarning` replaces this warning.
     if (code === 'database/no-quorum' && isAboutCutDatabase) return [];
     if (code === 'database/split' && isAboutCutDatabase) return [adviseHealingFirst(lab, warning)];
     if (explained.includes(warning)) return [];
@@ -61,9 +63,9 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
       : [warning];
   });
   return [
-    ...faults.map(({ ends, ...fault }, index) => ({
+    ...faults.map(({ isTimed, ...fault }, index) => ({
       ...fault,
-      ...healAdvice(lab, ends),
+      ...healAdvice(lab, isTimed),
       ...(index === 0 && quote && { quote }),
     })),
     ...cutDatabases.flatMap((one) => buildNoQuorumWarning(lab, one)),
@@ -73,12 +75,14 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
 
 /** Describes the link faults, grouped by port, and into cuts and other faults. */
 function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readonly LinkFaultText[] {
-  const kinds = new Map<string, LabLink[]>();
+  const linksByKind = new Map<string, LabLink[]>();
   for (const link of faultyLinks.toSorted((a, b) => b.loss - a.loss)) {
     const key = `${link.loss === 100} ${link.port}`;
-    if (kinds.get(key)?.push(link) === undefined) kinds.set(key, [link]);
+    const sameKind = linksByKind.get(key);
+    if (sameKind === undefined) linksByKind.set(key, [link]);
+    else sameKind.push(link);
   }
-  return [...kinds.values()].map((links) => {
+  return [...linksByKind.values()].map((links) => {
     const [{ loss, port } = { loss: 0, port: undefined }] = links;
     const titles = lab.networks
       .filter(({ role }) => links.some(({ network }) => network === role))
@@ -90,7 +94,7 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
     return {
       code: loss === 100 ? 'link/cut' : 'link/slow',
       message: `${loss === 100 ? describeCuts(links) : describeSlowLinks(links)}${where.join('')}.`,
-      ends: links.every(({ until }) => until !== undefined),
+      isTimed: links.every(({ until }) => until !== undefined),
     };
   });
 }
@@ -99,16 +103,16 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
  * Advises healing the links. During a split brain under a failover manager there is no button, since healing loses
  * writes.
  */
-function healAdvice({ name, databases }: WarnedLab, ends: boolean): Advice {
+function healAdvice({ name, databases }: WarnedLab, isTimed: boolean): Advice {
   const manager = databases.find((one) => one.promotedBy !== undefined && getTally(one).state === 'split')?.promotedBy;
   if (manager !== undefined)
     return { fix: `After ${quoteRemedy(name, heal)}, ${manager} chooses which side loses its writes.` };
-  return advise(name, ends ? 'This ends by itself. To end it now' : 'To end this fault', heal);
+  return advise(name, isTimed ? 'This ends by itself. To end it now' : 'To end this fault', heal);
 }
 
 /**
- * Returns the warning for a quorum that is lost to cut links. It replaces the recipe's, because servers notice the loss
- * late, and the recipe's advice assumes that voters are down.
+ * Returns the warning for a quorum that is lost to cut links. It replaces the recipe's warning, because servers notice
+ * the loss late, and the recipe's advice assumes that voters are down.
  */
 function buildNoQuorumWarning({ name }: WarnedLab, database: DatabaseView): readonly Warning[] {
   const { state, needed, voters, members } = getTally(database);
@@ -145,8 +149,8 @@ function adviseHealingFirst({ name, databases }: WarnedLab, warning: Warning): W
 }
 
 /**
- * Whether a cut explains a warning, because it separates the warning's node from the peers that the warning is about
- * (by default, its leader or source).
+ * Whether a cut explains a warning, because the cut separates the warning's node from the peers that the warning is
+ * about. If the warning has no `peers`, these are the node's leader or replication source.
  */
 function isExplainedByCut(
   { node, database: id, peers }: Warning,
@@ -164,16 +168,13 @@ function isExplainedByCut(
     if (node === undefined) return replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
     const isRelevantPeer = ({ node: other, leads }: (typeof replicas)[number]) =>
       peers !== undefined && peers.length > 0 ? peers.includes(other) : leads === true || other === replica?.sync?.node;
+    const isCutOnAnyPort = (other: (typeof replicas)[number]) =>
+      [getPeerTraffic(database, other), getClientTraffic(database, links)].some((traffic) =>
+        links.isCut(node, other.node, traffic),
+      );
     return replicas
       .filter(isRelevantPeer)
-      .some(
-        (other) =>
-          isCutFrom(replica, other.node) ||
-          (peers?.length === 0 &&
-            [getPeerTraffic(database, other), getClientTraffic(database, links)].some((traffic) =>
-              links.isCut(node, other.node, traffic),
-            )),
-      );
+      .some((other) => isCutFrom(replica, other.node) || (peers?.length === 0 && isCutOnAnyPort(other)));
   });
 }
 

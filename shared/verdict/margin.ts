@@ -20,7 +20,10 @@ const amber = { mark: 'warn', ground: 'warn' } as const;
 
 /**
  * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The margin is the
- * number of arbitrary members that can fail at once.
+ * number of arbitrary members that can fail at once. A node is expendable if writes survive the loss of that node
+ * alone.
+ * @param cells the status summary of each database
+ * @param requirements the conditions that writes depend on
  */
 export function buildMarginVerdict(
   lab: VerdictInput,
@@ -33,21 +36,27 @@ export function buildMarginVerdict(
   const expendable = running.filter((_, index) => obstaclesByNode[index]?.length === 0);
   const auxiliary = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
   const margin = Math.min(computeMargin(requirements, auxiliary), Math.max(0, members.length - 1));
-  const numbers = { expendable, margin };
+  const marginFields = { expendable, margin };
   const fault = describeFirstFault(lab);
   const bestColour = fault === null ? green : amber;
 
-  if (cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1)) {
+  const hasOneReplicaEach = cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1);
+  if (hasOneReplicaEach) {
     // During a run, the other nodes may be about to get their replicas.
     if (lab.state === 'forming' && lab.nodes.length - auxiliary.length > 1)
-      return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...numbers };
+      return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...marginFields };
     if (lab.nodes.filter(({ outside }) => outside !== true).length === 1)
-      return { text: 'Single node, no redundancy', detail: fault ?? '', ...bestColour, ...numbers };
+      return { text: 'Single node, no redundancy', detail: fault ?? '', ...bestColour, ...marginFields };
   }
   const detail = buildDetail(lab, cells, obstaclesByNode.flat());
   if (margin > 0) {
     const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${describeHostMargin(lab, requirements)}`;
-    return { ...headline(clause), detail, ...(lab.databases.some(hasStaleBackup) ? amber : bestColour), ...numbers };
+    return {
+      ...headline(clause),
+      detail,
+      ...(lab.databases.some(hasStaleBackup) ? amber : bestColour),
+      ...marginFields,
+    };
   }
   // Some node is essential, so name those that are not.
   const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
@@ -56,17 +65,22 @@ export function buildMarginVerdict(
       ...headline(`cannot lose ${cells.every(hasAllMembers) ? 'a' : 'another'} node`),
       detail,
       ...amber,
-      ...numbers,
+      ...marginFields,
     };
-  // In a ring partition, a voter that is cut from the leader can help to elect the next one. Leaving it out of the list
-  // would read as "do not lose it".
+  // Also list voters that are only cut from some others. In a ring partition, such a voter can help to elect the next
+  // leader, and leaving it out would read as "do not lose it".
   const listedNodes = expendable.filter((node) => named.includes(node) || isOnlyCutOff(node, lab));
   const shownNames =
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
   const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? bestColour : amber;
   const unavailable = describeUnavailableNodes(lab.nodes).map(({ words }) => words);
   const fullDetail = [...unavailable, detail].filter((part) => part !== '').join(' · ');
-  return { ...headline(`can lose only ${formatList(shownNames, 'or')}`), detail: fullDetail, ...colour, ...numbers };
+  return {
+    ...headline(`can lose only ${formatList(shownNames, 'or')}`),
+    detail: fullDetail,
+    ...colour,
+    ...marginFields,
+  };
 }
 
 const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });
@@ -127,13 +141,19 @@ function describeHostMargin({ nodes }: VerdictInput, requirements: readonly Writ
 function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: readonly WriteObstacle[]): string {
   const findReason = (...causes: readonly ObstacleCause[]) =>
     obstacles.find(({ cause }) => causes.includes(cause))?.why ?? '';
-  const passedOver = () => lab.databases.flatMap(({ replicas }) => replicas.flatMap((one) => one.passedOver ?? []));
+  // If no replica can take over, prefer the reasons why replicas are excluded from promotion.
+  const explainNoSuccessor = () => {
+    const reason = findReason('no-successor');
+    if (reason === '') return '';
+    const exclusions = lab.databases.flatMap(({ replicas }) => replicas.flatMap((one) => one.passedOver ?? []));
+    return [...new Set(exclusions)].join('; ') || reason;
+  };
   return (
     ignoredQuorumNote(cells) ||
     describeLinkFault(lab, 'link/cut') ||
     describeImpairedServers(cells) ||
     findReason('predicted', 'bad-successor', 'part') ||
-    (findReason('no-successor') && ([...new Set(passedOver())].join('; ') || findReason('no-successor'))) ||
+    explainNoSuccessor() ||
     describeLeftoverServers(lab.databases) ||
     describeFirstFault(lab) ||
     standbyNote(lab, cells) ||
@@ -147,11 +167,12 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
 
 /** Returns a note that a quorum is missing but clients can still write. Empty if there is no such cluster. */
 function ignoredQuorumNote(cells: readonly StripCell[]): string {
-  const ignored = cells.find(({ quorum }) => quorum.state === 'lost');
-  if (ignored === undefined) return '';
-  const { manager = 'the cluster' } = ignored.traits;
-  const effect = ignored.withoutQuorum === 'freezes' ? 'nothing can be promoted' : `${manager} continues without it`;
-  return `${ignored.short} has no quorum: ${effect}`;
+  const withoutQuorum = cells.find(({ quorum }) => quorum.state === 'lost');
+  if (withoutQuorum === undefined) return '';
+  const { manager = 'the cluster' } = withoutQuorum.traits;
+  const effect =
+    withoutQuorum.withoutQuorum === 'freezes' ? 'nothing can be promoted' : `${manager} continues without it`;
+  return `${withoutQuorum.short} has no quorum: ${effect}`;
 }
 
 /** Returns a note that names the stand-bys, which can get the vote of a lost voter. Empty if there are none. */

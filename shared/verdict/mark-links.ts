@@ -11,10 +11,12 @@ const heavyLossPercent = 50;
 const symptoms: readonly Impairment['cause'][] = ['unreachable', 'offline', 'behind'];
 
 /**
- * Annotates each replica with the effect of the known link faults: `cutFrom` (peers that it cannot reach), `farFrom`
- * (voters too slow for an election) and `reachedBy` (nodes whose clients reach it). This is computed rather than
- * observed, because servers need seconds or minutes to notice a cut, and never notice one that only the next election
- * would use. It is idempotent.
+ * Annotates each replica with the effect of the known link faults:
+ * - `cutFrom`: the peers that it cannot reach.
+ * - `farFrom`: the voters whose link to it is too slow for an election.
+ * - `reachedBy`: the nodes whose clients reach it, unless all do.
+ * This is computed rather than observed, because servers need seconds or minutes to notice a cut, and never notice a
+ * cut of a link that only the next election would use. The function is idempotent.
  */
 export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseView {
   if (links.all.length === 0) return database;
@@ -42,7 +44,7 @@ export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseVi
   return withOutage({ ...database, replicas });
 }
 
-/** Adds an outage if no other node's clients can reach the leader. */
+/** Adds an outage if no other node's clients can reach the leader. An existing outage is kept. */
 function withOutage(database: DatabaseView): DatabaseView {
   const { state, leader } = getTally(database);
   const leaderReplica = database.replicas.find(({ node }) => node === leader);
@@ -76,8 +78,8 @@ function isRouteCut(
 }
 
 /**
- * Whether two replicas cannot talk to each other. Backups connect to their source as clients do, so through the entry
- * node if there is one.
+ * Whether two replicas cannot talk to each other. Backups connect to their source as clients do: through the entry node
+ * (load balancer), if the lab has one.
  */
 function areCut(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
   const through = hasVotes(database) ? undefined : findEntryNode(links);
@@ -98,6 +100,7 @@ function areTooSlowToElect(database: DatabaseView, links: KnownLinks, a: Replica
 
 /** Lists the running nodes whose clients reach a server. Null if all do. */
 function listReachingNodes(database: DatabaseView, links: KnownLinks, server: string): readonly string[] | null {
+  // A database that declares no client port has no clients over the network.
   if (database.ports !== undefined && database.ports.clients === undefined) return null;
   const entry = findEntryNode(links);
   const traffic = getClientTraffic(database, links);
@@ -105,6 +108,6 @@ function listReachingNodes(database: DatabaseView, links: KnownLinks, server: st
     .filter(({ name, state, cut }) => name !== server && name !== entry && state === 'running' && !cut)
     .map(({ name }) => name);
   const reaching = clientNodes.filter((name) => !isRouteCut(links, [name, server], traffic, entry));
-  const isBehindCut = entry !== undefined && links.isCut(entry, server, traffic);
-  return reaching.length === clientNodes.length && !isBehindCut ? null : reaching;
+  const isCutFromEntry = entry !== undefined && links.isCut(entry, server, traffic);
+  return reaching.length === clientNodes.length && !isCutFromEntry ? null : reaching;
 }

@@ -6,13 +6,17 @@ import type { ObstacleCause, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { hasNoReplicas, describeImpairedServers, findQuorumWaitReason, type StripCell } from './strip-cell.ts';
 
-/** The part of a verdict that users read. */
+/**
+ * The part of a verdict that users see: two lines of text, a status icon (`mark`) and a background colour (`ground`).
+ */
 export type HeadlineWording = Pick<Verdict, 'text' | 'detail' | 'mark' | 'ground'>;
 
 type HeadlineLines = Pick<Verdict, 'text' | 'detail'>;
 
 /**
  * Builds the headline of a lab whose clients cannot write now, from the most serious obstacle.
+ * @param cells the status summary of each database
+ * @param obstacles the reasons why clients cannot write
  * @param unformed databases that a run is still forming. Their obstacles are expected, and ignored
  */
 export function buildOutageHeadline(
@@ -22,7 +26,8 @@ export function buildOutageHeadline(
   unformed: readonly DatabaseView[],
 ): HeadlineWording {
   const relevant = obstacles.filter(({ database }) =>
-    // Until the first database has formed, clients have nothing to connect to.
+    // An obstacle without a database is about the whole lab. During a run, it only counts once some database has
+    // formed.
     database === undefined
       ? lab.state !== 'forming' || unformed.length < cells.length
       : !unformed.some(({ id }) => id === database),
@@ -50,6 +55,7 @@ export function buildOutageHeadline(
     const detail = `${formatNames(electing)}${term === null ? '' : `, term ${term}`}`;
     return { text: 'Electing a leader', detail, mark: 'warn', ground: 'none' };
   }
+  // `parts` are further components that writes depend on, e.g. northd. `initial` marks one that has never worked.
   const missingParts = lab.databases.flatMap(({ parts = [] }) => parts).filter(({ nodes }) => nodes.length === 0);
   if (lab.state === 'forming' && missingParts.every(({ initial }) => initial === true))
     return {
@@ -83,15 +89,16 @@ const listCellDatabases = (lab: VerdictInput, cells: readonly StripCell[]) =>
 function describeNoQuorum(lab: VerdictInput, lost: readonly StripCell[]): HeadlineLines | null {
   const [first] = lost;
   if (first === undefined) return null;
-  const waits = listCellDatabases(lab, lost).map(findQuorumWaitReason);
-  const [reason] = waits;
-  if (typeof reason === 'string' && !waits.includes(null))
+  const waitReasons = listCellDatabases(lab, lost).map(findQuorumWaitReason);
+  const [reason] = waitReasons;
+  // All of these databases are only waiting for something, e.g. the upgrade of a node.
+  if (typeof reason === 'string' && !waitReasons.includes(null))
     return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
   const { answering, voters, needed } = first.quorum;
   const isCut = listCellDatabases(lab, lost).some(({ replicas }) =>
     replicas.some(({ cutFrom }) => cutFrom !== undefined),
   );
-  const counted =
+  const verbPhrase =
     first.traits.leaderless === true
       ? `${plural(answering, 'is', 'are')} in a group`
       : plural(answering, 'responds', 'respond');
@@ -100,7 +107,7 @@ function describeNoQuorum(lab: VerdictInput, lost: readonly StripCell[]): Headli
     detail:
       (isCut ? describeLinkFault(lab, 'link/cut') : '') ||
       describeImpairedServers([first]) ||
-      `${answering} of ${voters} ${counted}, ${needed} ${plural(needed, 'is', 'are')} needed`,
+      `${answering} of ${voters} ${verbPhrase}, ${needed} ${plural(needed, 'is', 'are')} needed`,
   };
 }
 
@@ -113,10 +120,14 @@ function describeNoWrites(lab: VerdictInput, cells: readonly StripCell[]): strin
 function describeUnknown(lab: VerdictInput, unknown: readonly StripCell[]): Omit<HeadlineWording, 'ground'> {
   if (lab.databases.length > 0 && lab.databases.every(hasNoReplicas))
     return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
-  const running = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
-  if (!running && lab.nodes.length > 0) {
-    const mayRun = lab.nodes.some(({ state }) => state === 'unreachable');
-    return { text: 'Unknown', detail: mayRun ? 'The engine does not respond' : 'No node is running', mark: 'stopped' };
+  const isAnyNodeUp = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
+  if (!isAnyNodeUp && lab.nodes.length > 0) {
+    const isEngineUnresponsive = lab.nodes.some(({ state }) => state === 'unreachable');
+    return {
+      text: 'Unknown',
+      detail: isEngineUnresponsive ? 'The engine does not respond' : 'No node is running',
+      mark: 'stopped',
+    };
   }
   if (unknown.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
   const unresponsive = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);

@@ -57,22 +57,22 @@ export function forecastPromotion(
   const { node, settings } = promotion;
   const manualDatabases = databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
   const named = manualDatabases.filter(({ id }) => id === settings['database']);
-  const chosen = named.length > 0 ? named : manualDatabases;
-  const [first] = chosen;
+  const selectedDatabases = named.length > 0 ? named : manualDatabases;
+  const [first] = selectedDatabases;
   if (first === undefined) return null;
   const { theActive } = getRolePhrases(first);
   const withoutEffects = (lead: string) => ({ lead, effects: [], split: null, leftBehind: [], compared: [] });
-  const candidateReplicas = chosen.map(({ replicas }) => replicas.find((one) => one.node === node));
+  const candidateReplicas = selectedDatabases.map(({ replicas }) => replicas.find((one) => one.node === node));
   if (candidateReplicas.some((one) => one === undefined || !responds(one)))
     return withoutEffects(`${node} has no server that responds, so it cannot be promoted.`);
-  const changed = chosen.filter((_, index) => candidateReplicas[index]?.leads !== true);
-  if (changed.length === 0) return withoutEffects(`${node} is already ${theActive}.`);
-  if (replacesOthers(promotion) && changed.some((database) => isCutOffAlone(database, node)))
+  const databasesToPromote = selectedDatabases.filter((_, index) => candidateReplicas[index]?.leads !== true);
+  if (databasesToPromote.length === 0) return withoutEffects(`${node} is already ${theActive}.`);
+  if (replacesOthers(promotion) && databasesToPromote.some((database) => isCutOffAlone(database, node)))
     return withoutEffects(`${node} is cut off, so no other server could follow it. The promotion will be refused.`);
-  const forecasts = changed.map((database) => forecastDatabase(database, promotion));
+  const forecasts = databasesToPromote.map((database) => forecastDatabase(database, promotion));
   const splits = unique(forecasts.flatMap((one) => one.splits));
   return {
-    lead: `${node} becomes ${theActive} of ${formatList(changed.map(({ short }) => short))}.`,
+    lead: `${node} becomes ${theActive} of ${formatList(databasesToPromote.map(({ short }) => short))}.`,
     effects: unique(forecasts.flatMap((one) => one.effects)),
     split: splits.length === 0 ? null : splits.join(' '),
     leftBehind: unique(forecasts.flatMap((one) => one.leftBehind)),
@@ -81,6 +81,7 @@ export function forecastPromotion(
 }
 
 const leavesOthersUnchanged = ({ settings }: PromotionRequest) => String(settings['others']) === 'false';
+// `promotes.ends` lists the states (responding, paused, hung) in which the action demotes or kills an old primary.
 const replacesOthers = (promotion: PromotionRequest) =>
   promotion.promotes.ends.length > 0 && !leavesOthersUnchanged(promotion);
 
@@ -91,26 +92,25 @@ function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
   // If the role of an unresponsive server is unknown, it counts as a primary if a follower names it as its source.
   const isSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
   const primaries = others.filter((one) => willReturnAsPrimary(one) ?? isSource(one.node));
-  const fates = primaries.map((one) => forecastOldPrimary(one, database, promotion));
+  const oldPrimaryOutcomes = primaries.map((one) => forecastOldPrimary(one, database, promotion));
   const followers = others.filter((one) => responds(one) && !primaries.includes(one));
   const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !far.includes(one.node);
   const following = listNodeNames(
     followers.filter((one) => isReconfigured(one) && one.cut !== true && !isCutFrom(one, node)),
   );
   const notFollowing = listNodeNames(followers).filter((one) => !following.includes(one));
+  const notFollowingVerb = leavesOthersUnchanged(promotion)
+    ? 'will not follow'
+    : plural(notFollowing.length, 'has no link to', 'have no link to');
   const reconfiguredPrimaries = primaries.filter((one) => responds(one) && isReconfigured(one));
   return {
-    splits: fates.flatMap(({ text, splits }) => (splits ? [text] : [])),
+    splits: oldPrimaryOutcomes.flatMap(({ text, splits }) => (splits ? [text] : [])),
     effects: [
-      ...fates.flatMap(({ text, splits }) => (splits ? [] : [text])),
+      ...oldPrimaryOutcomes.flatMap(({ text, splits }) => (splits ? [] : [text])),
       ...(following.length === 0 || !replacesOthers(promotion)
         ? []
         : [`${formatList(following)} will follow ${node}.`]),
-      ...(notFollowing.length === 0
-        ? []
-        : [
-            `${formatList(notFollowing)} ${leavesOthersUnchanged(promotion) ? 'will not follow' : plural(notFollowing.length, 'has no link to', 'have no link to')} ${node}.`,
-          ]),
+      ...(notFollowing.length === 0 ? [] : [`${formatList(notFollowing)} ${notFollowingVerb} ${node}.`]),
     ],
     leftBehind: primaries.filter((one) => !responds(one)).map((one) => describeMissingWrites(one.node, node)),
     compared: listNodeNames(
@@ -137,7 +137,8 @@ function forecastOldPrimary(
     return noSplit(
       `${old.node}, which was ${theActive}, is down. ${missingWrites} Bring it back as a ${backup} afterwards.`,
     );
-  const state = old.kind === 'frozen' ? 'paused' : responds(old) ? 'responding' : 'hung';
+  const runningState = responds(old) ? 'responding' : 'hung';
+  const state = old.kind === 'frozen' ? 'paused' : runningState;
   const isBeyondPartition = far.includes(old.node);
   if (!isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state)) {
     if (state === 'paused') return noSplit(`${old.node} is paused, and is killed first. ${missingWrites}`);

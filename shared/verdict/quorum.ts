@@ -6,8 +6,8 @@ import { computeMargin } from './write-requirements.ts';
 import { countVotes } from './votes.ts';
 
 /**
- * Determines which replicas of a database currently work and which lead: by counting votes if it is quorum-based, and
- * otherwise by counting active replicas.
+ * Returns a database's tally: which replicas currently work, and which lead. A quorum-based database is tallied by its
+ * votes, and any other by its active replicas.
  */
 export const getTally = memoisePerView((database): Tally =>
   hasVotes(database) ? countVotes(database) : tallyActiveReplicas(database),
@@ -17,8 +17,8 @@ export const getTally = memoisePerView((database): Tally =>
 export const getQuorum = memoisePerView((database): Quorum => {
   const tally = getTally(database);
   // An election finishes by itself, so the votes already determine what can fail afterwards.
-  const works = tally.state === 'quorum' || (tally.state === 'no-leader' && tally.votes);
-  return { ...tally, canLose: works ? computeMargin(listDatabaseRequirements(database, tally)) : 0 };
+  const hasMargin = tally.state === 'quorum' || (tally.state === 'no-leader' && tally.votes);
+  return { ...tally, canLose: hasMargin ? computeMargin(listDatabaseRequirements(database, tally)) : 0 };
 });
 
 /**
@@ -29,7 +29,10 @@ function memoisePerView<T extends object>(calculate: (database: DatabaseView) =>
   const cache = new WeakMap<DatabaseView, T>();
   return (database) => {
     let result = cache.get(database);
-    if (result === undefined) cache.set(database, (result = calculate(database)));
+    if (result === undefined) {
+      result = calculate(database);
+      cache.set(database, result);
+    }
     return result;
   };
 }

@@ -45,7 +45,10 @@ export type Remedy =
   | { readonly do: 'add-member' }
   | {
       readonly do: 'heal';
-      /** What it is offered for, if that is not links. It heals both links and disks in any case. */
+      /**
+       * Set if the remedy is offered for a disk fault rather than a link fault. It heals both links and disks in any
+       * case.
+       */
       readonly of?: 'disks';
     }
   | {
@@ -72,8 +75,9 @@ export const isNodeRemoval = (remedy: Remedy): remedy is Extract<Remedy, { do: '
   remedy.do === 'remove-member' || remedy.do === 'replace-member';
 
 /**
- * Wraps a command in `sh -c` if it has shell syntax. `quorate exec` starts no shell, so the user's own shell would
- * otherwise run what comes after `&&`, and expand `$(…)` and `*` on the wrong machine.
+ * Wraps a command in `sh -c` if it has shell syntax: an operator, an expansion, or a leading `NAME=`. `quorate exec`
+ * starts no shell, so the user's own shell would otherwise run what comes after `&&`, and expand `$(…)` and `*` on the
+ * wrong machine.
  */
 const wrapInShell = (command: string): string =>
   /[|&;<>$(){}*?~\n]|^\w+=/.test(command) ? formatShellLine(['sh', '-c', command]) : command;
@@ -132,7 +136,8 @@ export const quoteRemedy = (lab: string, remedy: Remedy): string => `\`${formatR
  */
 export function parseRemedyCommand(command: string): { readonly lab: string; readonly remedy: Remedy } | null {
   const [program, verb = '', ...argv] = command.split(' ');
-  const [subcommand = '', lab = '', ...args] = verb === 'member' || verb === 'snapshot' ? argv : ['', ...argv];
+  const hasSubcommand = verb === 'member' || verb === 'snapshot';
+  const [subcommand = '', lab = '', ...args] = hasSubcommand ? argv : ['', ...argv];
   const remedy = program === 'quorate' && lab !== '' ? parseVerb(`${verb} ${subcommand}`.trim(), args) : null;
   // Require an exact round trip, so that a button never does something other than the command, e.g. by dropping an
   // option.
@@ -143,12 +148,17 @@ export function parseRemedyCommand(command: string): { readonly lab: string; rea
 export const mentionsRemedy = (sentences: string, lab: string, remedy: Remedy): boolean =>
   sentences.split('`').some((part, index) => index % 2 === 1 && part === formatRemedyCommand(lab, remedy));
 
+/**
+ * Parses the arguments that follow the lab's name. Options are only recognised by their position, since the caller
+ * checks the round trip.
+ */
 function parseVerb(verb: string, args: readonly string[]): Remedy | null {
   const [first = '', second] = args;
   const action = nodeRemedies.find((one) => one === verb);
   if (action !== undefined) return { do: action, nodes: [first] };
   switch (verb) {
     case 'do': {
+      // Splits each `--set KEY=VALUE` at the first equals sign.
       const sets = args.filter((_, index) => args[index - 1] === '--set').map((set) => set.split(/=(.*)/s, 2));
       return {
         do: 'action',

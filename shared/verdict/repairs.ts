@@ -12,11 +12,13 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
 /**
  * Lists the remedies that can repair a lab now, the least destructive first. None of them erases writes without
- * confirmation (docs/headline.md): a remedy that would create a second primary has a caution and comes last, and
- * actions compare the replicas first.
- * @param actions the recipe's actions
+ * confirmation (docs/headline.md). A remedy that would create a second primary has a caution and comes last, and
+ * actions compare the replicas before they change anything.
+ * @param actions the recipe's actions. Their `repairs` says whether an action starts a `server`, or brings back an
+ *   `old primary`
  */
 export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remedy[] {
+  // No repairs while a run or a snapshot is in progress, or a challenge conceals the status.
   if (lab.state === 'forming' || isChangedByOtherProcess(lab) || lab.saving !== undefined || lab.concealed === true)
     return [];
   // Finishing an interrupted proof would discard any other repair.
@@ -38,11 +40,11 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     ...(lab.state === 'incomplete' && computeVerdict(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
   const distinct = [...new Map(candidates.map((remedy) => [formatRemedyCommand('', remedy), remedy])).values()];
-  // Do not offer to start a server that can only come back as a new member: it would fail.
-  const toRemove = distinct.flatMap((remedy) => (isNodeRemoval(remedy) ? [remedy.node] : []));
+  // If the removal of a node is advised, its server cannot be started, so do not offer that.
+  const nodesToRemove = distinct.flatMap((remedy) => (isNodeRemoval(remedy) ? [remedy.node] : []));
   const isFutile = (remedy: Remedy) =>
     remedy.do === 'action' &&
-    toRemove.includes(remedy.node ?? '') &&
+    nodesToRemove.includes(remedy.node ?? '') &&
     actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return distinct
     .filter((remedy) => !isFutile(remedy))
@@ -62,8 +64,8 @@ function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Re
     if (safeReturn?.action === action) return { ...safeReturn, ...remedy };
     const promotes = actions.find(({ id }) => id === action)?.promotes;
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
-    const split = promotes && forecastPromotion(lab.databases, { node, promotes, settings, far })?.split;
-    if (split != null) return { ...remedy, caution: split };
+    const splitCaution = promotes && forecastPromotion(lab.databases, { node, promotes, settings, far })?.split;
+    if (splitCaution != null) return { ...remedy, caution: splitCaution };
   }
   const caution = findRemedySecondPrimaryRisk(lab, remedy, actions)?.caution;
   return caution === undefined || !(remedy.do === 'action' || 'nodes' in remedy) ? remedy : { ...remedy, caution };
@@ -85,6 +87,7 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
     ['reconnect', listMembers((node) => node.cut === true && node.state === 'running')],
   ] as const;
   return nodesByMethod.flatMap(([method, names]): readonly Remedy[] => {
+    // During a split brain, the failover manager discards the writes of one side as soon as the sides meet.
     if (method === 'reconnect' && manager !== undefined && names.length > 0) {
       const caution = `When the sides meet, ${manager} keeps the writes of one. Those of the other are lost.`;
       return [{ do: method, nodes: names, caution }];
@@ -99,18 +102,20 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
 }
 
 /**
- * Offers to recover a lost quorum on the best survivor, but only if all missing voters are stopped. One that only hangs
- * or is cut off is not lost.
+ * Offers to recover a lost quorum on the best survivor, but only if all missing voters are stopped. A voter that only
+ * hangs or is cut off is not lost.
  */
 function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): readonly Remedy[] {
   const database = databases.find((one) => hasVotes(one) && getQuorum(one).state === 'lost');
   if (database === undefined || actions.every(({ id }) => id !== recoverQuorumId)) return [];
   const voters = database.replicas.filter(({ node }) => getQuorum(database).members.includes(node));
   const survivors = voters.filter(({ kind }) => kind !== 'gone');
-  const leads = (node: string) =>
+  const primaryScore = (node: string) =>
     Number(databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind === 'active')));
   // Prefer the node that is the primary of a database, and then the one with the longest log.
-  const [best] = survivors.toSorted((a, b) => leads(b.node) - leads(a.node) || (b.index ?? -1) - (a.index ?? -1));
+  const [best] = survivors.toSorted(
+    (a, b) => primaryScore(b.node) - primaryScore(a.node) || (b.index ?? -1) - (a.index ?? -1),
+  );
   const { needed, voters: voterCount } = getQuorum(database);
   if (
     best === undefined ||
@@ -123,8 +128,9 @@ function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): r
 }
 
 /**
- * Returns the remedies that start servers that are down on running members. Databases without an active replica are
- * skipped, because the warning about that names the server to start.
+ * Returns the remedies that start servers that are down on running members. Two kinds of database are skipped: those
+ * whose failover manager starts the servers, and those without an active replica, whose warning names the server to
+ * start.
  */
 function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Actions): readonly Remedy[] {
   const findAction = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;

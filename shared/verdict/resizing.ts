@@ -24,8 +24,8 @@ export const getQuorumAfterJoin = ({ voters, voting }: Tally): ResizedQuorum =>
   computeResizedQuorum(voters + 1, [...voting, '(new)']);
 
 /**
- * Computes the votes after a node has left. If its server was recreated, the old one is still listed, too, and both are
- * removed.
+ * Computes the votes after a node has left. If the node's server was recreated, the old server is still listed as a
+ * second voter, and both are removed.
  */
 export function getQuorumAfterLeave({ voters, voting, members }: Tally, node: string): ResizedQuorum {
   const removedVoters = members.filter((name) => name === node).length;

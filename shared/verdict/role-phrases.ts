@@ -26,6 +26,7 @@ export interface RolePhrases {
 /** Builds the phrases from the product's role names. */
 export function getRolePhrases({ traits }: Pick<Replication, 'traits'>): RolePhrases {
   const { leader, leaders, follower } = traits.words;
+  // The role is a noun (`primary`) if it has a plural, and otherwise an adjective (`active`).
   const isNoun = leaders !== undefined;
   return {
     active: (number) => `${number} ${plural(number, leader, leaders ?? leader)}`,
@@ -46,12 +47,10 @@ export function formatReplicationLag({ behind, lag }: ReplicaSync): string | nul
 }
 
 /** Formats an amount of replication log, e.g. `200 bytes`, `16 kB`. */
-export const formatLogSize = (bytes: number): string =>
-  bytes < 1000
-    ? `${bytes} ${plural(bytes, 'byte', 'bytes')}`
-    : bytes < 1e6
-      ? `${Math.round(bytes / 1000)} kB`
-      : formatDiskSize(bytes);
+export function formatLogSize(bytes: number): string {
+  if (bytes < 1000) return `${bytes} ${plural(bytes, 'byte', 'bytes')}`;
+  return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : formatDiskSize(bytes);
+}
 
 function formatLag({ bytes, seconds }: ReplicationLag): string {
   const size = formatLogSize(bytes);

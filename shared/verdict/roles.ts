@@ -23,8 +23,8 @@ export interface RoleContext {
   /** Nodes that are already taken, so that `follower` resolves to another one. */
   readonly except?: readonly string[];
   /**
-   * Groups of nodes that reach each other. A follower is from the first group that has one, even if its leader is in
-   * another.
+   * The sides of a partition: groups of nodes that reach each other. `follower` resolves to a node of the first side
+   * that has a follower, even if the leader is on another side.
    */
   readonly sides?: readonly (readonly string[])[];
   /** The node that counts as the leader during a split brain, if it is one of the leaders. */
@@ -81,8 +81,11 @@ export function resolveNodes(
   words: readonly string[],
   context: RoleContext = {},
 ): readonly ResolvedNode[] {
-  const getResolutionOrder = (word: string) =>
-    lab.nodes.some(({ name }) => name === word) ? 0 : parseRoleName(word, lab.databases)?.role === 'follower' ? 2 : 1;
+  // Node names first, then other roles, then followers.
+  const getResolutionOrder = (word: string) => {
+    if (lab.nodes.some(({ name }) => name === word)) return 0;
+    return parseRoleName(word, lab.databases)?.role === 'follower' ? 2 : 1;
+  };
   const resolved: ResolvedNode[] = [];
   const except = [...(context.except ?? [])];
   for (const [index, word] of [...words.entries()].toSorted(
@@ -110,8 +113,8 @@ export function createUnknownNodeError(
 }
 
 /**
- * Returns the databases that a role refers to.
- * @param preferredId the database to prefer, unless the word belongs to another
+ * Returns the databases that a role refers to. The candidates are those that the word names, or else all. Among them,
+ * the one with `preferredId` wins, and then those that hold the user's data.
  */
 export function listDatabasesForRole(
   { databases }: Pick<LabWithRoles, 'databases'>,
@@ -119,10 +122,10 @@ export function listDatabasesForRole(
   preferredId?: string,
 ): readonly DatabaseView[] {
   const namedDatabases = parseRoleName(word, databases)?.databases ?? [];
-  const fitting = namedDatabases.length > 0 ? namedDatabases : databases;
+  const candidates = namedDatabases.length > 0 ? namedDatabases : databases;
   const main = listMainDatabases(databases);
-  const choices = [fitting.filter(({ id }) => id === preferredId), fitting.filter((one) => main.includes(one))];
-  return choices.find(({ length }) => length > 0) ?? fitting;
+  const choices = [candidates.filter(({ id }) => id === preferredId), candidates.filter((one) => main.includes(one))];
+  return choices.find(({ length }) => length > 0) ?? candidates;
 }
 
 /** Returns the id of the database that serves its clients on a port, if one does. */
@@ -143,15 +146,18 @@ export function listMainDatabases(databases: readonly DatabaseView[]): readonly 
 }
 
 /**
- * Lists the nodes that are connected and replicate from the leader of a database. First come those that can take over,
- * and of these those that also follow in the lab's other databases. The order does not depend on their lag, so that two
+ * Lists the nodes that are connected and replicate from the leader of a database. Nodes that can take over come first.
+ * Ties go to the node that replicates in more of the lab's databases. The order does not depend on lag, so that two
  * commands in a row resolve to the same node.
  */
 export function listRankedFollowers(lab: LabWithRoles, database: DatabaseView): readonly string[] {
   const candidates = hasVotes(database) ? getTally(database).voting : listFailoverReadyNodes(database);
-  const everywhere = lab.databases.map(listReplicatingNodes);
+  const replicatingByDatabase = lab.databases.map(listReplicatingNodes);
+  // Being able to take over outweighs any number of databases.
+  const takeoverBonus = replicatingByDatabase.length + 1;
   const rank = (node: string) =>
-    everywhere.filter((nodes) => nodes.includes(node)).length + (candidates.includes(node) ? everywhere.length + 1 : 0);
+    replicatingByDatabase.filter((nodes) => nodes.includes(node)).length +
+    (candidates.includes(node) ? takeoverBonus : 0);
   const replicatingNodes = listReplicatingNodes(database);
   return listUsableNodes(lab)
     .filter((node) => replicatingNodes.includes(node))
@@ -164,8 +170,8 @@ export function listRankedFollowers(lab: LabWithRoles, database: DatabaseView): 
  */
 export function findWritingNode(lab: Pick<LabWithRoles, 'nodes'>, database: DatabaseView): string | null {
   const [node, another] = listLeaders(lab, database, []);
-  const runs = lab.nodes.some(({ name, state = 'running' }) => name === node && state === 'running');
-  return getTally(database).state === 'quorum' && runs && another === undefined ? (node ?? null) : null;
+  const isRunning = lab.nodes.some(({ name, state = 'running' }) => name === node && state === 'running');
+  return getTally(database).state === 'quorum' && isRunning && another === undefined ? (node ?? null) : null;
 }
 
 type RoleQuery = RoleContext & {
@@ -256,9 +262,9 @@ function listReplicatingNodes(database: DatabaseView): readonly string[] {
 }
 
 /**
- * Lists the connected replicas that have no leader to follow, because it is down or cut off, and those whose
- * replication state is unknown. After `kill primary`, `promote standby` refers to one of them. Those that reach most
- * others come first.
+ * Lists the connected replicas that count as followers although they are not known to replicate: their leader is down
+ * or cut off, or their replication state is unknown. This lets `promote standby` find a node after `kill primary`.
+ * Replicas with fewer cut links come first.
  * @param side only a leader among these nodes counts
  */
 function listLeaderlessFollowers(
@@ -287,6 +293,7 @@ function listLeaderlessFollowers(
 
 function findGateway(query: RoleQuery): RoleMatch {
   const active = query.lab.logical?.gateways?.filter(({ node }) => node !== null) ?? [];
+  // Prefer a gateway that has a standby, and so can fail over.
   const { node = null, port } = active.find(({ standby }) => standby.length > 0) ?? active[0] ?? {};
   if (node === null) throw refusal(query, `${query.lab.name} has no active gateway.`, 'Name a node instead.');
   return active.length > 1 ? { node, remark: `, which has ${port}` } : { node };
@@ -298,9 +305,10 @@ const refusal = ({ field = 'node' }: RoleQuery, message: string, fix: string) =>
 function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
   const { lab, databases } = query;
   const [only] = databases;
-  const down = lab.nodes.flatMap(({ name, state = 'running', cut }) =>
-    state !== 'running' ? `${name} is ${state}` : cut === true ? `${name} is disconnected` : [],
-  );
+  const down = lab.nodes.flatMap(({ name, state = 'running', cut }) => {
+    if (state !== 'running') return `${name} is ${state}`;
+    return cut === true ? `${name} is disconnected` : [];
+  });
   return refusal(
     query,
     `${only !== undefined && databases.length === 1 ? only.title : lab.name} has no ${role} at the moment.`,

@@ -32,7 +32,11 @@ export interface SecondPrimaryRisk {
   readonly safe: Remedy | null;
 }
 
-/** Whether a replica will accept writes once its server runs and is reachable again. Null if that is unknown. */
+/**
+ * Whether a replica will accept writes once its server runs and is reachable again. Null if that is unknown. For a
+ * server that has exited, the role in its files (`startsLeading`) counts first. For any other, its last observed role
+ * (`leads`) does.
+ */
 export function willReturnAsPrimary({ kind, leads, startsLeading }: Replica): boolean | null {
   if (kind === 'none') return false;
   return kind === 'gone' || kind === 'stopped' ? (startsLeading ?? leads) : (leads ?? startsLeading ?? null);
@@ -48,23 +52,23 @@ export function findSecondPrimaryRisk(
   nodes: readonly string[],
   actions: Actions,
 ): SecondPrimaryRisk | null {
-  const replaced = nodes.flatMap((node) => {
+  const replacedPrimaryRisks = nodes.flatMap((node) => {
     const [caution] = lab.databases.flatMap((database) => describeSplitBrainRisk(lab, database, node, method) ?? []);
     return caution === undefined ? [] : [{ nodes: [node], caution }];
   });
-  const remaining = nodes.filter((node) => !replaced.some((one) => one.nodes.includes(node)));
+  const remaining = nodes.filter((node) => !replacedPrimaryRisks.some((one) => one.nodes.includes(node)));
   const risks = [
-    ...replaced,
+    ...replacedPrimaryRisks,
     ...lab.databases.flatMap((database) => findRivalPrimaries(database, remaining) ?? []).slice(0, 1),
   ];
-  const risky = risks.flatMap((one) => one.nodes);
-  const [first] = risky;
+  const riskyNodes = risks.flatMap((one) => one.nodes);
+  const [first] = riskyNodes;
   if (first === undefined) return null;
   const safeNodes = nodes.filter(
-    (node) => !risky.includes(node) && (method !== 'start' || getNodeState(lab, node) === 'stopped'),
+    (node) => !riskyNodes.includes(node) && (method !== 'start' || getNodeState(lab, node) === 'stopped'),
   );
   return {
-    nodes: risky,
+    nodes: riskyNodes,
     caution: risks.map(({ caution }) => caution).join(' '),
     safe:
       safeNodes.length > 0
@@ -84,7 +88,7 @@ export function findRemedySecondPrimaryRisk(lab: Lab, remedy: Remedy, actions: A
 
 /**
  * Returns the action that brings back a replaced primary as a follower. Null unless the node is down or disconnected,
- * and there is exactly one other primary, which it can reach.
+ * and can reach the one other primary that there is.
  */
 export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
   const action = actions.find(({ repairs }) => repairs === 'old primary')?.id;
@@ -94,12 +98,12 @@ export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extr
     if (replica === undefined || willReturnAsPrimary(replica) === false) return false;
     return ['gone', 'frozen', 'stopped'].includes(replica.kind) || replica.cut === true;
   });
-  const hasPrimary = (one: DatabaseView) => {
+  const hasReachablePrimary = (one: DatabaseView) => {
     const [primary, another] = getQuorum(one).leaders.filter((other) => other !== node);
     if (primary === undefined || another !== undefined) return false;
     return findNodeReplica(one, primary)?.cut !== true && !isCutFrom(findNodeReplica(one, node), primary);
   };
-  if (action === undefined || database === undefined || !manualDatabases.every(hasPrimary)) return null;
+  if (action === undefined || database === undefined || !manualDatabases.every(hasReachablePrimary)) return null;
   return { do: 'action', action, node, backAs: getRolePhrases(database).backup };
 }
 
@@ -124,16 +128,16 @@ function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, 
   const { promotedBy, short } = database;
   if (hasVotes(database) || replica === undefined || willReturnAsPrimary(replica) === false) return null;
   const state = getNodeState(lab, node);
-  const starts = method !== 'reconnect' && state !== 'paused';
+  const startsAfresh = method !== 'reconnect' && state !== 'paused';
   // The action has no effect on the server's role if the node is not in the state that it reverses.
-  const changesNothing =
-    method === 'reconnect'
-      ? state !== 'running' || replica.cut !== true || replica.kind === 'stopped'
-      : method === 'restart'
-        ? replica.answers
-        : state === 'running';
+  const changesNothing = {
+    reconnect: state !== 'running' || replica.cut !== true || replica.kind === 'stopped',
+    restart: replica.answers,
+    start: state === 'running',
+    resume: state === 'running',
+  }[method];
   // A failover manager starts every server as a follower, so a fresh start is safe under one.
-  if (changesNothing || (starts && promotedBy !== undefined)) return null;
+  if (changesNothing || (startsAfresh && promotedBy !== undefined)) return null;
   const successors = listSuccessors(replica, database);
   if (successors.length === 0) return null;
   const { theActive, areActive } = getRolePhrases(database);
@@ -155,7 +159,7 @@ function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, 
 }
 
 /**
- * Lists the nodes that were promoted after this one. The evidence, in order: they are active now, they have a later
+ * Lists the nodes that were promoted after this replica. The evidence, in order: they are active now, they have a later
  * term, or followers name them as their source.
  */
 function listSuccessors(replica: Replica, database: DatabaseView): readonly string[] {
@@ -164,9 +168,15 @@ function listSuccessors(replica: Replica, database: DatabaseView): readonly stri
   const downPrimaries = database.replicas.filter(
     (one) => one !== replica && !one.answers && willReturnAsPrimary(one) !== false,
   );
-  const later = downPrimaries.filter(({ leads, term }) => leads === true && (term ?? 0) > (replica.term ?? Infinity));
-  if (later.length > 0) return later.map(({ node }) => node);
-  if (downPrimaries.some(({ leads, term }) => leads === true && (term ?? Infinity) < (replica.term ?? 0))) return [];
+  // The fallbacks make each comparison false if a term is unknown.
+  const inLaterTerm = downPrimaries.filter(
+    ({ leads, term }) => leads === true && (term ?? 0) > (replica.term ?? Infinity),
+  );
+  if (inLaterTerm.length > 0) return inLaterTerm.map(({ node }) => node);
+  const wasPromotedLater = downPrimaries.some(
+    ({ leads, term }) => leads === true && (term ?? Infinity) < (replica.term ?? 0),
+  );
+  if (wasPromotedLater) return [];
   const sources = database.replicas.flatMap(({ answers, sync }) => (answers ? (sync?.node ?? []) : []));
   return sources.includes(replica.node)
     ? []

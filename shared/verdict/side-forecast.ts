@@ -75,22 +75,22 @@ export function forecastPartitionSide(view: LabView, database: DatabaseView, sid
 function createReachPredicate(view: LabView, side: readonly string[]): (node: string) => boolean {
   const links = new KnownLinks(view);
   const entry = view.nodes.find((node) => node.entry === true)?.name;
-  const direct = (node: string) => side.some((clientNode) => !links.isCut(clientNode, node));
-  return entry === undefined ? direct : (node) => direct(entry) && !links.isCut(entry, node);
+  const isDirectlyReachable = (node: string) => side.some((clientNode) => !links.isCut(clientNode, node));
+  return entry === undefined ? isDirectlyReachable : (node) => isDirectlyReachable(entry) && !links.isCut(entry, node);
 }
 
 /** Says whether a side has the primary or the quorum. */
 function describeSideRole(database: DatabaseView, side: readonly string[]): string {
   const { state, leaders, voting, needed } = getTally(database);
-  const leads = leaders.some((node) => side.includes(node));
+  const hasLeader = leaders.some((node) => side.includes(node));
   if (!hasVotes(database)) {
     const { theActive, missing } = getRolePhrases(database);
-    return leads ? `has ${state === 'split' ? `its own ${missing}` : theActive}` : `has no ${missing}`;
+    return hasLeader ? `has ${state === 'split' ? `its own ${missing}` : theActive}` : `has no ${missing}`;
   }
   const votes = voting.filter((node) => side.includes(node)).length;
   if (state === 'lost' || votes === 0) return 'has no quorum';
   if (votes >= needed) return 'has the quorum';
-  return leads ? `has the ${database.traits.words.leader}` : 'is part of the quorum';
+  return hasLeader ? `has the ${database.traits.words.leader}` : 'is part of the quorum';
 }
 
 function forecastQuorumWrites(
@@ -117,12 +117,9 @@ function forecastPrimaryWrites(
   const phrases = getRolePhrases(database);
   const primary = database.replicas.find(({ node }) => leaders.includes(node) && isReachable(node));
   if (primary === undefined) return cannotWrite(`It reaches no ${phrases.missing}`);
-  const obstacle =
-    primary.commitsWait === true
-      ? `Commits wait for a ${phrases.backup}`
-      : state === 'split'
-        ? undefined
-        : findSharedObstacle(view, database);
+  if (primary.commitsWait === true) return cannotWrite(`Commits wait for a ${phrases.backup}`);
+  // A split brain is an obstacle for the lab as a whole, but each side can still write to its own primary.
+  const obstacle = state === 'split' ? undefined : findSharedObstacle(view, database);
   if (obstacle !== undefined) return cannotWrite(obstacle);
   const cutOffNodes = primary.cutFrom ?? [];
   const why =
@@ -155,8 +152,8 @@ function isInManagerQuorum(
 }
 
 /**
- * Returns the verdict's first certain obstacle to writing, ignoring those about which clients reach the server, which
- * differs from side to side.
+ * Returns the first certain obstacle to writing that applies to all sides. Obstacles about which clients reach a server
+ * are ignored, because they differ from side to side.
  */
 function findSharedObstacle(view: LabView, database: DatabaseView): string | undefined {
   const reachMessages = database.replicas.map((replica) => describeClientReach(database, replica));

@@ -75,6 +75,7 @@ export function buildStripCell(database: DatabaseView, now: Millis, isUnformed: 
 function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour {
   if (quorum.state === 'lost') return stopsWrites(database, quorum) ? 'danger' : 'warn';
   if (database.outage !== undefined || quorum.state === 'split') return 'danger';
+  // Some servers have not responded to their initial poll yet, so it is too early to judge.
   if (quorum.asking) return 'none';
   if (quorum.state === 'no-leader') return 'danger';
   if (quorum.state !== 'quorum') return 'none';
@@ -104,8 +105,8 @@ export function describeDatabaseStatus(database: DatabaseView): string {
  */
 export function describeQuorum(quorum: Quorum): string {
   const { state, voters, answering, needed, canLose, asking } = quorum;
-  if (state === 'unknown')
-    return `unknown · ${asking ? 'checking' : answering === 0 ? 'no response' : 'still checking'}`;
+  if (state === 'unknown' && asking) return 'unknown · checking';
+  if (state === 'unknown') return `unknown · ${answering === 0 ? 'no response' : 'still checking'}`;
   if (state === 'lost') return `${answering} of ${voters} voting · needs ${needed - answering} more`;
   return `${answering} of ${voters} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
 }
@@ -116,7 +117,9 @@ function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): st
   const term = quorum.term === null ? '' : ` · ${database.traits.words.term} ${quorum.term}`;
   if (quorum.leader !== null) return `${quorum.leader} leads${term}`;
   const since = database.leaderlessSince;
-  return `${quorum.votes ? 'no leader' : getRolePhrases(database).none}${since === undefined ? '' : ` for ${formatElapsed(now - since)}`}${term}`;
+  const noLeader = quorum.votes ? 'no leader' : getRolePhrases(database).none;
+  const duration = since === undefined ? '' : ` for ${formatElapsed(now - since)}`;
+  return `${noLeader}${duration}${term}`;
 }
 
 /** Formats a duration, e.g. `0.94 s`, `12 s`, `3 min`. */
@@ -132,6 +135,7 @@ export function formatElapsed(ms: number): string {
 export function findQuorumWaitReason(database: DatabaseView): string | null {
   const reason = database.replicas.find(({ impaired }) => impaired?.waitsFor !== undefined)?.impaired?.waitsFor;
   if (reason === undefined) return null;
+  // Count the votes as if the servers that are only waiting were not impaired.
   const replicas = database.replicas.map(({ impaired, ...replica }) =>
     impaired === undefined || impaired.waitsFor !== undefined ? replica : { ...replica, impaired },
   );

@@ -12,6 +12,7 @@ export function listHeadlineRepairs(
   { mark, ground, healthy }: Verdict,
   recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
 ): readonly Remedy[] {
+  // Nothing to repair if the lab is fine, is starting, or is paused for a snapshot.
   if (mark === 'ok' || mark === 'run' || lab.saving !== undefined) return [];
   const repairs = listRepairs(lab, recipe?.actions ?? []);
   const isTooSmall = ground === 'warn' && healthy && recipe?.canResize === true;

@@ -6,7 +6,8 @@ type Node = VerdictInput['nodes'][number];
 function describeUnavailableState({ state, cut, outside }: Node): string | null {
   if (outside === true) return null;
   if (state === 'running') return cut === true ? 'disconnected' : null;
-  return state === 'paused' ? 'paused' : state === 'stopped' ? 'not running' : null;
+  if (state === 'paused') return 'paused';
+  return state === 'stopped' ? 'not running' : null;
 }
 
 /**

@@ -23,8 +23,7 @@ const concealedVerdict: Verdict = {
 export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   if (lab.concealed === true) return concealedVerdict;
   if (lab.saving !== undefined) return getSnapshotVerdict(lab, lab.saving, now);
-  // Warnings also stay visible while a run changes the lab. Only databases that have not formed yet have no
-  // state to show.
+  // While a run changes the lab, the verdict is still computed. Only databases that have not formed yet are exempt.
   const isChanging = lab.state === 'forming';
   const unformed = isChanging ? lab.databases.filter(isUnformed) : [];
   const cells = lab.databases.map((database) => buildStripCell(database, now, unformed.includes(database)));
@@ -66,11 +65,14 @@ export function getVerdictSeverity({ mark, ground }: Pick<Verdict, 'mark' | 'gro
   return ground === 'none' && mark === 'warn' ? 'warn' : ground;
 }
 
-/** Whether a database has never had a leader or an active replica, or clients could never write to it. */
+/**
+ * Whether a database has never had a leader or an active replica, or clients could never write to it. `leaderlessSince`
+ * is only set once a database has had a leader.
+ */
 function isUnformed(database: DatabaseView): boolean {
   if (hasNoReplicas(database) || database.outage?.initial === true) return true;
   const { state, leaders, voters } = getTally(database);
-  // A second voter means that there was a leader, even if it was not observed.
+  // In a database that starts with one voter, a second voter proves that there was a leader, even if none was observed.
   const hasGrown = voters > 1 && database.traits.startsWithAllVoters !== true;
   return (
     state !== 'unknown' &&

@@ -30,26 +30,28 @@ const searchBudget = 500_000;
 export function countFailuresToBreakQuorum(groups: readonly VoterGroup[], count: number): number {
   const totalMembers = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const lost = new Set<string>();
-  let spent = 0;
+  let budgetSpent = 0;
 
   /**
    * Whether at most `failuresLeft` further failures can break every group.
    * @param spared nodes whose loss an earlier branch has already tried
    */
   const canBreak = (failuresLeft: number, spared: readonly string[]): boolean => {
-    const alive = groups
+    const intactGroups = groups
       .filter(({ centre }) => !lost.has(centre))
       .map(({ centre, nodes }) => ({ centre, nodes: nodes.filter((node) => !lost.has(node)) }))
       .filter(({ nodes }) => nodes.length >= count);
-    // These groups have too many nodes to spare, so only the loss of their centre can break them.
-    const tooLarge = alive.filter(({ nodes }) => nodes.length - failuresLeft >= count);
+    // These groups keep `count` nodes even after all remaining failures, so only the loss of their centre can break
+    // them.
+    const tooLarge = intactGroups.filter(({ nodes }) => nodes.length - failuresLeft >= count);
     if (tooLarge.length > failuresLeft || tooLarge.some(({ centre }) => spared.includes(centre))) return false;
-    const next = tooLarge[0] ?? alive[0];
-    if (next === undefined || spent > searchBudget) return true;
-    const others = tooLarge.length > 0 ? [] : next.nodes.filter((node) => node !== next.centre);
-    const choices = [next.centre, ...others].filter((node) => !spared.includes(node));
+    // Pick one group that is still intact, and try each failure that could help to break it.
+    const target = tooLarge[0] ?? intactGroups[0];
+    if (target === undefined || budgetSpent > searchBudget) return true;
+    const others = tooLarge.length > 0 ? [] : target.nodes.filter((node) => node !== target.centre);
+    const choices = [target.centre, ...others].filter((node) => !spared.includes(node));
     return choices.some((node, index) => {
-      spent += totalMembers;
+      budgetSpent += totalMembers;
       lost.add(node);
       const breaks = canBreak(failuresLeft - 1, [...spared, ...choices.slice(0, index)]);
       lost.delete(node);
@@ -57,7 +59,7 @@ export function countFailuresToBreakQuorum(groups: readonly VoterGroup[], count:
     });
   };
 
-  // Iterative deepening.
+  // Try ever larger numbers of failures, until one is enough.
   let fewest = 0;
   while (!canBreak(fewest, [])) fewest++;
   return fewest;

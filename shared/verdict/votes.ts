@@ -8,6 +8,8 @@ export const getMajority = (voters: number): number => Math.floor(voters / 2) + 
  * Counts the votes of a quorum-based database: who the voters are, which of them work together, and who leads. Servers
  * are polled at different times and can contradict each other, so this reconciles their reports with what the engine
  * knows about nodes and links.
+ * The steps: take the list of voters from the most reliable server, find the leader, count the voters that are
+ * connected to that leader, and decide whether enough is known to judge.
  */
 export function countVotes(database: DatabaseView): Tally {
   const isLeaderless = database.traits.leaderless === true;
@@ -19,49 +21,48 @@ export function countVotes(database: DatabaseView): Tally {
     respondingVoters.length > 0
       ? respondingVoters
       : database.replicas.filter(({ answers, foreign }) => answers && !foreign);
-  const servers = (findMemberListSource(witnesses, findLeader(possibleLeaders))?.servers ?? []).filter(
+  const listedServers = (findMemberListSource(witnesses, findLeader(possibleLeaders))?.servers ?? []).filter(
     ({ role }) => role === undefined || role === 'voter',
   );
+  const hasVoterList = listedServers.length > 0;
   const byId = new Map(selfReportedVoters.map((replica) => [replica.serverId, replica]));
 
   // If the product lists its voters, wait for that list. Counting the servers that responded first would be a guess.
-  const areVotersKnown = servers.length > 0 || database.traits.listsVoters !== true;
-  const voters = servers.length > 0 ? servers.length : selfReportedVoters.length;
-  const listedVoters =
-    servers.length > 0
-      ? servers.flatMap((server) => byId.get(server.id) ?? findUnidentifiedReplica(database, server.node))
-      : selfReportedVoters;
-  const members =
-    servers.length > 0
-      ? servers.flatMap((s) => s.node ?? byId.get(s.id)?.node ?? [])
-      : listNodeNames(selfReportedVoters);
+  const areVotersKnown = hasVoterList || database.traits.listsVoters !== true;
+  const voterCount = hasVoterList ? listedServers.length : selfReportedVoters.length;
+  const listedVoters = hasVoterList
+    ? listedServers.flatMap((server) => byId.get(server.id) ?? findUnidentifiedReplica(database, server.node))
+    : selfReportedVoters;
+  const members = hasVoterList
+    ? listedServers.flatMap((server) => server.node ?? byId.get(server.id)?.node ?? [])
+    : listNodeNames(selfReportedVoters);
   // Only listed voters count. That leaves out removed servers, which still consider themselves voters, and whose term
   // keeps growing.
   const responding = listedVoters.filter((replica) => replica.answers);
-  const needed = database.needed ?? getMajority(voters);
+  const needed = database.needed ?? getMajority(voterCount);
   // A leader that is cut off from the majority only notices after its election timeout, so its claim is ignored here.
   const isCutFromMajority = (one: Replica) =>
     one.cutFrom !== undefined && responding.filter((other) => !isCutFrom(one, other.node)).length < needed;
   const leader = findLeader(possibleLeaders.filter((one) => !isCutFromMajority(one)));
-  const present = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
-  const workingVoters = findLargestGroup(present, leader, database.traits).filter(
+  const participants = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
+  const workingVoters = findLargestGroup(participants, leader, database.traits).filter(
     ({ impaired }) => impaired === undefined,
   );
   const hasMajority = workingVoters.length >= needed;
   // A server of a leaderless database can report itself connected without a majority, so its list of peers decides.
-  const reachTooFew =
+  const doAllReachTooFew =
     isLeaderless &&
     respondingVoters.every(({ peers, serverId }) => peers !== undefined && new Set([serverId, ...peers]).size < needed);
   const isKnown =
     respondingVoters.length > 0
-      ? areVotersKnown && (reachTooFew || !isTooEarlyToJudge(responding, listedVoters, leader, hasMajority))
-      : areAllDown(listedVoters, voters, database);
+      ? areVotersKnown && (doAllReachTooFew || !isTooEarlyToJudge(responding, listedVoters, leader, hasMajority))
+      : areAllDown(listedVoters, voterCount, database);
   const state = deriveState(isKnown, hasMajority, leader !== null || isLeaderless);
-  const dissent = listDissenters(responding, leader);
+  const dissenters = listDissenters(responding, leader);
   return {
     state,
     votes: true,
-    voters: state === 'unknown' ? 0 : voters,
+    voters: state === 'unknown' ? 0 : voterCount,
     needed: state === 'unknown' ? 0 : needed,
     answering: workingVoters.length,
     leader: leader?.node ?? null,
@@ -72,8 +73,8 @@ export function countVotes(database: DatabaseView): Tally {
     impaired: responding.flatMap(({ impaired }) => impaired?.message ?? []),
     members,
     asking: (state === 'unknown' ? database.replicas : listedVoters).some((replica) => replica.asking === true),
-    disagreeing: listNodeNames(dissent),
-    disagreement: dissent.length === 0 ? null : describeDisagreement(dissent, leader),
+    disagreeing: listNodeNames(dissenters),
+    disagreement: dissenters.length === 0 ? null : describeDisagreement(dissenters, leader),
   };
 }
 
@@ -81,23 +82,24 @@ export function countVotes(database: DatabaseView): Tally {
  * Whether every voter is known to be down while something in the lab still runs. In a lab that is simply stopped, the
  * state is unknown rather than lost.
  */
-function areAllDown(voting: readonly Replica[], voters: number, { replicas }: DatabaseView): boolean {
+function areAllDown(listedVoters: readonly Replica[], voters: number, { replicas }: DatabaseView): boolean {
   const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'frozen' || kind === 'stopped';
   const isAnyRunning = replicas.some(({ kind, answers }) => kind === 'stopped' || (answers && kind !== 'none'));
-  return isAnyRunning && voters > 0 && voting.length === voters && voting.every(isDown);
+  return isAnyRunning && voters > 0 && listedVoters.length === voters && listedVoters.every(isDown);
 }
 
 /**
- * Whether it is too early to report a lost quorum or leader: some voters were never polled or cannot be, and the others
- * report that they are connected to a majority or have a leader.
+ * Whether it is too early to report a lost quorum or leader. That needs voters whose state is unknown, because they
+ * were never polled or cannot be. Without a visible majority, a responding voter must report that it is connected to
+ * one. With a majority but no visible leader, a responding voter must name an unpolled voter as its leader.
  */
 function isTooEarlyToJudge(
   responding: readonly Replica[],
-  voting: readonly Replica[],
+  listedVoters: readonly Replica[],
   leader: Replica | null,
   hasMajority: boolean,
 ): boolean {
-  const unpolled = voting.filter(
+  const unpolled = listedVoters.filter(
     ({ kind, observedAt, mayVote }) => kind === 'unknown' && (observedAt === null || mayVote),
   );
   if (unpolled.length === 0 || (hasMajority && leader !== null)) return false;
@@ -164,14 +166,14 @@ function findLargestGroup(
     const neighbours = replicas.filter((replica) => replica === centre || areLinked(replica, centre));
     if (!hasCuts) return neighbours;
     if (traits.needsAllLinks === true) return findFullyConnected(neighbours, centre);
-    // No server votes for one with an older log.
+    // Without a leader, the centre is a possible candidate. Servers with a newer log than the candidate's would not
+    // vote for it.
     return centre === leader
       ? neighbours
       : neighbours.filter(({ index }) => (index ?? 0) <= (centre.index ?? Infinity));
   };
   if (leader !== null && replicas.includes(leader))
-    // Right after an election, followers still report that they are not connected. A candidate does not follow
-    // the leader.
+    // Right after an election, followers still report that they are not connected, so only candidates are left out.
     return buildGroup(leader).filter((replica) => replica.role !== 'candidate');
   return replicas
     .map(buildGroup)
@@ -183,7 +185,11 @@ function findLargestGroup(
  * which one the product has chosen.
  */
 function findFullyConnected(neighbours: readonly Replica[], centre: Replica): readonly Replica[] {
-  const rank = (one: Replica) => (one === centre ? 0 : one.impaired === undefined && one.connected !== false ? 1 : 2);
+  // The group is built greedily: first the centre, then the servers that report that they work, then the rest.
+  const rank = (replica: Replica) => {
+    if (replica === centre) return 0;
+    return replica.impaired === undefined && replica.connected !== false ? 1 : 2;
+  };
   const group: Replica[] = [];
   for (const one of neighbours.toSorted((a, b) => rank(a) - rank(b)))
     if (group.every(({ node }) => !isCutFrom(one, node))) group.push(one);
@@ -222,8 +228,8 @@ function getNamedLeader(replica: Replica): string | null {
   return replica.leads === true ? replica.node : replica.leader;
 }
 
-function describeDisagreement(dissent: readonly Replica[], leader: Replica | null): string {
-  const parts = dissent.map((replica) => {
+function describeDisagreement(dissenters: readonly Replica[], leader: Replica | null): string {
+  const parts = dissenters.map((replica) => {
     const term = replica.term === null ? '' : ` in term ${replica.term}`;
     return replica.leads === true
       ? `${replica.node} still claims to lead${term}`

@@ -82,13 +82,14 @@ export function listObstacles(
  */
 export function computeMargin(requirements: readonly WriteRequirement[], neverLost: readonly string[] = []): number {
   // To violate a requirement, all of its `when` nodes must fail, and enough of `among` to leave fewer than `count`.
-  const fewestLost = requirements.map(({ among, count, when = [], groups }) => {
+  const failuresToViolate = requirements.map(({ among, count, when = [], groups }) => {
     if (groups !== undefined) return countFailuresToBreakQuorum(groups, count);
     const survivors = among.filter((node) => !when.includes(node));
+    // The requirement cannot be violated if that would need the failure of a node in `neverLost`.
     const isSafe =
       when.some((node) => neverLost.includes(node)) ||
       survivors.filter((node) => neverLost.includes(node)).length >= count;
     return isSafe ? Infinity : new Set(when).size + Math.max(0, survivors.length - count + 1);
   });
-  return Math.max(0, Math.min(...fewestLost) - 1);
+  return Math.max(0, Math.min(...failuresToViolate) - 1);
 }

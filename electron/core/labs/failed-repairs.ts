@@ -4,8 +4,8 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import { getRepairKey } from '../../../shared/verdict/remedy.ts';
 
 /**
- * How long a failed repair is not offered again. This expires because the user may remove its obstacle in a terminal,
- * which no history shows.
+ * How long a failed repair is not offered again. The suppression expires because the user may have fixed the cause of
+ * the failure in a terminal, which the history does not show.
  */
 const suppressMs = 180_000;
 

@@ -6,7 +6,7 @@ import { getQuorum } from '../../../shared/verdict/quorum.ts';
  * that is expected, and no fault.
  */
 export class FirstWrites {
-  readonly #writable = new Set<string>();
+  readonly #everWritable = new Set<string>();
 
   /**
    * Marks an outage as `initial` if a run is in progress and the database has never been writable.
@@ -15,8 +15,10 @@ export class FirstWrites {
   mark(databases: readonly DatabaseView[], isRunActive: boolean): readonly DatabaseView[] {
     return databases.map((database) => {
       const { id, outage } = database;
-      if (!isRunActive || (outage === undefined && getQuorum(database).leader !== null)) this.#writable.add(id);
-      return outage === undefined || this.#writable.has(id)
+      const isWritableNow = outage === undefined && getQuorum(database).leader !== null;
+      // Outside a run, a database is assumed to have been set up, so any later outage is a real one.
+      if (!isRunActive || isWritableNow) this.#everWritable.add(id);
+      return outage === undefined || this.#everWritable.has(id)
         ? database
         : { ...database, outage: { ...outage, initial: true as const } };
     });

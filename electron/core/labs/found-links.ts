@@ -22,7 +22,7 @@ export function buildKnownLinks(
 }
 
 /**
- * Each multiple of this link delay adds the usual timeouts once more. A login and a write take about ten round trips.
+ * The timeout factor grows by 1 for each 500 ms of link delay, because a login and a write take about ten round trips.
  */
 const delayPerFactorMs = 500;
 const maxTimeoutFactor = 10;

@@ -12,7 +12,10 @@ const recoveryMs = 30_000;
 export class HealedLinks {
   readonly #lastFault = new Map<string, Millis>();
 
-  /** Returns the view with such warnings attributed to the healed link, instead of an unknown cause. */
+  /**
+   * Changes the advice of warnings with an unknown cause, if a link of their node was healed a moment ago: the advice
+   * then names that link as the cause.
+   */
   explain(view: LabView): LabView {
     const faultyNodes = view.networks.flatMap(({ links = [] }) => links.flatMap(({ from, to }) => [from, to]));
     for (const node of faultyNodes) this.#lastFault.set(node, view.at);
@@ -21,8 +24,8 @@ export class HealedLinks {
     const warnings = view.warnings.map((warning) => {
       const { isCauseUnknown, ...rest } = warning;
       const { node = '' } = warning;
-      if (!isLinkSymptom(warning) || !this.#lastFault.has(node) || faultyNodes.includes(node) || !isCauseUnknown)
-        return warning;
+      const wasJustHealed = this.#lastFault.has(node) && !faultyNodes.includes(node);
+      if (!isLinkSymptom(warning) || !wasJustHealed || !isCauseUnknown) return warning;
       return { ...rest, fix: `A link of ${node} was bad until a moment ago. Wait until it has connected again.` };
     });
     return { ...view, warnings };

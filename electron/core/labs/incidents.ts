@@ -37,26 +37,29 @@ export class IncidentRecorder {
     };
     const { tracker } = tracked;
     this.#labs.set(lab, tracked);
-    const leave = () => {
+    const finishTracking = () => {
       tracker.stopObserving(this.now());
       this.#store(tracked, tracker.incident, true);
     };
-    if (tracked.pages++ === 0)
+    tracked.pages++;
+    if (tracked.pages === 1)
       tracked.stop = this.labs.watch(
         lab,
         (view) => {
-          this.#store(tracked, tracker.observe(view, this.now()), true);
+          const replacedIncident = tracker.observe(view, this.now());
+          this.#store(tracked, replacedIncident, true);
           this.#store(tracked, tracker.incident, false);
         },
         () => {
           this.#labs.delete(lab);
-          leave();
+          finishTracking();
         },
       );
     return () => {
-      if (--tracked.pages > 0) return;
+      tracked.pages--;
+      if (tracked.pages > 0) return;
       tracked.stop();
-      leave();
+      finishTracking();
     };
   }
 
@@ -65,14 +68,18 @@ export class IncidentRecorder {
     return this.#writing;
   }
 
-  /** Stores an incident, unless it was too short or has hardly changed since it was last stored. */
+  /**
+   * Stores an incident, unless it was too short or has hardly changed since it was last stored.
+   * @param isLast this is the incident's final state, so any change of its duration is stored
+   */
   #store(tracked: TrackedLab, incident: StoredIncident | null, isLast: boolean): void {
     const { lastStored } = tracked;
     if (incident === null || incident.until - incident.at < incidentGapMs) return;
     const fingerprint = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
       [at, isRepaired, isReplaced, writes, faults.length].join();
     const isSame = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
-    if (isSame && incident.until - lastStored.until < (isLast ? 1 : storeIntervalMs)) return;
+    const minGrowthMs = isLast ? 1 : storeIntervalMs;
+    if (isSame && incident.until - lastStored.until < minGrowthMs) return;
     tracked.lastStored = incident;
     this.#writing = this.#writing.then(() => this.save(incident));
   }

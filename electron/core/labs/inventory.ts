@@ -6,7 +6,9 @@ import { ResponseSequencer } from './response-sequencer.ts';
 
 const resubscribeDelayMs = { first: 250, most: 5000 };
 
-/** Which labs are listed. `asked`: only those that were included or refreshed, or had an event. */
+/**
+ * Which labs are listed: `all`, or with `asked` only those that were passed to `include` or `refresh`, or had an event.
+ */
 export type InventoryScope = 'all' | 'asked';
 
 /**
@@ -19,17 +21,17 @@ export class EngineInventory {
   readonly #refreshing = new Map<string, Promise<void>>();
   readonly #requestedLabs = new Set<string>();
   readonly #refreshAgain = new Set<string>();
-  /** Nodes that are being refreshed. True if another event arrived in the meantime. */
+  /** The ids of the nodes that are being refreshed. The value is true if another event arrived in the meantime. */
   readonly #refreshingNodes = new Map<string, boolean>();
   /** The labs with link faults, each with a timer for the first fault that expires. */
   readonly #faultTimers = new Map<string, NodeJS.Timeout | undefined>();
   readonly #abort = new AbortController();
-  #missing: readonly string[] = [];
+  #listingErrors: readonly string[] = [];
   #complete = false;
   #retryDelayMs = resubscribeDelayMs.first;
-  #timer: NodeJS.Timeout | null = null;
+  #retryTimer: NodeJS.Timeout | null = null;
   #listTimer: NodeJS.Timeout | undefined;
-  #following: Promise<void> | null = null;
+  #subscribing: Promise<void> | null = null;
   #subscribed = false;
   /** The first listing of all labs after the scope was widened, if events were already being followed. */
   #widening: Promise<void> | null = null;
@@ -62,11 +64,11 @@ export class EngineInventory {
    * tries again immediately.
    */
   ensureListed(): Promise<void> {
-    if (this.#subscribed) return this.#following ?? Promise.resolve();
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
-    this.#following ??= this.#follow().finally(() => (this.#following = null));
-    return this.#following;
+    if (this.#subscribed) return this.#subscribing ?? Promise.resolve();
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
+    this.#retryTimer = null;
+    this.#subscribing ??= this.#follow().finally(() => (this.#subscribing = null));
+    return this.#subscribing;
   }
 
   /** The last known state. Labs without objects are not included. */
@@ -81,7 +83,7 @@ export class EngineInventory {
 
   /** Why the last listing failed; empty if it succeeded. */
   get missing(): readonly string[] {
-    return this.#missing;
+    return this.#listingErrors;
   }
 
   /** Adds a lab to the scope. */
@@ -89,7 +91,10 @@ export class EngineInventory {
     if (this.scope === 'asked' && !this.#requestedLabs.has(lab)) void this.refresh(lab);
   }
 
-  /** Lists one lab. Calls during a refresh share the next one. */
+  /**
+   * Lists one lab. If a refresh is already running, it is repeated once afterwards, however many calls arrive
+   * meanwhile.
+   */
   refresh(lab: string): Promise<void> {
     if (this.scope === 'asked') this.#requestedLabs.add(lab);
     const running = this.#refreshing.get(lab);
@@ -106,7 +111,7 @@ export class EngineInventory {
     this.#abort.abort();
     clearTimeout(this.#listTimer);
     for (const timer of this.#faultTimers.values()) clearTimeout(timer);
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
   }
 
   async #refreshOnce(lab: string): Promise<void> {
@@ -143,7 +148,7 @@ export class EngineInventory {
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       const found = { nodes: [], networks: [], missing: [error.message] };
-      this.#missing = found.missing;
+      this.#listingErrors = found.missing;
       for (const lab of [...this.#found.keys()]) this.#markUnreachable(lab, found);
       this.#scheduleRetry();
     }
@@ -151,8 +156,8 @@ export class EngineInventory {
 
   #scheduleRetry(): void {
     if (this.#abort.signal.aborted) return;
-    this.#timer = setTimeout(() => void this.ensureListed(), this.#retryDelayMs);
-    this.#timer.unref();
+    this.#retryTimer = setTimeout(() => void this.ensureListed(), this.#retryDelayMs);
+    this.#retryTimer.unref();
     this.#retryDelayMs = Math.min(this.#retryDelayMs * 2, resubscribeDelayMs.most);
   }
 
@@ -160,7 +165,7 @@ export class EngineInventory {
     this.on.event(event);
     // Podman has no network events. A lab's networks are listed with its first node.
     if (event.kind === 'network' || !this.#found.has(event.lab)) void this.refresh(event.lab);
-    else if (event.action === 'destroy') this.#replace(event.lab, event.id, null);
+    else if (event.action === 'destroy') this.#replaceNode(event.lab, event.id, null);
     else void this.#refreshNode(event.lab, event.id);
     // Whether a link fault is in effect depends on when its node was started, and on whether both nodes exist.
     const hasFaults = this.#faultTimers.has(event.lab);
@@ -180,7 +185,7 @@ export class EngineInventory {
         try {
           const node = await this.engine.inspectNode(id);
           if (this.#abort.signal.aborted || !this.#responses.accept(id, sequence)) return;
-          this.#replace(lab, id, node);
+          this.#replaceNode(lab, id, node);
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
           if (!this.#abort.signal.aborted) this.#listLater();
@@ -190,11 +195,11 @@ export class EngineInventory {
     this.#refreshingNodes.delete(id);
   }
 
-  #replace(lab: string, id: string, node: FoundNode | null): void {
+  #replaceNode(lab: string, id: string, node: FoundNode | null): void {
     if (node === null) this.#responses.markRemoved(id);
     const { nodes, networks } = this.#found.get(lab) ?? { nodes: [], networks: [] };
     const others = nodes.filter((other) => other.id !== id);
-    this.#put(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, missing: [] });
+    this.#storeLab(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, missing: [] });
   }
 
   async #listScope(): Promise<void> {
@@ -207,7 +212,7 @@ export class EngineInventory {
   async #listOne(lab: string, sequence: number): Promise<void> {
     const found = await this.engine.list(lab);
     if (this.#abort.signal.aborted) return;
-    this.#missing = found.missing;
+    this.#listingErrors = found.missing;
     this.#storeListing(lab, found, sequence);
     if (found.missing.length > 0) this.#listLater();
   }
@@ -215,13 +220,13 @@ export class EngineInventory {
   async #listAll(sequence: number): Promise<void> {
     const listing = await this.engine.list();
     if (this.#abort.signal.aborted) return;
-    this.#missing = listing.missing;
+    this.#listingErrors = listing.missing;
     const labs = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
     for (const lab of new Set([...labs, ...this.#found.keys()])) {
-      const ours = (one: { readonly lab: string }) => one.lab === lab;
+      const belongsToLab = (one: { readonly lab: string }) => one.lab === lab;
       this.#storeListing(
         lab,
-        { ...listing, nodes: listing.nodes.filter(ours), networks: listing.networks.filter(ours) },
+        { ...listing, nodes: listing.nodes.filter(belongsToLab), networks: listing.networks.filter(belongsToLab) },
         sequence,
       );
     }
@@ -250,17 +255,17 @@ export class EngineInventory {
     const newer = (before?.nodes ?? []).filter(({ id }) => this.#responses.isSuperseded(id, sequence));
     const listed = found.nodes.filter(({ id }) => this.#responses.accept(id, sequence));
     const networks = this.#responses.accept(`networks of ${lab}`, sequence) ? found.networks : (before?.networks ?? []);
-    this.#put(lab, { ...found, nodes: sortByName([...listed, ...newer]), networks });
+    this.#storeLab(lab, { ...found, nodes: sortByName([...listed, ...newer]), networks });
   }
 
   /** Keeps the known nodes and marks them as unreachable, because they may still exist. */
   #markUnreachable(lab: string, found: FoundResources): void {
     const before = this.#found.get(lab);
     const nodes = (before?.nodes ?? []).map((node) => ({ ...node, state: 'unreachable' as const }));
-    this.#put(lab, before === undefined ? found : { ...before, nodes, missing: found.missing });
+    this.#storeLab(lab, before === undefined ? found : { ...before, nodes, missing: found.missing });
   }
 
-  #put(lab: string, found: FoundResources): void {
+  #storeLab(lab: string, found: FoundResources): void {
     if (found.nodes.length + found.networks.length > 0) this.#found.set(lab, found);
     else this.#found.delete(lab);
     this.#scheduleFaultRefresh(lab, found);
@@ -268,8 +273,8 @@ export class EngineInventory {
   }
 
   /**
-   * Schedules a refresh for when the lab's first link fault expires. The engine has no event for that while the node
-   * has other faults.
+   * Schedules a refresh for when the lab's first link fault expires, because the engine sends no event for an expiry
+   * while the node has other faults.
    */
   #scheduleFaultRefresh(lab: string, { networks, missing }: FoundResources): void {
     clearTimeout(this.#faultTimers.get(lab));

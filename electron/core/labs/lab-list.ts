@@ -20,14 +20,14 @@ export function buildLabSummary(
   found: FoundResources,
   watch: Pick<LabWatch, 'runId' | 'lastSeen'> | null,
   recipes: Catalogue,
-  endings: NodeExitTracker,
+  exitTracker: NodeExitTracker,
 ): LabSummary {
   const request = readRequestOrGuess(name, found);
   const recipe = findLabRecipe(recipes, request, found);
   const engineTarget = getEngineTarget(found);
   const runId = watch?.runId ?? null;
   const lastSeen = watch?.lastSeen ?? null;
-  const fromLabels = deriveLabState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);
+  const stateWithoutObservation = deriveLabState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);
   return {
     name,
     recipe: request.recipe,
@@ -42,10 +42,10 @@ export function buildLabSummary(
       ...(node.host === undefined ? {} : { host: node.host }),
     })),
     databases: lastSeen?.databases ?? [],
-    state: fromLabels === 'unknown' ? (lastSeen?.state ?? 'unknown') : fromLabels,
+    state: stateWithoutObservation === 'unknown' ? (lastSeen?.state ?? 'unknown') : stateWithoutObservation,
     runId,
     ...readLabOwner(found),
-    warnings: lastSeen?.warnings ?? outOfMemoryWarnings(found.nodes, endings),
+    warnings: lastSeen?.warnings ?? outOfMemoryWarnings(found.nodes, exitTracker),
     ...(lastSeen?.saving === undefined ? {} : { saving: lastSeen.saving }),
     ...(engineTarget === undefined ? {} : { place: engineTarget.name }),
   };

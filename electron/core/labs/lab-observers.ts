@@ -37,8 +37,11 @@ export interface LabObserverDependencies {
  */
 export class LabObservers {
   readonly product: Observer;
+  /** Reads in which roles stopped servers would start. Null if the recipe cannot tell. */
   readonly startRoles: StartRoles | null;
+  /** Hides the outage that taking a snapshot causes. */
   readonly snapshot: SnapshotMask | null;
+  /** Keeps repairs that have just failed from being offered again. */
   readonly failedRepairs: FailedRepairs | null;
   /** The poll of processor and memory usage. It is null until a watcher needs it. */
   usage: UsagePoll | null = null;
@@ -82,8 +85,10 @@ export class LabObservers {
   }
 
   /**
-   * Restarts the poll for changes by other processes, or stops it if `runId` is a run of this backend.
-   * @param assumed null if the lab is known to have no such change, so that views need not wait for the first poll
+   * Restarts the poll for trials and changes by other processes. If `runId` is set, this backend has a run of its own,
+   * and the poll is stopped instead.
+   * @param assumed the result to assume until the first poll. Pass null if the lab is known to have no such change, so
+   *   that views need not wait
    */
   followOpenRuns(runId: string | null, assumed?: null): void {
     const { lab, records } = this.dependencies;

@@ -56,7 +56,7 @@ const notObserved: Observed = { source: '', observedAt: null, answers: false };
 export function buildLabView(input: LabViewInput): LabView {
   const { lab, found, request, observations, runId, now, links = noLinks } = input;
   const engineTarget = getEngineTarget(found);
-  const outside = findNonMembers(found.nodes, observations);
+  const nonMembers = findNonMembers(found.nodes, observations);
   const view: LabView = {
     name: lab,
     request,
@@ -65,7 +65,7 @@ export function buildLabView(input: LabViewInput): LabView {
     state: deriveLabState(found.nodes, observations, runId, input.forms),
     runId,
     observed: observations !== null,
-    nodes: found.nodes.map((node) => nodeView(node, input, outside.has(node.node))),
+    nodes: found.nodes.map((node) => nodeView(node, input, nonMembers.has(node.node))),
     networks: found.networks.map((network) => networkView(network, input.networkTitles)),
     tunnels: observations?.tunnels ?? [],
     members: observations?.members ?? [],
@@ -86,7 +86,7 @@ export function buildLabView(input: LabViewInput): LabView {
       ...hostWarnings(found.nodes),
       ...(observations === null ? [] : nonMemberWarnings(lab, found.nodes, observations, now)),
       ...(observations?.warnings ?? []),
-    ].filter((warning) => !isIntended(warning, input, outside)),
+    ].filter((warning) => !isIntended(warning, input, nonMembers)),
     at: now,
     ...(engineTarget === undefined ? {} : { place: engineTarget.name, cli: engineTarget.cli }),
   };
@@ -107,18 +107,18 @@ export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
   unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
 
 /**
- * Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken
- * out of it.
+ * Whether a warning describes an intended state: a cluster that a run or the user is still forming, or a node that the
+ * user has taken out of the cluster.
  */
 function isIntended(
   warning: Warning,
   { runId, forms, wereMembers }: LabViewInput,
-  outside: ReadonlySet<string>,
+  nonMembers: ReadonlySet<string>,
 ): boolean {
   if (runId !== null) return isAboutSetUp(warning);
   const { code, node = '', unfinished } = warning;
   if (code === 'node/not-a-member') return !forms || wereMembers?.has(node) === true;
-  if (code === 'database/even-voters') return !forms && outside.size > 0;
+  if (code === 'database/even-voters') return !forms && nonMembers.size > 0;
   return unfinished === true && !forms;
 }
 
@@ -137,10 +137,11 @@ export function isNodeDisconnected(node: FoundNode): boolean {
 }
 
 /**
- * Determines how far a lab has formed. It is incomplete if a node was never started, is not a member of the cluster, or
- * is not completely set up. Members are those that the product lists, otherwise the servers of its databases; if
- * neither responds, the state is unknown. Without a cluster (`formsCluster` is false), it is enough that all nodes were
- * started.
+ * Determines how far a lab has formed.
+ * - `forming`: a run is in progress.
+ * - `incomplete`: a node was never started, is not a member of the cluster, or is not completely set up.
+ * - `unknown`: the members cannot be determined.
+ * - `complete`: otherwise. Without a cluster (`formsCluster` is false), it is enough that all nodes were started.
  */
 export function deriveLabState(
   nodes: readonly FoundNode[],
@@ -173,7 +174,7 @@ export function getAuxiliaryFields(
 }
 
 function nodeView(node: FoundNode, input: LabViewInput, isOutside: boolean): NodeView {
-  const { observations, endings } = input;
+  const { observations, endings: exitTracker } = input;
   const attached = new Set(node.attached.map(({ network }) => network));
   const addresses = [...getLabelledAddresses(node)].map(([network, address]) => ({
     network,
@@ -192,9 +193,9 @@ function nodeView(node: FoundNode, input: LabViewInput, isOutside: boolean): Nod
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
     state: node.state,
-    since: node.state === 'paused' ? endings.pausedSince(node.id) : node.since,
+    since: node.state === 'paused' ? exitTracker.pausedSince(node.id) : node.since,
     exitCode: node.exitCode,
-    ended: endings.getExitReason(node.id),
+    ended: exitTracker.getExitReason(node.id),
     cut: isNodeDisconnected(node),
     addresses,
     services: observations?.services.get(node.node) ?? [],
@@ -218,9 +219,9 @@ function networkView(
  * Returns a warning for each node that was killed for lack of memory. These need only the engine's events, no
  * observers.
  */
-export function outOfMemoryWarnings(nodes: readonly FoundNode[], endings: NodeExitTracker): readonly Warning[] {
+export function outOfMemoryWarnings(nodes: readonly FoundNode[], exitTracker: NodeExitTracker): readonly Warning[] {
   return nodes
-    .filter((node) => node.state === 'stopped' && endings.getExitReason(node.id) === 'out of memory')
+    .filter((node) => node.state === 'stopped' && exitTracker.getExitReason(node.id) === 'out of memory')
     .map(({ node, memoryMiB }) => ({
       code: 'node/out-of-memory',
       message: `${node} was killed because it used up its ${memoryMiB} MiB of memory.`,
@@ -233,9 +234,13 @@ export function outOfMemoryWarnings(nodes: readonly FoundNode[], endings: NodeEx
  * Returns a warning for each running node in which a program was recently killed for lack of memory. The supervisor
  * restarts a server at once, so nothing else would show why it was gone.
  */
-function killedProgramWarnings(nodes: readonly FoundNode[], endings: NodeExitTracker, now: Millis): readonly Warning[] {
+function killedProgramWarnings(
+  nodes: readonly FoundNode[],
+  exitTracker: NodeExitTracker,
+  now: Millis,
+): readonly Warning[] {
   return nodes
-    .filter(({ id, state }) => state === 'running' && now - (endings.outOfMemoryAt(id) ?? -Infinity) < 60_000)
+    .filter(({ id, state }) => state === 'running' && now - (exitTracker.outOfMemoryAt(id) ?? -Infinity) < 60_000)
     .map(({ node, memoryMiB }) => ({
       code: 'node/out-of-memory',
       message: `A program on ${node} was killed within the last minute, because the node used up its ${memoryMiB} MiB of memory.`,

@@ -28,7 +28,7 @@ export interface LabWatcher {
   readonly onEnd: (error: WireError | null) => void;
   /** Whether it needs the processor and memory usage of the nodes. */
   readonly usage: boolean;
-  /** See `SettleOptions.once`. */
+  /** Set if the watcher only needs one view, so that the observers close at once when it leaves. */
   readonly once?: boolean;
   /** For a watcher that only needs one view: whether that view can be made now. */
   readonly awaits?: () => boolean;
@@ -126,6 +126,7 @@ export class LabWatch {
     return this.#observers?.product.awaitsWarnings?.() === true || this.#debouncer.waiting;
   }
 
+  /** Records that a run of this backend begins, or ends if `runId` is null. */
   setRun(runId: string | null, { isDeploy = false, removed = [] }: RunFacts = {}): void {
     this.#runId = runId;
     this.#hasExisted = true;
@@ -136,6 +137,7 @@ export class LabWatch {
     this.#changed();
   }
 
+  /** Takes the engine's latest listing of the lab's containers and networks. */
   setFound(found: FoundResources): void {
     this.#resources.update(found, { keepsLostNodes: this.#runId === null && this.watched });
     this.#hasExisted ||= !this.#resources.isEmpty;
@@ -144,11 +146,13 @@ export class LabWatch {
     this.#changed();
   }
 
+  /** Adds a watcher, and sends it the current view. Returns a function that removes the watcher. */
   add(watcher: LabWatcher): () => void {
     this.#watchers.add(watcher);
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     this.#observe();
+    // No view is sent while it is unknown whether a node is paused by a snapshot or by a fault.
     const view = this.#observers?.snapshot?.isKnown === false ? null : this.view();
     if (view !== null) watcher.onView(view);
     return () => {
@@ -184,6 +188,7 @@ export class LabWatch {
     });
     const view = this.#healed.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);
     const roles = networks.map(({ role }) => role);
+    // Only recipes with `upgrade` store their data in volumes, so that a missing container can be created again.
     const subnets = recipe?.upgrade === undefined ? null : deriveLabSubnets(found, roles);
     const completed = this.#postProcess(subnets === null ? view : withLostContainers(view, found, subnets));
     viewChannel.publish({ view: completed, found, observations } satisfies ViewSources);
@@ -228,6 +233,7 @@ export class LabWatch {
     return { ...observations, warnings, databases: this.#firstWrites.mark(withRoles, this.#runId !== null) };
   }
 
+  /** Opens the observers if necessary, and passes the current nodes to them. */
   #observe(): void {
     const { found, recipe } = this.#resources;
     if (found.nodes.length === 0) return;
@@ -257,7 +263,10 @@ export class LabWatch {
     if (this.watched || this.#observers !== null) this.#throttle.changed(this.#getViewDemand());
   }
 
-  /** How urgently the watchers need the next view, which decides how it is throttled. */
+  /**
+   * How urgently the watchers need the next view, which decides how it is throttled: `awaited` at once, `shown` at the
+   * usual rate, `unused` not yet.
+   */
   #getViewDemand(): ViewDemand {
     const watchers = [...this.#watchers];
     if (!this.watched || watchers.some(({ awaits }) => awaits === undefined)) return 'shown';
@@ -265,6 +274,7 @@ export class LabWatch {
     return this.settled ? 'shown' : 'unused';
   }
 
+  /** Builds a view, records it, and sends it to all watchers. */
   #push(): void {
     if (this.#observers?.snapshot?.isKnown === false) return;
     const observations = this.#observations();

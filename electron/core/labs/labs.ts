@@ -112,7 +112,9 @@ export class Labs {
     let last: LogicalNetwork | null = null;
     const onView = () => {
       const network = this.network(lab);
-      if (network !== null && network !== last) onValue((last = network));
+      if (network === null || network === last) return;
+      last = network;
+      onValue(network);
     };
     return this.#add(lab, { onView, onEnd, usage: false });
   }
@@ -135,7 +137,7 @@ export class Labs {
 
   /** Sends all events so far, then new ones in batches. Returns a function that unsubscribes. */
   watchEvents(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
-    // A cut is only recorded if the node was known before.
+    // The recorder only notices that a node was cut if it has seen the node before, so list the lab now.
     this.#inventory.include(lab);
     return this.#recorder.subscribe(lab, onEvents);
   }
@@ -194,7 +196,8 @@ export class Labs {
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
   setRun(lab: string, runId: string | null, facts?: RunFacts): void {
-    // The nodes that a run adds or removes are only stored for the next process if all labs are known.
+    // List all labs, because the engine only stores the nodes that a run adds or removes for the next process once all
+    // labs are known.
     void this.#inventory.ensureAllListed();
     this.#getWatch(lab).setRun(runId, facts);
     this.#listChanged();
@@ -229,10 +232,11 @@ export class Labs {
 
   #handleListing(lab: string, found: FoundResources): void {
     this.#recorder.found(lab, found);
-    const gone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
+    const isGone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
     const watch = this.#watches.get(lab);
-    if (!gone) (watch ?? this.#getWatch(lab)).setFound(found);
+    if (!isGone) (watch ?? this.#getWatch(lab)).setFound(found);
     else if (watch !== undefined && watch.runId === null) {
+      // During a run the watch stays open, because the run may be about to create the lab.
       this.#watches.delete(lab);
       watch.end(watch.hasExisted ? null : toWireError(createUnknownLabError(lab)));
       this.#recorder.forget(lab);

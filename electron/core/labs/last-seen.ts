@@ -7,7 +7,7 @@ import { isNodeDisconnected } from './lab-view.ts';
 /** The part of a lab's last observation that the list of labs shows. */
 export interface LastSeen {
   readonly state: LabState;
-  /** Missing if a node has changed since. The same goes for `warnings`. */
+  /** Missing if a node has changed since the observation. The same goes for `warnings`. */
   readonly databases?: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
   /** See `NodeView.outside`. */

@@ -14,8 +14,8 @@ import { noRole } from '../../../shared/model/members.ts';
 const joinGraceMs = 10_000;
 
 /**
- * Returns the members according to the product or, if it has no list, according to its databases. Null while neither
- * responds.
+ * Returns the members of the cluster. If the product has a list of members, that list decides. Otherwise the members
+ * are those of its databases. Null while the deciding source does not respond.
  */
 export function findMemberNodes(observations: Observations): ReadonlySet<string> | null {
   const { members = [], databases, clients = [], otherMembers = [], possibleMembers = [] } = observations;
@@ -61,12 +61,12 @@ export function nonMemberWarnings(
 ): readonly Warning[] {
   const members = findMemberNodes(observations);
   if (members === null || members.size === 0) return [];
-  const known = new Set([
+  const listedOrWarned = new Set([
     ...(observations.members ?? []).map(({ name }) => name),
     ...observations.warnings.flatMap(({ code, node }) => (isNonMemberCode(code) ? (node ?? []) : [])),
   ]);
   return nodes
-    .filter(({ node }) => !members.has(node) && !known.has(node))
+    .filter(({ node }) => !members.has(node) && !listedOrWarned.has(node))
     .filter(({ state, since, labels }) => {
       return state === 'running' && getAuxiliaryRole(labels) === null && now - (since ?? 0) >= joinGraceMs;
     })

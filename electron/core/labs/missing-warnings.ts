@@ -10,14 +10,16 @@ import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { HasPersisted } from '../observers/problem-debouncer.ts';
 
-/** How long a state must persist to get a warning. A supervisor restarts a server, and an election ends, in less. */
+/**
+ * How long a state must persist to get a warning. A supervisor's restart of a server, and an election, take less time.
+ */
 const debounceMs = 2000;
 
 const sizeCodes: readonly Warning['code'][] = ['lab/at-risk', 'database/even-voters'];
 
 /**
- * Adds generic warnings where the recipe gave none, so that every amber or red headline has a warning that names the
- * node, and says so if no repair is known.
+ * Adds generic warnings where the recipe gave none, so that every amber or red headline has a warning. If nothing
+ * offers a repair, the first warning says so.
  * @param actions the recipe's actions
  */
 export function withMissingWarnings(
@@ -37,15 +39,10 @@ export function withMissingWarnings(
   const faults = healthy ? warned.warnings : warned.warnings.filter(({ code }) => !sizeCodes.includes(code));
   const hasAdvice = faults.some(({ fix }) => fix !== undefined) || listRepairs(warned, actions).length > 0;
   const isTooSmall = healthy && cells.every(({ quorum }) => quorum.members.length < 3) && detail === '';
-  const advice = hasAdvice
-    ? {}
-    : {
-        fix: isTooSmall
-          ? 'More nodes would let it lose one.'
-          : healthy
-            ? 'No repair is known, but another node may help.'
-            : 'No repair is known.',
-      };
+  let fallbackFix = 'No repair is known.';
+  if (isTooSmall) fallbackFix = 'More nodes would let it lose one.';
+  else if (healthy) fallbackFix = 'No repair is known, but another node may help.';
+  const advice = hasAdvice ? {} : { fix: fallbackFix };
   if (faults.length > 0)
     return { ...warned, warnings: warned.warnings.map((one) => (one === faults[0] ? { ...one, ...advice } : one)) };
   if (!healthy && !hasPersisted('headline', debounceMs)) return warned;
@@ -54,15 +51,15 @@ export function withMissingWarnings(
 }
 
 /**
- * Returns warnings for stopped, paused or disconnected nodes that have none yet. They carry no remedy: the repairs
- * beside the headline bring these nodes back, since only they check for a second primary.
+ * Returns warnings for stopped, paused or disconnected nodes that have none yet. These warnings carry no remedy. The
+ * repairs beside the headline bring such nodes back, because only those repairs check for a second primary.
  */
 function unavailableNodeWarnings({ nodes, warnings }: LabView): readonly Warning[] {
-  const unnamed = nodes.filter(({ name }) => warnings.every(({ node }) => node !== name));
-  return describeUnavailableNodes(unnamed).map(({ nodes: [node = '', other], words }) => ({
+  const nodesWithoutWarning = nodes.filter(({ name }) => warnings.every(({ node }) => node !== name));
+  return describeUnavailableNodes(nodesWithoutWarning).map(({ nodes: [node = '', secondNode], words }) => ({
     code: 'node/away',
     message: `${words}.`,
-    ...(other === undefined ? { node } : {}),
+    ...(secondNode === undefined ? { node } : {}),
   }));
 }
 

@@ -18,6 +18,7 @@ export class NodeExitTracker {
   readonly #exitReasons = new Map<string, NodeExitReason>();
   readonly #paused = new Map<string, Millis>();
 
+  /** Takes note of one event of the engine. */
   record({ action, id, exitCode, at }: EngineEvent): void {
     if (action === 'oom') this.#outOfMemory.set(id, at);
     else if (action === 'kill') this.#killed.add(id);

@@ -3,12 +3,15 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { isAboutSetUp } from './lab-view.ts';
 
-/** The poll interval while there is such a run. No engine reports that a snapshot was removed. */
+/**
+ * The poll interval while a lab has an open run. Polling is needed because no engine event reports the end of such a
+ * run.
+ */
 const pollIntervalMs = 3000;
 
 /**
- * Tracks whether an observed lab has an unfinished trial or change that is not a run of this backend: one of another
- * process, or an interrupted one. It checks for a new one only when the nodes or links change.
+ * Tracks whether an observed lab has an open run: an unfinished trial or change that either belongs to another process,
+ * or was interrupted. While there is none, it only polls when the nodes or links change.
  */
 export class OpenRunWatch {
   /** The warning about that run, or null if there is none. Undefined until the initial poll has finished. */
@@ -43,14 +46,16 @@ export class OpenRunWatch {
   }
 
   /**
-   * Adds the warning to a view. An interrupted proof makes a lab incomplete, so it is not known to be complete before
-   * the initial poll.
+   * Adds the warning about the open run to a view. Before the initial poll, a complete lab is shown as `unknown`,
+   * because an interrupted proof would make it incomplete.
    */
   mark(view: LabView): LabView {
     const warning = this.#warning;
     if (warning === undefined) return view.state === 'complete' ? { ...view, state: 'unknown' } : view;
     if (warning === null) return view;
     if (warning.code === 'change/running') {
+      // Another process is changing the lab, which explains why its set-up is unfinished. A complete lab needs no
+      // warning.
       const others = view.warnings.filter((one) => !isAboutSetUp(one));
       return view.state === 'complete' ? view : { ...view, warnings: [warning, ...others] };
     }

@@ -39,7 +39,10 @@ export class PastViews {
     if (fingerprint === this.#lastFingerprint) return;
     this.#lastFingerprint = fingerprint;
     const text = JSON.stringify(view, (key, value: unknown) => (metricKeys.has(key) ? null : value));
-    while ((this.#views.at(-1)?.at ?? since) > since) this.#size -= this.#views.pop()?.text?.length ?? 0;
+    while ((this.#views.at(-1)?.at ?? since) > since) {
+      const superseded = this.#views.pop();
+      this.#size -= superseded?.text?.length ?? 0;
+    }
     this.#push({ at: since, text });
   }
 
@@ -51,9 +54,9 @@ export class PastViews {
 
   /** Returns the view that was valid at `moment`. @param now the end of the last view's validity */
   at(moment: Millis, now: Millis): PastView {
-    const next = this.#views.findIndex((stored) => stored.at > moment);
-    const stored = this.#views[(next === -1 ? this.#views.length : next) - 1];
-    const until = this.#views[next]?.at ?? now;
+    const nextIndex = this.#views.findIndex((stored) => stored.at > moment);
+    const stored = this.#views[(nextIndex === -1 ? this.#views.length : nextIndex) - 1];
+    const until = this.#views[nextIndex]?.at ?? now;
     if (stored === undefined) return { view: null, from: null, until };
     return { view: stored.text === null ? null : (JSON.parse(stored.text) as LabView), from: stored.at, until };
   }
@@ -61,6 +64,9 @@ export class PastViews {
   #push(stored: StoredView): void {
     this.#views.push(stored);
     this.#size += stored.text?.length ?? 0;
-    while (this.#size > this.limit && this.#views.length > 1) this.#size -= this.#views.shift()?.text?.length ?? 0;
+    while (this.#size > this.limit && this.#views.length > 1) {
+      const oldest = this.#views.shift();
+      this.#size -= oldest?.text?.length ?? 0;
+    }
   }
 }

@@ -6,13 +6,16 @@ import { tokenPattern } from '../../lib/secrets/is-secret.ts';
 import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
 
 /**
- * How long a quoted error stays after a newer one has arrived. `other`: if the newer one has a new wording. `repeated`:
- * if its wording was shown before.
+ * How long a quoted error is shown before a newer one may replace it. `other` applies if the newer error has a new
+ * wording, and `repeated` if its wording was shown before.
  */
 export const quoteHoldMs = { other: 30_000, repeated: 600_000 } as const;
 
 /** Longer errors are truncated. A logged statement can have thousands of characters. */
 const maxQuoteLength = 600;
+
+/** How many earlier wordings are remembered for one problem. */
+const maxEarlierWordings = 15;
 
 interface HeldQuote {
   readonly quote: Quote;
@@ -35,11 +38,12 @@ export class QuoteStabiliser {
   #held: ReadonlyMap<string, HeldQuote> = new Map();
 
   stabilise({ databases, warnings }: Problems, now: Millis): Problems {
-    const next = new Map<string, HeldQuote>();
+    const nowHeld = new Map<string, HeldQuote>();
+    // `problem` lists the values that identify a problem. If any of them changes, the new quote is shown at once.
     const stabiliseQuote = (problem: readonly unknown[], quote: Quote): Quote => {
       const key = JSON.stringify([problem, quote.node, quote.log?.file]);
-      const held = next.get(key) ?? chooseQuote(this.#held.get(key), quote, now);
-      next.set(key, held);
+      const held = nowHeld.get(key) ?? chooseQuote(this.#held.get(key), quote, now);
+      nowHeld.set(key, held);
       return held.quote;
     };
     const stabiliseReplica = (replica: Replica, database: string): Replica => {
@@ -85,7 +89,7 @@ export class QuoteStabiliser {
           : { ...warning, quote: stabiliseQuote([code, node, database, normaliseWording(message), fix], quote) };
       }),
     };
-    this.#held = next;
+    this.#held = nowHeld;
     return stabilised;
   }
 }
@@ -95,11 +99,15 @@ function chooseQuote(held: HeldQuote | undefined, quote: Quote, now: Millis): He
   const wording = normaliseWording(quote.text);
   const holdMs = held?.wordings.has(wording) === true ? quoteHoldMs.repeated : quoteHoldMs.other;
   if (held !== undefined && now - held.since < holdMs) return held;
-  const wordings = new Set([...[...(held?.wordings ?? [])].slice(-15), wording]);
+  const earlierWordings = [...(held?.wordings ?? [])].slice(-maxEarlierWordings);
+  const wordings = new Set([...earlierWordings, wording]);
   return { quote: { ...quote, text: sanitise(quote.text) }, since: now, wordings };
 }
 
-/** Normalises an error by replacing its numbers: times, process ids, ports and positions. */
+/**
+ * Normalises an error by replacing each decimal or hexadecimal number with `0`: times, process ids, ports and
+ * positions.
+ */
 const normaliseWording = (text: string): string =>
   text.replaceAll(/[\da-f]+/gi, (word) => (/\d/.test(word) ? '0' : word));
 

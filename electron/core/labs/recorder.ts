@@ -55,13 +55,15 @@ interface LabRecord {
   readonly listeners: Set<(events: readonly LabEvent[]) => void>;
   /** The events that have not been sent to the listeners yet. */
   fresh: LabEvent[];
+  /** Turns successive views into events. Null while the lab is not observed. */
   changes: ViewChanges | null;
   readonly past: PastViews;
   readonly networks: PastNetworks;
+  /** By node id: whether the node was disconnected in the last listing. */
   cut: ReadonlyMap<string, boolean>;
   /**
-   * The nodes that were running in the last view, each with the time of the engine's event if it has exited or was
-   * paused since.
+   * The nodes that were running in the last view. The value is null, or the time at which the node has since exited or
+   * was paused.
    */
   running: Map<string, Millis | null>;
 }
@@ -82,15 +84,16 @@ export class FlightRecorder {
 
   /** Sends all events so far, then new ones in batches. */
   subscribe(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
-    const record = this.#record(lab);
+    const record = this.#getOrCreateRecord(lab);
     this.#flush(record);
     record.listeners.add(onEvents);
     onEvents([...record.events]);
     return () => record.listeners.delete(onEvents);
   }
 
+  /** Records an event. Listeners get all events of one turn of the event loop in one batch. */
   add(lab: string, draft: Omit<LabEvent, 'timestamp'>, at = this.now()): void {
-    const record = this.#record(lab);
+    const record = this.#getOrCreateRecord(lab);
     const event = { timestamp: new Date(at).toISOString(), ...draft };
     record.events.push(event);
     if (record.events.length > maxRecordedEvents) record.events.shift();
@@ -100,7 +103,7 @@ export class FlightRecorder {
 
   /** Records that the observation of a lab starts or ends. */
   observing(lab: string, isObserving: boolean): void {
-    const record = this.#record(lab);
+    const record = this.#getOrCreateRecord(lab);
     if (isObserving === (record.changes !== null)) return;
     record.changes = isObserving ? new ViewChanges() : null;
     if (!isObserving) {
@@ -117,8 +120,9 @@ export class FlightRecorder {
     });
   }
 
+  /** Stores a view of an observed lab, and records what has changed since the last one as events. */
   view(view: LabView, network: LogicalNetwork | null = null): void {
-    const record = this.#record(view.name);
+    const record = this.#getOrCreateRecord(view.name);
     if (record.changes === null) return;
     const since = getValidFrom(view, record.running);
     const running = view.nodes.filter(({ state }) => state === 'running');
@@ -141,18 +145,20 @@ export class FlightRecorder {
   }
 
   engineEvent(event: EngineEvent): void {
-    // `found` records these as `cut` and `restore`.
+    // `found` records connects and disconnects, as `restore` and `cut`.
     if (event.kind !== 'node' || event.action === 'connect' || event.action === 'disconnect') return;
     const attributes: Record<string, string> = event.exitCode === null ? {} : { exitCode: String(event.exitCode) };
     const { action, id, name } = event;
     this.add(event.lab, { type: 'node', action, actor_id: id, actor_name: name, attributes }, event.at);
-    const { running } = this.#record(event.lab);
+    const { running } = this.#getOrCreateRecord(event.lab);
     if ((action === 'die' || action === 'pause') && running.has(name)) running.set(name, event.at);
   }
 
+  /** Records which nodes were disconnected or reconnected since the engine's last listing. */
   found(lab: string, found: FoundResources): void {
-    const record = this.#record(lab);
-    // The networks of a new node are connected one after the other. That is not a restore.
+    const record = this.#getOrCreateRecord(lab);
+    // Ignore nodes that were never started: their networks are connected one after the other, which would look like a
+    // reconnect.
     const startedNodes = found.nodes.filter((node) => node.state !== 'created');
     const cut = new Map(startedNodes.map((node) => [node.id, isNodeDisconnected(node)]));
     for (const node of startedNodes) {
@@ -174,7 +180,7 @@ export class FlightRecorder {
     else record.changes = null;
   }
 
-  #record(lab: string): LabRecord {
+  #getOrCreateRecord(lab: string): LabRecord {
     const known = this.#records.get(lab);
     if (known !== undefined) return known;
     const record: LabRecord = {
@@ -204,8 +210,8 @@ export class FlightRecorder {
  * backdated to that event: the past must not show the node as running in between.
  */
 function getValidFrom({ at, nodes }: LabView, running: LabRecord['running']): Millis {
-  const halted = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));
-  return Math.min(at, ...halted.filter((time) => at - time <= maxEventDelayMs));
+  const haltTimes = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));
+  return Math.min(at, ...haltTimes.filter((time) => at - time <= maxEventDelayMs));
 }
 
 function countRows(network: LogicalNetwork | null): number {

@@ -59,10 +59,9 @@ export class SnapshotMask {
    */
   mark(view: LabView, isSettled: boolean): LabView {
     const before = this.#before;
-    if (
-      this.#snapshot === null &&
-      (view.at - this.#endedAt > timesMs.recover || (isSettled && hasRecovered(before, view)))
-    ) {
+    const isRecoveryOver = () => view.at - this.#endedAt > timesMs.recover || (isSettled && hasRecovered(before, view));
+    if (this.#snapshot === null && isRecoveryOver()) {
+      // Stop masking, and remember this view for the next snapshot.
       this.#endedAt = 0;
       if (this.isKnown && isSettled) this.#before = view;
       return view;
@@ -95,9 +94,9 @@ export class SnapshotMask {
       onTaking('end', before);
       this.#endedAt = now();
     }
-    const next = this.#snapshot === null ? onChange : () => void this.#poll();
-    if (before !== null || this.#snapshot !== null)
-      this.#timer = setTimeout(next, this.#snapshot === null ? timesMs.recover + 1 : timesMs.poll).unref();
+    // During the snapshot, poll again. After it, request a view for when the recovery time is over.
+    if (this.#snapshot !== null) this.#timer = setTimeout(() => void this.#poll(), timesMs.poll).unref();
+    else if (before !== null) this.#timer = setTimeout(onChange, timesMs.recover + 1).unref();
     onChange();
   }
 }

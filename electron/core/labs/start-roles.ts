@@ -7,15 +7,18 @@ export type ReadRoles = (id: string) => Promise<readonly string[] | null>;
 interface Reading {
   /** The node's id, state and start time when its files were read. */
   readonly nodeKey: string;
-  /** The result. Undefined until the files have been read. */
+  /**
+   * The ids of the databases in which the node would start as the primary. Null if its files cannot be read, and
+   * undefined until they have been read.
+   */
   leading?: readonly string[] | null;
 }
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
 
 /**
- * Determines from the files of servers that are down in which role they would start. Observers only know that for
- * servers that they saw running.
+ * For servers that are down, reads their files to determine in which role they would start. Observers only know the
+ * role of a server that they saw running.
  */
 export class StartRoles {
   readonly #readings = new Map<string, Reading>();
@@ -35,11 +38,12 @@ export class StartRoles {
    * the last call.
    */
   mark(databases: readonly DatabaseView[], nodes: readonly FoundNode[]): readonly DatabaseView[] {
-    const names = databases.flatMap(({ replicas }) => replicas.filter(isDown).map(({ node }) => node));
-    const down = nodes.filter(({ node, state }) => names.includes(node) && state !== 'created');
-    for (const name of this.#readings.keys()) if (!down.some(({ node }) => node === name)) this.#readings.delete(name);
-    for (const node of down) this.#startReading(node);
-    if (down.length === 0) return databases;
+    const downNames = databases.flatMap(({ replicas }) => replicas.filter(isDown).map(({ node }) => node));
+    const downNodes = nodes.filter(({ node, state }) => downNames.includes(node) && state !== 'created');
+    for (const name of this.#readings.keys())
+      if (!downNodes.some(({ node }) => node === name)) this.#readings.delete(name);
+    for (const node of downNodes) this.#startReading(node);
+    if (downNodes.length === 0) return databases;
     return databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((replica) => {

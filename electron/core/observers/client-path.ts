@@ -30,8 +30,8 @@ export interface PathOptions {
   /** The nodes on which clients can run now, the preferred one first. */
   readonly clients: () => readonly string[];
   /**
-   * The node whose client tries again if the only client is refused. A refusal shows that the network works, so this
-   * can be the server's own node.
+   * The node of a second client, which repeats the attempt if there is only one client and the server refuses it. A
+   * refusal shows that the network works, so this can be the server's own node.
    */
   readonly witness?: string | undefined;
   /** Tries to connect from a node. @throws LabError if that fails */
@@ -83,16 +83,14 @@ export class ClientPath {
     this.#isChecking = false;
     if (this.#closed) return;
     const before = this.#summary();
-    const hasWorked = this.#failingSince === null;
+    const wasWorking = this.#failingSince === null;
     this.#failingSince = latest === null || latest.error === null ? null : (this.#failingSince ?? startedAt);
     if (this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.confirm) this.result = latest;
-    const delayMs = this.isPending
-      ? pathTimesMs.secondClient
-      : this.#failingSince !== null
-        ? pathTimesMs.failing
-        : pathTimesMs[pace];
+    const settledIntervalMs = this.#failingSince === null ? pathTimesMs[pace] : pathTimesMs.failing;
+    // While the result is pending, check again after the shortest delay.
+    const delayMs = this.isPending ? pathTimesMs.secondClient : settledIntervalMs;
     this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
-    if (hasWorked && this.#failingSince !== null) onDoubt?.();
+    if (wasWorking && this.#failingSince !== null) onDoubt?.();
     if (this.#summary() !== before) onChange();
   }
 
@@ -111,14 +109,14 @@ export class ClientPath {
       (a, b) => Number(b === lastWorkingClient) - Number(a === lastWorkingClient),
     );
     if (firstClient === undefined) return null;
-    const first = this.#tryFrom(firstClient);
-    if (secondClient === undefined) return this.#confirmRefusal(await first);
-    const early = await withFallback(first, pathTimesMs.secondClient, null, { ref: false });
-    if (early?.error === null || this.#closed) return early;
-    const second = this.#tryFrom(secondClient);
-    const sooner = await Promise.race([first, second]);
-    if (sooner.error === null) return sooner;
-    const both = await Promise.all([first, second]);
+    const firstAttempt = this.#tryFrom(firstClient);
+    if (secondClient === undefined) return this.#confirmRefusal(await firstAttempt);
+    const earlyResult = await withFallback(firstAttempt, pathTimesMs.secondClient, null, { ref: false });
+    if (earlyResult?.error === null || this.#closed) return earlyResult;
+    const secondAttempt = this.#tryFrom(secondClient);
+    const fasterResult = await Promise.race([firstAttempt, secondAttempt]);
+    if (fasterResult.error === null) return fasterResult;
+    const both = await Promise.all([firstAttempt, secondAttempt]);
     return both.find(({ error }) => error === null) ?? both[0];
   }
 

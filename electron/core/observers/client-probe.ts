@@ -23,9 +23,9 @@ export interface ClientTarget {
   readonly address: string;
   /** True if the server currently accepts writes. */
   readonly writes: boolean;
-  /** If set, only these clients are configured with this address instead of the usual one. */
+  /** Set if this is not the server's usual address: the nodes whose clients are configured with it. */
   readonly only?: readonly string[];
-  /** If set, only this node's client is tried, to test its own login; see {@link ClientProbe.hasOwnLogin}. */
+  /** Set if this target tests one client's own login: the node of that client. See {@link ClientProbe.hasOwnLogin}. */
   readonly own?: string;
 }
 
@@ -67,8 +67,9 @@ export interface ClientProbe {
   /** Set if the probe of another database already tries each of these logins. */
   readonly sharesLogins?: boolean;
   /**
-   * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server accepts
-   * writes, tries one without committing it. A successful attempt must leave nothing in data, indexes or logs.
+   * Opens a new connection, since an old connection outlives a changed password, rule or certificate. If the server
+   * accepts writes, also tries a write without committing it. A successful attempt must leave nothing in data, indexes
+   * or logs.
    * @throws LabError 'source/unreadable' with the server's own message if it refuses, 'source/silent' if it is not
    *   reached
    */
@@ -100,14 +101,17 @@ interface ProbedPath {
   readonly path: ClientPath;
 }
 
-/** Maintains one {@link ClientPath} for each target, and turns their results into warnings and outages. */
+/**
+ * Maintains one {@link ClientPath} (a periodic connection check) for each target, and turns the results into warnings
+ * and outages. A target is shared by several clients, unless it tests the login of a single one.
+ */
 class ClientPaths implements ObserverPart {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
   #targets: ReadonlyMap<string, ClientTarget> = new Map();
   #nodes: readonly WatchedNode[] = [];
   #replicaNodes: readonly string[] = [];
   #replicas: readonly Replica[] = [];
-  #hasWorked = false;
+  #hasEverWorked = false;
   #closed = false;
 
   constructor(
@@ -128,6 +132,7 @@ class ClientPaths implements ObserverPart {
     for (const path of this.#paths.values()) path.close();
   }
 
+  /** Updates the set of paths for a database, and adds their latest results to it. */
   annotate(database: DatabaseView): ProbedDatabase {
     this.#replicas = database.replicas;
     this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
@@ -146,7 +151,7 @@ class ClientPaths implements ObserverPart {
       .toSorted((a, b) => Number(b.target.writes) - Number(a.target.writes));
     const writer = writers.find(({ path }) => path.result === null || path.result.error === null) ?? writers[0];
     const result = writer?.path.result ?? null;
-    this.#hasWorked ||= result?.error === null;
+    this.#hasEverWorked ||= result?.error === null;
     // A server only counts as refusing clients if attempts fail at each of its addresses.
     const findServerFailure = (node: string | undefined) =>
       sharedPaths.every(({ target, path }) => target.node !== node || (path.result?.error ?? null) !== null)
@@ -166,7 +171,7 @@ class ClientPaths implements ObserverPart {
           : { clientCheck: { from: result.from, address: writer.target.address, works: result.error === null } }),
         ...(writerFailure === undefined || database.outage !== undefined
           ? {}
-          : { outage: { why: describeFailure(writerFailure), ...(this.#hasWorked ? {} : { initial: true }) } }),
+          : { outage: { why: describeFailure(writerFailure), ...(this.#hasEverWorked ? {} : { initial: true }) } }),
       },
       warnings: [...failures, ...loginFailures].map((failure) => this.#buildWarning(database, failure)),
     };
@@ -196,17 +201,17 @@ class ClientPaths implements ObserverPart {
    */
   #expandTarget(usual: ClientTarget): readonly ClientTarget[] {
     const possibleClients = this.#listPossibleClients(usual.node);
-    const others = [...new Set(possibleClients.flatMap((from) => this.#getConfiguredAddress(from, usual) ?? []))].map(
-      (address) => ({
-        ...usual,
-        address,
-        only: possibleClients.filter((from) => this.#getConfiguredAddress(from, usual) === address),
-      }),
-    );
+    const configuredTargets = [
+      ...new Set(possibleClients.flatMap((from) => this.#getConfiguredAddress(from, usual) ?? [])),
+    ].map((address) => ({
+      ...usual,
+      address,
+      only: possibleClients.filter((from) => this.#getConfiguredAddress(from, usual) === address),
+    }));
     const { hasOwnLogin = false, sharesLogins = false } = this.probe;
     const loginTargets =
       usual.writes && hasOwnLogin && !sharesLogins ? possibleClients.map((own) => ({ ...usual, own })) : [];
-    return [...(this.#listTargetClients(usual).length > 0 ? [usual] : []), ...others, ...loginTargets];
+    return [...(this.#listTargetClients(usual).length > 0 ? [usual] : []), ...configuredTargets, ...loginTargets];
   }
 
   #getConfiguredAddress(from: string, target: ClientTarget): string | undefined {
@@ -228,7 +233,7 @@ class ClientPaths implements ObserverPart {
   #updatePaths(targets: readonly ClientTarget[]): readonly ProbedPath[] {
     const entries = targets.map((target) => {
       const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
-      // At first, the server's own node may be the only one that has responded.
+      // `isLocal` is true while only the server's own node can run a client, e.g. because no other has responded yet.
       const isLocal = this.#listPreferredClients(target.node).includes(target.node);
       // The key leaves out which clients use a wrong address: repairing one must not reset the result for the others.
       const identity = { ...target, only: target.only !== undefined };
@@ -236,9 +241,9 @@ class ClientPaths implements ObserverPart {
       return { key, target, path: this.#paths.get(key) ?? this.#open(key, target) };
     });
     this.#targets = new Map(entries.map(({ key, target }) => [key, target]));
-    const next = new Map(entries.map(({ key, path }) => [key, path]));
-    for (const [key, path] of this.#paths) if (!next.has(key)) path.close();
-    this.#paths = next;
+    const currentPaths = new Map(entries.map(({ key, path }) => [key, path]));
+    for (const [key, path] of this.#paths) if (!currentPaths.has(key)) path.close();
+    this.#paths = currentPaths;
     return entries;
   }
 
@@ -288,7 +293,8 @@ class ClientPaths implements ObserverPart {
   #buildWarning({ id, title, traits }: DatabaseView, failure: ClientFailure): Warning {
     const { node, address, writes, error, quote } = failure;
     const isRefusal = error.code === 'source/unreadable';
-    const verb = isRefusal && (writes || traits.forwardsWrites === true) ? 'write to' : isRefusal ? 'use' : 'reach';
+    const refusedVerb = writes || traits.forwardsWrites === true ? 'write to' : 'use';
+    const verb = isRefusal ? refusedVerb : 'reach';
     return {
       code: isRefusal ? 'client/refused' : 'client/unreachable',
       message: `A client on ${quote.node} cannot ${verb} ${title} on ${node} (${address}).`,
@@ -296,7 +302,7 @@ class ClientPaths implements ObserverPart {
       database: id,
       quote,
       ...this.probe.explain(failure),
-      ...(this.#hasWorked ? {} : { unfinished: true }),
+      ...(this.#hasEverWorked ? {} : { unfinished: true }),
     };
   }
 }

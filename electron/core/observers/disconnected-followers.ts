@@ -12,16 +12,18 @@ export function withDisconnectedFollowers(
 ): DatabaseView {
   const { leader, voting, needed } = getQuorum(database);
   const followers = database.replicas.filter(({ node }) => node !== leader && voting.includes(node));
-  const [pair] = followers.flatMap((a) =>
+  const [examplePair] = followers.flatMap((a) =>
     followers.filter((b) => areDisconnected(a, b)).map((b) => `${a.node} and ${b.node}`),
   );
-  if (leader === null || pair === undefined) return database;
-  const fails = `${pair} cannot reach each other, so they could not elect a leader of ${database.short}`;
+  if (leader === null || examplePair === undefined) return database;
+  const fails = `${examplePair} cannot reach each other, so they could not elect a leader of ${database.short}`;
   const names = followers.map(({ node }) => node);
-  const predictions = Array.from({ length: Math.max(0, followers.length - needed + 1) }, (_, size) =>
+  // Losing more followers than this breaks the quorum anyway, which needs no prediction.
+  const maxLostFollowers = followers.length - needed;
+  const lostSets = Array.from({ length: Math.max(0, maxLostFollowers + 1) }, (_, size) =>
     listNodeCombinations(names, size),
-  )
-    .flat()
+  ).flat();
+  const predictions = lostSets
     .filter((lost) => {
       const survivors = followers.filter(({ node }) => !lost.includes(node));
       return survivors.every(

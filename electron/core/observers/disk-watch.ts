@@ -30,8 +30,8 @@ export function watchDisks(lab: ObservedLab): (observations: Observations) => Ob
 }
 
 /**
- * Adds injected disk faults to the observations. No probe commits a write, so none notices a disk that would fail the
- * next one. A leader on such a disk is marked as an outage, and any other server as impaired.
+ * Adds injected disk faults to the observations. Probes never commit a write, so they cannot notice that a disk is full
+ * or failing. A leader on such a disk is marked as an outage, and any other server as impaired.
  */
 export function withDiskFaults(
   lab: string,
@@ -46,10 +46,12 @@ export function withDiskFaults(
     const why = database.replicas.flatMap(({ node, answers, leads }) =>
       answers && leads === true ? (describeFailingDisk(node) ?? []) : [],
     )[0];
-    const { clientCheck, ...unchecked } = database;
+    const { clientCheck, ...withoutClientCheck } = database;
+    // A successful client check is dropped, since it would contradict the outage. An outage or impairment that was
+    // observed wins over the one that is added here.
     return {
       ...(why === undefined ? {} : { outage: { why, partly: true } }),
-      ...(why !== undefined && clientCheck?.works === true ? unchecked : database),
+      ...(why !== undefined && clientCheck?.works === true ? withoutClientCheck : database),
       replicas: database.replicas.map((one) => {
         if (one.answers && one.leads === true) return { ...one, status: describeFailingDisk(one.node) ?? one.status };
         const message = one.answers && one.leads !== true && one.kind !== 'none' ? describeFailingDisk(one.node) : null;

@@ -36,7 +36,7 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
   return (context) => {
     const sockets = new LabSockets(context.engine);
     const cycle = new LifeCycle(context, sockets, open);
-    const additions = [
+    const decorators = [
       ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(cycle)] : []),
       ...(probesPeers ? [probePeers(cycle)] : []),
     ];
@@ -46,7 +46,7 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
         cycle.follow(nodes);
         sockets.retainOnly(nodes);
       },
-      current: () => additions.reduce((observations, add) => add(observations), cycle.current()),
+      current: () => decorators.reduce((observations, add) => add(observations), cycle.current()),
       settled: () => cycle.settled,
       awaitsWarnings: () => cycle.waiting,
       close: () => {
@@ -57,7 +57,10 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
   };
 }
 
-/** Runs one watch and its parts: passes node changes to them, reports their changes, and closes them. */
+/**
+ * Runs one watch and its parts (helpers such as sources and probes): passes node changes to them, reports their
+ * changes, and closes them. `ObservedLab` documents the methods that they call.
+ */
 class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
   readonly engine: NodeAccess;
@@ -70,7 +73,7 @@ class LifeCycle implements ObservedLab {
   #isMuted = true;
   #closed = false;
   #settledAt: Millis | null = null;
-  #stopConfirm: (() => void) | null = null;
+  #cancelDelayedView: (() => void) | null = null;
 
   constructor(
     private readonly context: ObserveContext,
@@ -93,16 +96,17 @@ class LifeCycle implements ObservedLab {
   readonly sockets = (id: string): NodeSockets => this.shared.getForNode(id);
 
   readonly changed = (): void => {
-    this.#stopConfirm?.();
-    this.#stopConfirm = null;
+    this.#cancelDelayedView?.();
+    this.#cancelDelayedView = null;
     if (this.#isMuted || this.#closed) return;
     for (const part of this.#parts) part.react?.();
     if (this.#settledAt === null && this.settled) this.#settledAt = this.now();
     this.context.onChange();
   };
 
+  /** Reports a response that changed nothing. The new view is delayed, unless a real change comes first. */
   readonly confirmed = (): void => {
-    if (!this.#closed) this.#stopConfirm ??= nodeTimers.after(confirmDelayMs, this.changed);
+    if (!this.#closed) this.#cancelDelayedView ??= nodeTimers.after(confirmDelayMs, this.changed);
   };
 
   add<P extends ObserverPart>(part: P): P {
@@ -130,6 +134,7 @@ class LifeCycle implements ObservedLab {
     return sources;
   }
 
+  /** Runs another watch on some of the nodes, and returns a function that gets its observations. */
   nest(open: OpenWatch, includes: NodeFilter = () => true): () => Observations {
     const inner = new LifeCycle({ ...this.context, onChange: this.changed }, this.shared, open);
     this.add({
@@ -169,7 +174,7 @@ class LifeCycle implements ObservedLab {
 
   close(): void {
     this.#closed = true;
-    this.#stopConfirm?.();
+    this.#cancelDelayedView?.();
     for (const part of this.#parts) part.close?.();
   }
 }

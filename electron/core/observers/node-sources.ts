@@ -35,7 +35,7 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
    * The nodes that have been running since observation began. Only for these can a missing response mean that the
    * initial poll is still pending.
    */
-  #runningAtFirst: Set<string> | null = null;
+  #runningSinceStart: Set<string> | null = null;
   #nodes: readonly WatchedNode[] = [];
 
   constructor(private readonly make: (node: WatchedNode) => S) {}
@@ -57,7 +57,7 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
   /** Opens and closes sources to match these nodes. The source of a stopped node keeps its last known values. */
   set(nodes: readonly WatchedNode[]): void {
     this.#nodes = nodes;
-    this.#runningAtFirst ??= new Set(nodes.filter((node) => node.state === 'running').map((node) => node.name));
+    this.#runningSinceStart ??= new Set(nodes.filter((node) => node.state === 'running').map((node) => node.name));
     for (const [name, { source }] of this.#entries)
       if (!nodes.some((node) => node.name === name)) {
         source.close();
@@ -73,19 +73,19 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
       if (entry !== undefined && (!isUp || restarted)) {
         entry.source.close();
         entry.isClosed = true;
-        this.#runningAtFirst.delete(node.name);
+        this.#runningSinceStart.delete(node.name);
       }
       // A late response of the engine can list a running node as stopped, so a closed source is reopened even without a
       // restart.
-      if (isUp && entry?.isClosed !== false)
-        this.#entries.set(node.name, { node, source: this.make(node), isClosed: false });
+      const hasOpenSource = entry !== undefined && !entry.isClosed;
+      if (isUp && !hasOpenSource) this.#entries.set(node.name, { node, source: this.make(node), isClosed: false });
     }
   }
 
   /** Whether a node's initial poll is still pending, so that it is too early to call the node unresponsive. */
   asking(node: string): boolean {
     const state = this.#nodes.find((one) => one.name === node)?.state;
-    return state === 'running' && this.#runningAtFirst?.has(node) === true && this.of(node)?.asking === true;
+    return state === 'running' && this.#runningSinceStart?.has(node) === true && this.of(node)?.asking === true;
   }
 
   close(): void {

@@ -12,7 +12,9 @@ export type ProductView = Omit<Observations, 'services' | 'answers' | 'warnings'
 export interface PolledProduct<Report> extends NodePoll<Report> {
   /** Name of the daemon that is polled. It is shown on each node that responds. */
   readonly service: string;
+  /** Derives the observations from the latest poll of each node. */
   view(nodes: readonly NodePollResult<Report>[], lab: ObservedLab): ProductView;
+  /** Returns the product's warnings. `hasPersisted` debounces a problem, so that a brief one causes no warning. */
   warnings?(view: ProductView, hasPersisted: HasPersisted, lab: ObservedLab): readonly Warning[];
 }
 

@@ -25,11 +25,12 @@ export interface ObserverPart {
   close?(): void;
 }
 
-/** The product-specific part of an observer, which turns what its sources have read into observations. */
+/** A watch: the product-specific part of an observer, which turns what its sources have read into observations. */
 export interface ProductWatch extends ObserverPart {
   /**
    * Returns the current observations.
-   * @param hasPersisted debounces problems that only count if they persist. One that is not reported in a call is over.
+   * @param hasPersisted debounces problems that only count if they persist. A problem that is not passed to it during a
+   *   call counts as over.
    */
   current(hasPersisted: HasPersisted): Observations;
 }
@@ -63,8 +64,8 @@ export interface ObservedLab {
   readonly engine: NodeAccess;
   readonly nodes: LabNodes;
   /**
-   * The known link faults. The verdict applies them to databases anyway (`markLinks`), so a watch only needs them for
-   * other things, and for its own decisions.
+   * The known link faults. The verdict already applies them to databases (`markLinks`), so a watch only needs them for
+   * anything else, such as tunnels.
    */
   readonly links: KnownLinks;
   readonly now: () => Millis;
@@ -87,8 +88,8 @@ export interface ObservedLab {
   /** Includes a part in the life cycle. Parts are called in the order in which they were added, the watch last. */
   add<P extends ObserverPart>(part: P): P;
   /**
-   * Maintains one source on each node, or on those that `includes` accepts. Each is opened when its node starts and
-   * frozen while it is paused, and the observer is not settled before its first result.
+   * Maintains one source on each node, or on the nodes that `includes` accepts. A source is opened when its node
+   * starts, and frozen while its node is paused. The observer is not settled until every source has a first result.
    */
   sources<S extends ObserverSource>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
   /**

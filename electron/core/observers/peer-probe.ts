@@ -44,6 +44,7 @@ const handshakeCheck: PeerCheck = {
   isCheap: true,
   findBlockage: async ({ address }, sockets) => {
     const seconds = Math.ceil(handshakeTimeoutSeconds * sockets.timeoutFactor);
+    // The `knock:` request makes the node try a handshake. The output is the error, and is empty on success.
     const output = await readNodeFile(sockets, `knock:${address} ${seconds}`, (seconds + 3) * 1000).catch(
       ignoreUnresponsive,
     );
@@ -66,6 +67,7 @@ export function probePeers(
   return (observations) => probe.annotate(observations);
 }
 
+/** Keeps one `ClientPath` (a periodic connection check) for each route, and reports the blocked routes. */
 class PeerProbe implements ObserverPart {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
   #closed = false;
@@ -89,8 +91,8 @@ class PeerProbe implements ObserverPart {
       this.#closed ? [] : observations.databases.flatMap((one) => this.#listRoutes(one)),
     );
     if (blocked.length === 0) return observations;
-    // One blocked direction is enough: a server that has a dead connection beside a good one can send its vote into
-    // either.
+    // One blocked direction is enough to break an election: a server with one dead and one good connection to a peer
+    // can send its vote over either.
     const databases = observations.databases.map((one) =>
       withDisconnectedFollowers(one, (a, b) =>
         blocked.some(
@@ -128,23 +130,24 @@ class PeerProbe implements ObserverPart {
       if (port === undefined || host === null) return [];
       return followers.flatMap(({ node: from }) => {
         const { loss, roundTripMs } = links.between(from, to, { port });
-        return from === to || loss + roundTripMs > 0 ? [] : { database, from, to, address: `${host}:${port}` };
+        const hasLinkFault = loss + roundTripMs > 0;
+        return from === to || hasLinkFault ? [] : { database, from, to, address: `${host}:${port}` };
       });
     });
   }
 
   /** Tests exactly these routes from now on. @returns those that are blocked */
   #updatePaths(routes: readonly PeerRoute[]): readonly (PeerRoute & { readonly why: string })[] {
-    const next = new Map<string, ClientPath>();
+    const currentPaths = new Map<string, ClientPath>();
     const blocked = routes.flatMap((route) => {
       const key = `${route.database.id} ${route.from} ${route.address}`;
       const path = this.#paths.get(key) ?? this.#open(route);
-      next.set(key, path);
+      currentPaths.set(key, path);
       const why = path.result?.error?.message;
       return why === undefined ? [] : { ...route, why };
     });
-    for (const [key, path] of this.#paths) if (!next.has(key)) path.close();
-    this.#paths = next;
+    for (const [key, path] of this.#paths) if (!currentPaths.has(key)) path.close();
+    this.#paths = currentPaths;
     return blocked;
   }
 

@@ -16,7 +16,7 @@ export abstract class PolledSource {
   #closed = false;
   #lastAnswerAt: Millis | null = null;
   #stopTimer: () => void = () => {};
-  #reported: string | null = null;
+  #lastResultJson: string | null = null;
   readonly #openedAt: Millis;
 
   constructor(private readonly now: () => Millis) {
@@ -53,7 +53,7 @@ export abstract class PolledSource {
     if (frozen) {
       this.#answers = false;
       // Views show the server as unresponsive from here on, so the next result is a change in any case.
-      this.#reported = null;
+      this.#lastResultJson = null;
     } else void this.poll();
   }
 
@@ -97,9 +97,9 @@ export abstract class PolledSource {
 
   /** Whether these values differ from those of the last call, compared as JSON. */
   protected hasResultChanged(...values: readonly unknown[]): boolean {
-    const before = this.#reported;
-    this.#reported = JSON.stringify(values);
-    return this.#reported !== before;
+    const before = this.#lastResultJson;
+    this.#lastResultJson = JSON.stringify(values);
+    return this.#lastResultJson !== before;
   }
 
   /** Records that the server has responded. */

@@ -4,6 +4,7 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 /** Records that the problem `key` exists now. @returns whether it has persisted for at least `durationMs` */
 export type HasPersisted = (key: string, durationMs: number) => boolean;
 
+/** Options for one round, which is one pass over all current problems. */
 export interface RoundOptions {
   /**
    * True if all data that the problems depend on has arrived. Problems in the first such round count as persistent at
@@ -28,8 +29,8 @@ export class ProblemDebouncer {
   }
 
   /**
-   * Runs `check`, which reports all current problems through its argument. A problem that it does not report is
-   * forgotten.
+   * Runs one round: calls `check`, which reports all current problems through its argument. A problem that `check` does
+   * not report is forgotten.
    */
   round<T>(now: Millis, check: (hasPersisted: HasPersisted) => T, { isComplete = false }: RoundOptions = {}): T {
     const skipsDebounce = isComplete && !this.#wasComplete;

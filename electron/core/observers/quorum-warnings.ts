@@ -64,6 +64,7 @@ function describeVoterRepair(node: string, { replicas }: DatabaseView): string |
   if (replica.kind === 'frozen') return `Resume ${node}`;
   if (replica.kind === 'gone') return `Start ${node}`;
   if (!replica.answers) return `Restart ${node}`;
+  // A voter that responds and lists its peers, but is not counted, is not connected to the majority.
   const isDisconnected = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
   return isDisconnected ? `Reconnect ${node} to the others` : null;
 }

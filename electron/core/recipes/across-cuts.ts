@@ -33,13 +33,15 @@ export const createCutLinkError = (lab: string, message: string, alternative = '
 export function findUnreachableQuorum(view: LabView | null, node: string): DatabaseView | undefined {
   return view?.databases.filter(hasVotes).find((database) => {
     const replica = findReplica(database, node);
-    if (replica?.cutFrom?.some((other) => findReplica(database, other)?.answers === true) !== true) return false;
+    const responds = (other: string) => findReplica(database, other)?.answers === true;
+    // Only a cut towards a responding server takes anything away from this node.
+    if (replica?.cutFrom?.some(responds) !== true) return false;
     const { state, leader, members, voting } = getTally(database);
-    if (state === 'lost') return database.withoutQuorum === undefined;
-    return (
-      (leader !== null && isCutFrom(replica, leader)) ||
-      (replica.answers && members.includes(node) && !voting.includes(node))
-    );
+    const worksWithoutQuorum = database.withoutQuorum !== undefined;
+    if (state === 'lost') return !worksWithoutQuorum;
+    const isCutFromLeader = leader !== null && isCutFrom(replica, leader);
+    const hasLostVote = replica.answers && members.includes(node) && !voting.includes(node);
+    return isCutFromLeader || hasLostVote;
   });
 }
 
@@ -49,7 +51,10 @@ export function findUnreachableQuorum(view: LabView | null, node: string): Datab
  */
 export function sortByConnectivity(view: LabView | null, nodes: readonly string[]): readonly string[] {
   const isCut = (node: string) => view?.databases.some((one) => findReplica(one, node)?.cutFrom !== undefined) === true;
-  const rank = (node: string) => (!isCut(node) ? 0 : findUnreachableQuorum(view, node) === undefined ? 1 : 2);
+  const rank = (node: string) => {
+    if (!isCut(node)) return 0;
+    return findUnreachableQuorum(view, node) === undefined ? 1 : 2;
+  };
   return nodes.toSorted((a, b) => rank(a) - rank(b));
 }
 
@@ -65,16 +70,17 @@ export function refuseCutSource(lab: string, database: DatabaseView | undefined,
  */
 export function refuseIsolatedCandidate(lab: string, database: DatabaseView | undefined, node: string): void {
   if (database === undefined || !isCutOffAlone(database, node)) return;
-  const anyway = quoteRemedy(lab, { do: 'action', action: 'promote', node, settings: { others: false } });
+  const splitBrainCommand = quoteRemedy(lab, { do: 'action', action: 'promote', node, settings: { others: false } });
   throw createCutLinkError(
     lab,
     `${node} is cut off, so no other server could follow it`,
-    `To cause split brain: ${anyway}`,
+    `To cause split brain: ${splitBrainCommand}`,
   );
 }
 
 /**
- * Returns a step that only reports, before a promotion begins, which servers it cannot reach and so leaves unchanged.
+ * Returns a step that changes nothing. Before `node` is promoted, the step reports which servers are beyond a cut and
+ * so keep their roles.
  * @param unreachable the nodes on the other side of the cut
  * @param active the unreachable nodes that accept writes
  */
@@ -84,9 +90,9 @@ export function unreachableNodesSteps(
   active: readonly string[],
 ): readonly Step[] {
   if (unreachable.length === 0) return [];
-  const cannot = `An operator on the side of ${node} cannot reach ${formatNodeList(unreachable)}.`;
+  const cause = `An operator on the side of ${node} cannot reach ${formatNodeList(unreachable)}.`;
   const effect = `${formatNodeList(active)} ${plural(active.length, 'keeps its role', 'keep their roles')}, so the promotion causes split brain.`;
-  const message = active.length === 0 ? cannot : `${cannot} ${effect}`;
+  const message = active.length === 0 ? cause : `${cause} ${effect}`;
   return [
     procedureStep('beyond-cut', `Leave ${formatNodeList(unreachable)} beyond the cut`, () => Promise.resolve(message)),
   ];

@@ -35,8 +35,8 @@ export interface RecipeFolders {
    */
   inFolder(path: string): Recipe;
   /**
-   * @throws LabError 'input/unapproved' unless the user has agreed that these nodes are created, and their image is
-   *   built
+   * @throws LabError 'input/unapproved' unless the user has approved building the recipe's image and creating these
+   *   nodes
    */
   refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], networks: RecipeNetworks): Promise<void>;
 }
@@ -45,8 +45,10 @@ export interface RecipeFolders {
 type RecipeReference = Pick<RequestInput, 'recipe' | 'recipeVersion'>;
 
 /**
- * Returns the recipe of a lab, in the version that the lab was deployed with.
- * @param lab can be left out if this process has looked the lab up before, or the request is new
+ * Returns the recipe of a lab, in the version that the lab was deployed with. Only recipe folders have a version, which
+ * is the hash of their files.
+ * @param lab supplies the networks whose labels contain the recipe folder. It can be left out for a new request, or if
+ *   this process has already loaded that version
  * @throws LabError 'input/unknown' | 'source/unreadable'
  */
 export function getLabRecipe<R extends Pick<Recipe, 'version'>>(
@@ -57,7 +59,7 @@ export function getLabRecipe<R extends Pick<Recipe, 'version'>>(
   if (recipeVersion !== undefined && recipes.folders !== undefined)
     return recipes.folders.withHash(name, recipeVersion, lab?.networks ?? []);
   const recipe = recipes.get(name);
-  // The name alone does not say which version of a folder is meant.
+  // A built-in recipe matches, since both versions are undefined. A recipe folder needs the same hash.
   if (recipe !== undefined && recipe.version === recipeVersion) return recipe;
   throw new LabError('input/unknown', `There is no recipe "${name}".`, { field: 'recipe' });
 }

@@ -29,10 +29,12 @@ export function procedureStep(id: string, title: string, run: StepOf<'procedure'
 }
 
 /**
- * For `Recipe.waitUntilIdle`: builds a command that waits until a program has exited in a node, and prints its command
- * lines meanwhile. Commands that a killed backend started keep running. A plan that is made meanwhile would see partial
- * results, and its own commands could be refused because of them. Programs with a terminal (`pts/0` instead of `?`) are
- * ignored: a user started them, and they may be waiting for a password.
+ * Builds a command for `Recipe.waitUntilIdle`. The command waits until a program has exited in a node, and prints the
+ * program's command lines meanwhile.
+ * The wait is needed because commands keep running after the backend that started them is killed. A new plan would see
+ * their partial results, or conflict with them.
+ * Only processes without a terminal count (`ps` shows `?` instead of `pts/0`). The others were started by a user, and
+ * may be waiting for a password.
  * @param program name of the process for `ps -C`, e.g. `pcs`; never user input
  */
 export const waitForExitCommand =

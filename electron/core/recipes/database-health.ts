@@ -25,8 +25,8 @@ export function checkSingleLeader(database: DatabaseView): string | null {
 export function checkVoterRemoved(view: LabView, node: string): string | null {
   for (const database of view.databases) {
     if (getQuorum(database).members.includes(node)) return `${database.short} still lists ${node}`;
-    const leader = checkSingleLeader(database);
-    if (leader !== null) return leader;
+    const leaderProblem = checkSingleLeader(database);
+    if (leaderProblem !== null) return leaderProblem;
   }
   return null;
 }
@@ -59,7 +59,10 @@ export function checkMemberStatuses(view: LabView, expectedStatus: string): stri
   if (view.members.some(({ answers }) => !answers)) return 'status of the members unknown';
   const mismatched = view.members.filter(({ status }) => status !== expectedStatus);
   if (mismatched.length === 0) return null;
-  return `not ${expectedStatus}: ${mismatched.map(({ name, status }) => `${name} ${status ?? '(unknown)'}${describeContainerState(view, name)}`).join(', ')}`;
+  const descriptions = mismatched.map(
+    ({ name, status }) => `${name} ${status ?? '(unknown)'}${describeContainerState(view, name)}`,
+  );
+  return `not ${expectedStatus}: ${descriptions.join(', ')}`;
 }
 
 /**
@@ -73,17 +76,18 @@ function describeContainerState({ nodes }: LabView, name: string): string {
 
 /**
  * Lists the ids of the Raft servers that a database has registered for a node. Usually there is one. After a server was
- * recreated, the old one is still listed with the same address, so `cluster/kick` needs the id.
- * @param scope `old` leaves out the server that is running there
+ * recreated, the old server is still listed with the same address, so OVSDB's `cluster/kick` command needs the id.
+ * @param scope `old` leaves out the server that is now running on the node
  */
 export function listRaftServerIds(database: DatabaseView, node: string, scope: 'all' | 'old'): readonly string[] {
   const { leader } = getQuorum(database);
+  // These replicas know the list of servers. A `foreign` one belongs to another cluster.
   const informedReplicas = database.replicas.filter(
     ({ answers, servers, foreign }) => answers && servers.length > 0 && foreign !== true,
   );
-  const source = informedReplicas.find((replica) => replica.node === leader) ?? informedReplicas[0];
+  const reportingReplica = informedReplicas.find((replica) => replica.node === leader) ?? informedReplicas[0];
   const runningServerId = database.replicas.find((replica) => replica.node === node && replica.answers)?.serverId;
-  return (source?.servers ?? [])
+  return (reportingReplica?.servers ?? [])
     .filter((server) => server.node === node && (scope === 'all' || server.id !== runningServerId))
     .map(({ id }) => id);
 }
@@ -143,7 +147,8 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
  * missing leader or majority.
  */
 function refuseIfUnknown({ short }: DatabaseView, { state, asking, members }: Quorum, node: string): void {
-  if (!asking && (state !== 'unknown' || !members.includes(node))) return;
+  const isAwaitingResponse = asking || (state === 'unknown' && members.includes(node));
+  if (!isAwaitingResponse) return;
   throw new LabError('input/invalid', `No response yet from ${short}. Without it, ${node} cannot be removed.`, {
     field: 'node',
     fix: 'Try again in a few seconds. If it still does not respond, start its nodes.',

@@ -17,21 +17,22 @@ export function defineRecipe(
     Partial<Pick<Recipe, OptionalKey>> & { readonly info: Omit<RecipeInfo, 'actions'> },
 ): Recipe {
   const { info, versions, disk } = recipe;
-  const refuse = (): never => {
+  const refuseResize = (): never => {
     throw new LabError('input/invalid', `${info.title} cannot add or remove nodes.`, { field: 'lab' });
   };
-  const upgrade = versions === undefined ? [] : [upgradeAction(versions)];
-  const actions = [...(recipe.actions ?? []), ...upgrade];
+  const upgradeActions = versions === undefined ? [] : [upgradeAction(versions)];
+  const actions = [...(recipe.actions ?? []), ...upgradeActions];
   const parameters = [
     ...info.parameters,
     ...(versions === undefined ? [] : [versionParameter(versions)]),
     ...(supportsDiskFaults(disk) ? [diskFaultsParameter] : []),
   ];
   return {
-    removeMember: refuse,
+    // A default, which the recipe's own `removeMember` overrides.
+    removeMember: refuseResize,
     ...recipe,
     deploy: (lab) => withNodeSetup(recipe, lab, recipe.deploy(lab)),
-    addMember: (lab) => withNodeSetup(recipe, lab, recipe.addMember?.(lab) ?? refuse()),
+    addMember: (lab) => withNodeSetup(recipe, lab, recipe.addMember?.(lab) ?? refuseResize()),
     actions,
     info: {
       ...info,

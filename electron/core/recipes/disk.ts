@@ -9,7 +9,10 @@ import type { RemovalRequest } from './lab.ts';
 /** Where the servers of a node keep their data. The key `disk` of a recipe. */
 export interface DiskSpec {
   readonly parts: readonly DiskPart[];
-  /** The reason why only a wipe can be simulated, if no part has `writtenBy`. Without a full stop. */
+  /**
+   * Tells the user why this disk can only be wiped, and cannot be made slow, full or failing. For recipes in which no
+   * part has `writtenBy`. Without a full stop.
+   */
   readonly whyNotReal?: string;
   /** Returns guard steps for the data that a node stores outside its databases, to run before its disk is wiped. */
   beforeWipe?(lab: LabContext & RemovalRequest, consent: LossConsent): readonly Step[];
@@ -21,8 +24,8 @@ export interface DiskPart {
   /** The user who owns the folders, or null for root. */
   readonly user: string | null;
   /**
-   * The server's program, as a path or a name on the PATH. Disk faults are injected into it, so set this only if it
-   * changes these files with `write`, and syncs them with `fsync` or `fdatasync`.
+   * The server's program, as a path or a name on the PATH. Disk faults are injected into the program's calls. So set
+   * this only if the program changes its files with `write`, and syncs them with `fsync` or `fdatasync`.
    */
   readonly writtenBy?: string;
 }

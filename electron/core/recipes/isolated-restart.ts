@@ -6,8 +6,8 @@ import { findReplica } from './manual-promotion.ts';
 import type { NodeActionRequest } from './lab.ts';
 
 /**
- * The steps that surround the demotion of an old primary. The recipe makes it refuse writes between `wake` and
- * `reconnect`, while no other node can reach it.
+ * The steps that surround the demotion of an old primary. Between `wake` and `reconnect` no other node can reach the
+ * old primary, and the recipe runs its own steps to make it refuse writes.
  */
 export interface IsolatedRestart {
   /** Steps that disconnect the node, and then start or resume it. */
@@ -18,11 +18,11 @@ export interface IsolatedRestart {
 }
 
 /**
- * Plans how to bring back an old primary that is stopped, paused or disconnected, without clients reaching it while it
- * still accepts writes. Returns null for any other node.
- * @param file a file that makes the node's servers start without accepting writes. If it is given, a paused node is
- *   killed and started, so that it commits nothing that clients have sent meanwhile. Otherwise a paused node is
- *   resumed, because its writes may not be on disk.
+ * Plans how to bring back an old primary without clients reaching it while it still accepts writes. Returns null unless
+ * the node may return as a primary, and is stopped, paused, disconnected or `isDown`.
+ * @param file a start file, which makes the node's servers start without accepting writes. With a start file, a paused
+ *   node is killed and started, so that it commits nothing that clients have sent meanwhile. Without one, a paused node
+ *   is resumed, because its writes may not be on disk.
  * @param isDown the node is running, but its server is stopped and can only be started in its old role
  */
 export function planIsolatedRestart(
@@ -32,12 +32,14 @@ export function planIsolatedRestart(
 ): IsolatedRestart | null {
   const { node } = request;
   const nodeView = requireView(request).nodes.find(({ name }) => name === node);
-  const mayLead = databases
-    .flatMap((one) => findReplica(one, node) ?? [])
-    .some((one) => willReturnAsPrimary(one) !== false);
-  if (nodeView === undefined || !mayLead) return null;
+  // A replica whose role after the return is unknown counts as a primary.
+  const mayReturnAsPrimary = databases
+    .flatMap((database) => findReplica(database, node) ?? [])
+    .some((replica) => willReturnAsPrimary(replica) !== false);
+  if (nodeView === undefined || !mayReturnAsPrimary) return null;
   const { state, cut, addresses } = nodeView;
-  if (state !== 'stopped' && state !== 'paused' && !(state === 'running' && (cut || isDown))) return null;
+  const isOutOfService = state === 'stopped' || state === 'paused' || (state === 'running' && (cut || isDown));
+  if (!isOutOfService) return null;
   const step = (action: StepOf<'node'>['action'], title: string, overrides: Partial<StepOf<'node'>> = {}): Step => ({
     kind: 'node',
     id: `${action}-node`,
@@ -48,22 +50,23 @@ export function planIsolatedRestart(
     addresses,
     ...overrides,
   });
-  const starts = state === 'stopped' || (state === 'paused' && file !== undefined);
+  const startsServers = state === 'stopped' || (state === 'paused' && file !== undefined);
   // Without the start file the woken node still accepts writes, so these steps are undone if the run fails.
   const undoneBy = (undo: NonNullable<StepOf<'node'>['undo']>) => (file === undefined ? { undo } : {});
   const isConnected = addresses.some(({ connected }) => connected);
   return {
     wake: [
       ...(isConnected ? [step('cut', `Keep clients away from ${node}`, undoneBy('reconnect'))] : []),
-      ...(state === 'paused' && starts ? [step('kill', `Kill ${node}, which is paused`)] : []),
-      ...(state === 'paused' && !starts ? [step('resume', `Resume ${node}`, undoneBy('pause'))] : []),
-      ...(starts ? [step('start', `Start ${node}`, file === undefined ? undoneBy('stop') : { file })] : []),
+      ...(state === 'paused' && startsServers ? [step('kill', `Kill ${node}, which is paused`)] : []),
+      ...(state === 'paused' && !startsServers ? [step('resume', `Resume ${node}`, undoneBy('pause'))] : []),
+      ...(startsServers ? [step('start', `Start ${node}`, file === undefined ? undoneBy('stop') : { file })] : []),
     ],
     reconnect: step('reconnect', `Reconnect ${node}`, {
       // The id differs from the action's name for compatibility with released versions.
       id: 'restore-node',
-      addresses: addresses.map((one) => ({ ...one, connected: false })),
+      // By the time this step runs, `wake` has disconnected every address.
+      addresses: addresses.map((address) => ({ ...address, connected: false })),
     }),
-    starts,
+    starts: startsServers,
   };
 }

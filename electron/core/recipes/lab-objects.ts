@@ -27,13 +27,13 @@ export function getNodeAddresses<R extends string>(node: string, subnets: LabSub
 }
 
 /**
- * Lists the nodes that a deploy has to set up. All containers are created before the first one is started. So if one
- * has ever run, the others exist, too, and a missing one was removed on purpose.
+ * Lists the nodes that a deploy has to set up, whether the lab is new or incomplete. A deploy creates all containers
+ * before it starts any. So once a container has run, a missing node was removed on purpose, and is not listed.
  */
-export function listNodesToDeploy(request: LabRequest, found: FoundResources): readonly string[] {
-  const existing = found.nodes.map((node) => node.node);
-  const hasRun = found.nodes.some((node) => node.state !== 'created');
-  const requested = hasRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
+export function listNodesToDeploy(request: LabRequest, resources: FoundResources): readonly string[] {
+  const existing = resources.nodes.map((node) => node.node);
+  const hasAnyNodeRun = resources.nodes.some((node) => node.state !== 'created');
+  const requested = hasAnyNodeRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
   return [...new Set([...existing, ...requested])].toSorted(compareNames);
 }
 
@@ -82,9 +82,9 @@ export interface NodeKind {
   readonly ipv6?: true;
   /** Maximum number of processes and threads. */
   readonly pids: number;
-  readonly environment?: (place: NodeAddresses) => Readonly<Record<string, string>>;
+  readonly environment?: (addresses: NodeAddresses) => Readonly<Record<string, string>>;
   /** Returns the host name of a node, and its entries for /etc/hosts. */
-  readonly names?: (place: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
+  readonly names?: (addresses: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
   /** A folder that is stored in a volume, so that the container can be replaced by one with another image. */
   readonly data?: string;
   /** If true, new containers reuse the existing volumes. */
@@ -109,22 +109,22 @@ export function nodesStep(
     id: onlyNode === undefined ? 'nodes' : `nodes:${onlyNode.node}`,
     title: onlyNode === undefined ? `Start ${nodes.length} nodes` : `Start ${onlyNode.node}`,
     timeout: Math.max(120_000, nodes.length * 12_000),
-    nodes: nodes.map((place) => nodeSpec(request, place, kind)),
+    nodes: nodes.map((addresses) => nodeSpec(request, addresses, kind)),
     ...(first === undefined ? {} : { first }),
   };
 }
 
 /** Builds the specification of a node's container. */
-export function nodeSpec(request: LabRequest, place: NodeAddresses, kind: NodeKind): NodeSpec {
+export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: NodeKind): NodeSpec {
   const networks = kind.networks.map(({ role }) => ({
     name: `${request.name}-${role}`,
-    address: place.address[role] ?? '',
+    address: addresses.address[role] ?? '',
   }));
   return {
-    name: `${request.name}-${place.node}`,
+    name: `${request.name}-${addresses.node}`,
     lab: request.name,
-    node: place.node,
-    ...kind.names?.(place),
+    node: addresses.node,
+    ...kind.names?.(addresses),
     image: kind.image,
     networks,
     needs: kind.needs,
@@ -135,12 +135,12 @@ export function nodeSpec(request: LabRequest, place: NodeAddresses, kind: NodeKi
     ...(kind.data === undefined
       ? {}
       : {
-          volumes: [{ name: `${request.name}-${place.node}-data`, path: kind.data }],
+          volumes: [{ name: `${request.name}-${addresses.node}-data`, path: kind.data }],
           takesOver: kind.takesOver === true,
         }),
-    environment: kind.environment?.(place) ?? {},
+    environment: kind.environment?.(addresses) ?? {},
     labels: {
-      ...buildLabLabels(request, { role: 'node', node: place.node }),
+      ...buildLabLabels(request, { role: 'node', node: addresses.node }),
       ...kind.labels,
       [labelKeys.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
     },

@@ -34,8 +34,8 @@ export interface ActionRequest extends LabContext {
   /** Set on a retry: the plan then leaves out what the first attempt has done. */
   readonly again?: true;
   /**
-   * The nodes that `RecipeAction.listDeletedNodes` returned for an earlier attempt, which passed its checks and was
-   * interrupted.
+   * Set if an earlier attempt of the action passed its checks and was then interrupted: the nodes that this attempt was
+   * going to delete (`RecipeAction.listDeletedNodes`).
    */
   readonly gaveUp?: readonly string[];
 }

@@ -15,8 +15,8 @@ export interface LogFile {
 /** How a product writes its lines. Nodes have the time zone UTC. */
 export interface LogFormat {
   /**
-   * Matches the start of a line up to the end of its timestamp, which is the first group: ISO 8601 (with `T` or a
-   * space), or `Dec 26 03:10:36.614`.
+   * Matches the start of a line, up to the end of its timestamp. The first group is the timestamp, either in ISO 8601
+   * (with `T` or a space) or like `Dec 26 03:10:36.614`.
    */
   readonly time?: RegExp;
   /**
@@ -53,18 +53,19 @@ export function parseLogLines(
     .filter((line) => line.trim() !== '')
     .map((rawLine) => {
       const line = rawLine.length > maxLineLength ? `${rawLine.slice(0, maxLineLength)}…` : rawLine.trimEnd();
-      const [start = '', time = ''] = format.time?.exec(line) ?? [];
+      const [timePrefix = '', time = ''] = format.time?.exec(line) ?? [];
       const at = parseTimestamp(time, changedAt);
-      return { at, text: at === null ? line : line.slice(start.length) };
+      return { at, text: at === null ? line : line.slice(timePrefix.length) };
     });
-  const first: LogMark = { level: 'info', at: parsed.find(({ at }) => at !== null)?.at ?? changedAt };
-  let last = format.time === undefined ? first : (before ?? first);
+  const defaultMark: LogMark = { level: 'info', at: parsed.find(({ at }) => at !== null)?.at ?? changedAt };
+  // The mark of the latest line. In a format without timestamps, all lines have the default mark.
+  let mark = format.time === undefined ? defaultMark : (before ?? defaultMark);
   return parsed.map(({ at, text: rest }): LogLine => {
     const levelName = format.level?.exec(rest)?.[1]?.toLowerCase() ?? '';
-    const ownLevel =
-      at === null ? 'same' : Object.hasOwn(format.levels ?? {}, levelName) ? format.levels?.[levelName] : 'info';
-    last = { at: at ?? last.at, level: ownLevel === 'same' || ownLevel === undefined ? last.level : ownLevel };
-    return { at: last.at, ...(at === null ? { untimed: true } : {}), node, file, level: last.level, text: rest };
+    const namedLevel = Object.hasOwn(format.levels ?? {}, levelName) ? format.levels?.[levelName] : 'info';
+    const continuesPreviousLine = at === null || namedLevel === 'same' || namedLevel === undefined;
+    mark = { at: at ?? mark.at, level: continuesPreviousLine ? mark.level : namedLevel };
+    return { at: mark.at, ...(at === null ? { untimed: true } : {}), node, file, level: mark.level, text: rest };
   });
 }
 
@@ -76,12 +77,15 @@ const dayMs = 24 * 3600_000;
  * `changedAt`.
  */
 function parseTimestamp(text: string, changedAt: Millis): Millis | null {
+  // Matches a timestamp without a year, e.g. `Dec 26 03:10:36.614`.
   const [, month = '', date = '', clock = ''] = /^([A-Z][a-z]{2}) +(\d+) ([\d:.]+)$/.exec(text) ?? [];
-  const inYear = (year: number) =>
+  const parseInYear = (year: number) =>
     Date.parse(`${year}-${String(months.indexOf(month) + 1).padStart(2, '0')}-${date.padStart(2, '0')}T${clock}Z`);
   const year = new Date(changedAt + dayMs).getUTCFullYear();
-  // `Date.parse` makes a date of almost any text.
+  // Check the format first, because `Date.parse` makes a date of almost any text. The `Z` marks the time as UTC.
   const iso = /^\d{4}-\d\d-\d\d[T ]/.test(text) ? text.replace(' ', 'T').replace(/Z?$/, 'Z') : '';
-  const at = month === '' ? Date.parse(iso) : inYear(inYear(year) > changedAt + dayMs ? year - 1 : year);
+  const isFromPreviousYear = month !== '' && parseInYear(year) > changedAt + dayMs;
+  const likelyYear = isFromPreviousYear ? year - 1 : year;
+  const at = month === '' ? Date.parse(iso) : parseInYear(likelyYear);
   return Number.isNaN(at) ? null : at;
 }

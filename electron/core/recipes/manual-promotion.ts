@@ -34,9 +34,10 @@ export function respondsWithRole(database: DatabaseView | undefined, node: strin
  */
 export function requireSingleActive(database: DatabaseView | undefined, roleNames: ManualRoleNames): string {
   const leaders = database === undefined ? [] : getQuorum(database).leaders;
-  const [node, other] = leaders;
+  const [node, secondLeader] = leaders;
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
-  if (other !== undefined) throw refuse(`${formatList(leaders)} are ${roleNames.several} now.`, roleNames.endSplit);
+  if (secondLeader !== undefined)
+    throw refuse(`${formatList(leaders)} are ${roleNames.several} now.`, roleNames.endSplit);
   if (node !== undefined) return node;
   const unresponsive = database?.replicas.find(mayBeActive);
   if (unresponsive === undefined)
@@ -73,7 +74,7 @@ export function checkActiveWithFollowers(
 export function checkFollowing(database: DatabaseView, node: string): string | null {
   const replica = findReplica(database, node);
   if (replica?.answers !== true) return replica?.status ?? 'does not respond yet';
-  const following = getReplicationStatus(replica, database);
-  if (following === null) return replica.role ?? 'has no data';
-  return following.state === 'follows' ? null : following.why;
+  const replication = getReplicationStatus(replica, database);
+  if (replication === null) return replica.role ?? 'has no data';
+  return replication.state === 'follows' ? null : replication.why;
 }

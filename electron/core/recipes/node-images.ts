@@ -9,8 +9,9 @@ import type { Catalogue } from './catalogue.ts';
  * @param withUpgrades also list the images to which nodes can be upgraded
  */
 export function listPrebuiltImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
-  const compiled = [...recipes.values()].filter(({ version }) => version === undefined);
-  const names = compiled.flatMap(({ image, upgrade, otherImages = [] }) => [
+  // Only recipe folders have a version.
+  const builtInRecipes = [...recipes.values()].filter(({ version }) => version === undefined);
+  const names = builtInRecipes.flatMap(({ image, upgrade, otherImages = [] }) => [
     ...[image, ...otherImages],
     ...(withUpgrades && upgrade !== undefined ? [upgrade.image] : []),
   ]);
@@ -28,19 +29,19 @@ export async function buildImagesInOrder(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, unknown>> {
   const failures = new Map<string, unknown>();
-  const work = async (queue: string[]) => {
+  const buildFromQueue = async (queue: string[]) => {
     for (let name = queue.shift(); name !== undefined && !signal.aborted; name = queue.shift())
       await build(name).catch((error: unknown) => failures.set(name, error));
   };
-  await work(names.slice(0, 1));
+  await buildFromQueue(names.slice(0, 1));
   const remaining = names.slice(1);
-  await Promise.all([work(remaining), work(remaining)]);
+  await Promise.all([buildFromQueue(remaining), buildFromQueue(remaining)]);
   return failures;
 }
 
 /**
- * Calls `push` with each recipe's image state, or with the error of an image that could not be built: at once, and
- * after each possible change. Returns a function that unsubscribes.
+ * Calls `push` with the state of each recipe's image, at once and after each possible change. If an image could not be
+ * built, its error replaces the state. Returns a function that unsubscribes.
  * @param onEngine calls its listener at once and after each change of the engine or the recipes, and returns a function
  *   that unsubscribes
  */
@@ -50,20 +51,21 @@ export function watchImages(
   onEngine: (listener: () => void) => () => void,
   push: (states: Readonly<Record<string, ImageState | WireError>>) => void,
 ): () => void {
-  let latest = 0;
+  let latestRequest = 0;
   const update = async () => {
-    const request = ++latest;
+    const request = ++latestRequest;
     const states = [...recipes.values()].map(async ({ info: { kind }, image, otherImages = [] }) => {
       const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
       return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
     });
     const statesByRecipe = Object.fromEntries(await Promise.all(states));
     // Skip outdated results: a later request may finish first.
-    if (request === latest) push(statesByRecipe);
+    if (request === latestRequest) push(statesByRecipe);
   };
   const unsubscribers = [onEngine(() => void update()), images.onChange(() => void update())];
   return () => {
-    latest++;
-    for (const one of unsubscribers) one();
+    // Makes the updates that are still running outdated.
+    latestRequest++;
+    for (const unsubscribe of unsubscribers) unsubscribe();
   };
 }

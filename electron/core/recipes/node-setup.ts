@@ -9,7 +9,10 @@ import { getDeployedVersion } from './versions.ts';
 
 type SetupRecipe = Pick<Recipe, 'image' | 'versions' | 'disk'>;
 
-/** Returns the name of the image with which the nodes of a lab are created. */
+/**
+ * Returns the name of the image with which the nodes of a lab are created. `versions.other` is the version (`previous`
+ * or `current`) that the recipe's default image does not contain.
+ */
 export const getNodeImageName = (
   { image, versions }: SetupRecipe,
   request: Pick<LabContext['request'], 'settings'>,
@@ -29,9 +32,9 @@ export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: reado
       return [{ ...step, image: getNodeImageName(recipe, lab.request) }];
     if (step.kind === 'commands' && followsSetup) {
       // These commands must wait for the inserted setup step, so they cannot run while the nodes start.
-      const later = { ...step };
-      delete later.asNodesStart;
-      return [later];
+      const delayedStep = { ...step };
+      delete delayedStep.asNodesStart;
+      return [delayedStep];
     }
     const setup = step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null;
     hasInsertedSetup = setup !== null;
@@ -40,28 +43,31 @@ export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: reado
 }
 
 /**
- * Builds the step that installs the disk fault wrapper and, in new nodes of a lab whose upgrade has begun, the current
- * version. Returns null if neither is needed.
+ * Builds the step that prepares started nodes, or returns null if there is nothing to do. The step has two jobs. If the
+ * lab was deployed on the previous version and its upgrade has begun, new nodes get the current version. If disk faults
+ * are enabled, all members get the wrapper that injects them.
  */
 function buildSetupStep(
   { versions, disk }: SetupRecipe,
   { request, found, view }: LabContext,
   step: StepOf<'nodes'>,
 ): Step | null {
-  const install =
-    versions && getDeployedVersion(versions, request) === 'previous' && hasUpgradeBegun(versions, view)
-      ? versions
-      : undefined;
+  const isUpgrading =
+    versions !== undefined && getDeployedVersion(versions, request) === 'previous' && hasUpgradeBegun(versions, view);
+  const versionsToInstall = isUpgrading ? versions : undefined;
+  // A node is new if the step replaces its container, or its container has never been started.
   const isNew = (node: string) =>
     step.replaces?.includes(node) === true || found.nodes.every((one) => one.node !== node || one.state === 'created');
   const chains = step.nodes
     .filter(({ labels }) => getAuxiliaryRole(labels) === null)
     .map(({ node }) => [
-      ...((isNew(node) ? install?.install?.(node) : undefined) ?? []),
+      ...((isNew(node) ? versionsToInstall?.install?.(node) : undefined) ?? []),
       ...(disk !== undefined && hasDiskFaults(request) ? installDiskFaultCommands(disk, node) : []),
     ]);
   if (chains.flat().length === 0) return null;
   const title =
-    install === undefined ? 'Prepare the faults of disks' : `Install ${install.current}, as the others have it`;
+    versionsToInstall === undefined
+      ? 'Prepare the faults of disks'
+      : `Install ${versionsToInstall.current}, as the others have it`;
   return commandsStep(`setup:${step.id}`, title, chains, { timeout: 180_000 });
 }

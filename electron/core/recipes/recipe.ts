@@ -32,7 +32,7 @@ export interface Recipe {
    * image.
    */
   readonly version?: string;
-  /** The name of its node image for `Images`: a folder in `resources/images/`, unless it has a `version`. */
+  /** The name of the node image. For a built-in recipe, this is a folder in `resources/images/`. */
   readonly image: string;
   /** Folders of the images of nodes that are not members, e.g. a load balancer. */
   readonly otherImages?: readonly string[];
@@ -43,7 +43,7 @@ export interface Recipe {
   readonly upgrade?: {
     /** Folder of the next version's image. */
     readonly image: string;
-    /** A file in a node's data that contains this text once the next version has used the data. */
+    /** How to tell that the next version has used a node's data: `file` then contains `text`. */
     readonly trace?: { readonly file: string; readonly text: string };
   };
   /** Refuses settings that cannot form a lab together, before anything is created. @throws LabError 'input/*' */
@@ -154,13 +154,13 @@ export interface RecipeAction {
    */
   readonly onlyReads?: true;
   /**
-   * For `info.warns`: returns what the user has to know before the action runs in this lab, in whole sentences, or
-   * null.
+   * Returns what the user has to know before the action runs in this lab, in whole sentences, or null. `info.warns`
+   * announces that an action has this.
    */
   caution?(request: ActionRequest): string | null;
   /**
-   * Lists the nodes that the action deletes at its end. If it is interrupted after its checks, `finish` plans it again,
-   * with this list as `gaveUp`.
+   * Lists the nodes that the action deletes at its end. If the action is interrupted after its checks, `quorate finish`
+   * plans it again, and passes this list as `ActionRequest.gaveUp`.
    */
   listDeletedNodes?(request: ActionRequest): readonly string[];
 }
@@ -220,10 +220,9 @@ export interface CanarySpec {
   /** The commands that an administrator types after the fault, in order, if the product has no automatic failover. */
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
-   * The commands that an administrator types when the broken node is back, because it does not know that another was
-   * promoted.
-   * @param typed the commands of `promote` that were run: the broken node can still have the only active replica of a
-   *   database that was not promoted
+   * The commands that an administrator types when the broken node is back and still acts as the primary.
+   * @param typed the commands of `promote` that were run. They show which databases were promoted; of any other, the
+   *   broken node still has the only active replica
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
   /**
@@ -245,7 +244,10 @@ export interface ManualFailover {
     survivor: string,
     leads: boolean,
   ): { readonly action: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
-  /** Ids of the actions that have no `force` setting, and lose only data that is missing from some replicas. */
+  /**
+   * Ids of the actions that overwrite replicas without having a `force` setting. They can only lose data that some
+   * replicas have and others do not.
+   */
   readonly replaceCopies: readonly string[];
   /** Computes a digest of a replica's data. Missing if replicas cannot be compared without the rows of test clients. */
   readonly digest?: ReplicaDigester;

@@ -18,14 +18,14 @@ import { nodeAction, type RecipeAction } from './recipe.ts';
 
 /** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
 export interface QuorumRecovery {
-  /** Ids of the databases whose replicas `findMissingWrites` compares by their files, even on stopped nodes. */
+  /** Ids of the databases whose replicas the comparer of `copies` can compare by their files, even on stopped nodes. */
   readonly byFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
   readonly madeAgain: readonly string[];
   copies(request: NodeActionRequest): ReplicaComparer;
   /**
-   * Returns the steps that make the survivor the only voter. Checks among them run first; the others run once the lost
-   * members are turned off, and again after an interruption.
+   * Returns the steps that make the survivor (`request.node`) the only voter. Steps that are checks run first. The
+   * other steps run once the lost members are turned off, and run again after an interruption.
    * @throws LabError 'input/invalid' if this node cannot be the survivor
    */
   steps(request: NodeActionRequest, lost: readonly string[]): readonly Step[];
@@ -59,18 +59,19 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
     },
     plan: (request) => {
       const lost = listLostMembers(request);
-      const existing = lost.filter((one) => request.found.nodes.some(({ node }) => node === one));
+      const lostWithContainer = lost.filter((one) => request.found.nodes.some(({ node }) => node === one));
+      // `gaveUp` holds the lost members of an earlier attempt that was interrupted.
       const isResumed = request.gaveUp !== undefined;
       if (!isResumed) refuseRecovery(request);
       refuseOtherPrimary(requireView(request), request.node);
       const steps = recovery.steps(request, lost);
       return [
         // An interrupted recovery has already passed the checks, and the survivor's new log can no longer be compared.
-        ...(isResumed ? [] : [...steps.filter(isCheckStep), ...compareSteps(recovery, request, existing)]),
-        ...turnOffSteps(request, existing),
+        ...(isResumed ? [] : [...steps.filter(isCheckStep), ...compareSteps(recovery, request, lostWithContainer)]),
+        ...turnOffSteps(request, lostWithContainer),
         ...steps.filter((step) => !isCheckStep(step)),
         waitUntilAloneStep(request.node, lost),
-        ...deleteSteps(existing),
+        ...deleteSteps(lostWithContainer),
       ];
     },
   });
@@ -91,9 +92,9 @@ function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, node
   const { node: survivor } = request;
   const listChanges = (database: DatabaseView, node: string): readonly GuardedChange[] => {
     if (recovery.madeAgain.includes(database.id)) return [];
-    return hasVotes(database) || recovery.byFiles.includes(database.id)
-      ? [{ does: 'replace', database, source: node, survivor }]
-      : [{ does: 'erase', database, node }];
+    // A replica that cannot be compared with the survivor's counts as simply erased.
+    const canCompare = hasVotes(database) || recovery.byFiles.includes(database.id);
+    return canCompare ? [{ does: 'replace', database, source: node, survivor }] : [{ does: 'erase', database, node }];
   };
   const guarded = {
     changes: requireView(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
@@ -133,13 +134,19 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
     // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts here.
     const repaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
     const { state, answering, voters, needed } = getQuorum(repaired);
-    if (state !== 'quorum' && state !== 'no-leader') continue;
+    const hasMajority = state === 'quorum' || state === 'no-leader';
+    if (!hasMajority) continue;
     const count = `${answering} of ${voters} voters respond, ${needed} are needed`;
     const practice = 'To practise this, kill voters until there is none.';
-    const [why] = getQuorum(database).state === 'lost' ? getQuorum(database).impaired : [];
-    throw refusal(`There is still a majority (${count}).`, why === undefined ? practice : `Repair that first: ${why}.`);
+    const [impairment] = getQuorum(database).state === 'lost' ? getQuorum(database).impaired : [];
+    throw refusal(
+      `There is still a majority (${count}).`,
+      impairment === undefined ? practice : `Repair that first: ${impairment}.`,
+    );
   }
-  if (quorumDatabases.every((one) => getQuorum(one).state !== 'lost') && running * 2 > found.nodes.length)
+  const isAnyQuorumLost = quorumDatabases.some((database) => getQuorum(database).state === 'lost');
+  const areMostNodesRunning = running * 2 > found.nodes.length;
+  if (!isAnyQuorumLost && areMostNodesRunning)
     throw refusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
   for (const database of view?.databases ?? []) {
     const replica = findReplica(database, node);
@@ -149,8 +156,8 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
 }
 
 /**
- * Refuses if another node is the primary of a database without votes. It accepts writes without the quorum, so any
- * comparison would be out of date at once.
+ * Refuses if another node is the primary of a database without votes. That primary accepts writes without the quorum,
+ * so a comparison with it would be out of date at once.
  */
 function refuseOtherPrimary({ databases }: LabView, node: string): void {
   for (const database of databases.filter((one) => !hasVotes(one))) {
@@ -170,8 +177,8 @@ function waitUntilAloneStep(node: string, lost: readonly string[]): Step {
   const checkDatabase = (database: DatabaseView): string | null => {
     const { state, members, leaders } = getQuorum(database);
     if (!hasVotes(database)) return leaders.includes(node) ? null : `${node} does not lead ${database.short} yet`;
-    const counted = members.filter((one) => lost.includes(one));
-    if (counted.length > 0) return `${database.short} still counts ${formatList(counted)}`;
+    const stillListed = members.filter((one) => lost.includes(one));
+    if (stillListed.length > 0) return `${database.short} still counts ${formatList(stillListed)}`;
     return state === 'quorum' ? null : `${database.short} has no quorum yet`;
   };
   return {

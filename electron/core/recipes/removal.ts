@@ -2,6 +2,7 @@ import { hasVotes, type ReplicaKind } from '../../../shared/model/database.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { CurrentLabState, RemovalRequest } from './lab.ts';
 
+/** The states in which a replica does not keep its node from leaving. `none` means that the node has no replica. */
 const healthyKinds: readonly ReplicaKind[] = ['leader', 'voter', 'active', 'standby', 'spare', 'none'];
 
 /**
@@ -14,7 +15,9 @@ export function needsForcedRemoval({
   isReplaced,
   view,
 }: RemovalRequest & Pick<CurrentLabState, 'view'>): boolean {
-  if (force || isReplaced !== true || view === null) return force;
+  if (force) return true;
+  if (isReplaced !== true || view === null) return false;
+  // A node that is outside the cluster, or disconnected, cannot tell the others that it leaves.
   if (view.nodes.some(({ name, outside, cut }) => name === node && (outside === true || cut))) return true;
   return view.databases.some((database) => {
     const replica = database.replicas.find((one) => one.node === node);
@@ -23,6 +26,7 @@ export function needsForcedRemoval({
     const { members, voting } = getQuorum(database);
     const hasLostVote =
       hasVotes(database) && (members.includes(node) || replica.votes === true) && !voting.includes(node);
-    return hasLostVote || !healthyKinds.includes(replica.kind) || (replica.kind !== 'none' && !replica.answers);
+    const isUnresponsive = replica.kind !== 'none' && !replica.answers;
+    return hasLostVote || !healthyKinds.includes(replica.kind) || isUnresponsive;
   });
 }

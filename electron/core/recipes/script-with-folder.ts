@@ -10,9 +10,8 @@ export interface NodeScript {
 }
 
 /**
- * Builds a command that unpacks an archive into a temporary folder and runs a script with that folder as `$file`. The
- * folder is removed when the command exits, even if Quorate is killed. The script comes first in the command, since
- * screens truncate long lines.
+ * Builds a command that unpacks an archive into a temporary folder, and runs a script with that folder as `$file`. The
+ * folder is removed when the command exits, even if Quorate is killed.
  * @param name the archive's name on screens
  * @param archive a gzipped tar file
  */
@@ -22,6 +21,8 @@ export function scriptWithFolderCommand(
   name: string,
   archive: Buffer,
 ): NodeCommand {
+  // The wrapper first defines the script as the shell function `own`, so that the script stays visible where screens
+  // truncate the command. It then creates the folder, unpacks the archive from standard input, and calls `own`.
   const wrapper = `own() (\n${script.trim()}\n)
 folder=$(mktemp -d -p /var/tmp quorate-data.XXXXXX); trap 'rm -rf "$folder"' EXIT; export file=$folder/file
 mkdir "$file"; base64 -d | tar -xzm --no-same-owner -C "$file"; own </dev/null`;

@@ -14,12 +14,16 @@ import { CrashLoopDetector, parseServiceStates, type ServiceState } from './serv
  */
 const timesMs = { quick: 600, usual: 2000, linger: 8000, command: 3000 } as const;
 
-/** After this many polls, `inspect` stops waiting to see whether a service that has just started exits again. */
+/** After this many polls, the poller stops waiting to see whether a service that has just started exits again. */
 const maxQuickPolls = 10;
 
+/** A service that has run for less than this has only just started. */
+const justStartedSeconds = 3;
+
 /**
- * Prints the status of the runit services, then the end of each log after a record separator. A start of etcd logs 12
- * KiB.
+ * Prints the status of the services under runit, the process supervisor. The arguments are pairs of a log's owner (or
+ * an empty string) and its path. For each pair, prints an ASCII record separator and the last 24 KiB of the log. A
+ * start of etcd logs 12 KiB.
  */
 const script = `sv status /etc/service/* 2>/dev/null
 while [ $# -gt 0 ]; do printf '\\036'; \${1:+as-user "$1"} tail -c 24576 "$2" 2>/dev/null; shift 2; done; :`;
@@ -33,7 +37,7 @@ export interface ServiceReport {
 }
 
 interface PolledNode {
-  /** Changes when the node's container restarts. */
+  /** Identifies one start of the node's container, so it changes when the container restarts. */
   readonly key: string;
   readonly restarts: CrashLoopDetector;
   wantedAt: Millis;
@@ -55,10 +59,12 @@ export class ServicePoller implements ObserverPart {
     private readonly logs: readonly LogFile[],
   ) {}
 
+  /** Whether the polls of some node are still inconclusive. */
   get waiting(): boolean {
     return [...this.#nodes.values()].some(isInconclusive);
   }
 
+  /** Takes note of the lab's current nodes, and stops polling those that have stopped or restarted. */
   follow(nodes: readonly WatchedNode[]): void {
     this.#running = nodes.filter(({ state }) => state === 'running');
     for (const [name, { key }] of this.#nodes) if (this.#getStartKey(name) !== key) this.#forget(name);
@@ -80,8 +86,8 @@ export class ServicePoller implements ObserverPart {
    */
   request(node: string): ServiceReport | null {
     const key = this.#getStartKey(node);
-    const known = this.#nodes.get(node);
-    if (known !== undefined) known.wantedAt = this.lab.now();
+    const existing = this.#nodes.get(node);
+    if (existing !== undefined) existing.wantedAt = this.lab.now();
     else if (key !== null) {
       const polled = {
         key,
@@ -110,16 +116,17 @@ export class ServicePoller implements ObserverPart {
 
   async #poll(node: string, polled: PolledNode): Promise<void> {
     const { lab } = this;
-    const printed = await this.#read(node);
+    const output = await this.#read(node);
     if (this.#nodes.get(node) !== polled) return;
     const at = lab.now();
-    const [states = '', ...logTails] = printed?.split('\x1e') ?? [];
+    const [states = '', ...logTails] = output?.split('\x1e') ?? [];
     const lines = this.logs.flatMap((log, index) =>
       parseLogLines(logTails[index] ?? '', log, { node, before: null, changedAt: at }),
     );
     const services = polled.restarts.record(parseServiceStates(states), at);
-    if (printed !== null) polled.report = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
-    polled.count = printed === null ? maxQuickPolls : polled.count + 1;
+    if (output !== null) polled.report = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
+    // An unresponsive node gets no more quick polls.
+    polled.count = output === null ? maxQuickPolls : polled.count + 1;
     const pollAgain = () => {
       if (lab.now() - polled.wantedAt <= timesMs.linger) return void this.#poll(node, polled);
       this.#forget(node);
@@ -151,4 +158,5 @@ export class ServicePoller implements ObserverPart {
  */
 const isInconclusive = ({ report, count }: PolledNode): boolean =>
   count < maxQuickPolls &&
-  (report === null || [...report.services.values()].some((one) => one.isWanted && one.seconds < 3 && !one.isCrashing));
+  (report === null ||
+    [...report.services.values()].some((one) => one.isWanted && one.seconds < justStartedSeconds && !one.isCrashing));

@@ -15,6 +15,7 @@ export interface ServiceState {
  * want up; run: log: (pid 9) 5s`.
  */
 export function parseServiceStates(output: string): ReadonlyMap<string, ServiceState> {
+  // The groups: state, service name, pid, seconds, and the flags up to the semicolon.
   const lines = output.matchAll(/^(run|down|finish): (?:\S*\/)?([^\s/]+)\/?: (?:\(pid (\d+)\) )?(\d+)s([^;\n]*)/gm);
   return new Map(
     [...lines].map(([, state, name = '', pid, seconds, flags = '']) => {
@@ -38,19 +39,22 @@ export class CrashLoopDetector {
   #last: ReadonlyMap<string, ServiceState> = new Map();
   readonly #exitTimes = new Map<string, readonly Millis[]>();
 
+  /** Records one poll, and returns its services with `isCrashing` added. */
   record(services: ReadonlyMap<string, ServiceState>, now: Millis) {
-    const judged = [...services].map(([name, state]) => {
+    const entries = [...services].map(([name, state]) => {
       const before = this.#last.get(name);
-      // runsv only delays a start if the last run was shorter than a second, so an exit often shows only as a new pid.
+      // runit restarts a service at once unless its last run was shorter than a second, so an exit often shows only as
+      // a new pid.
       const hasExited =
         state.pid === null || (before?.isWanted === true && before.pid !== null && before.pid !== state.pid);
-      const earlier = (this.#exitTimes.get(name) ?? []).filter((at) => now - at <= crashLoop.windowMs);
-      const exitTimes =
-        !state.isWanted || state.seconds >= crashLoop.stableSeconds ? [] : [...earlier, ...(hasExited ? [now] : [])];
+      const recentExits = (this.#exitTimes.get(name) ?? []).filter((at) => now - at <= crashLoop.windowMs);
+      const isStoppedOrStable = !state.isWanted || state.seconds >= crashLoop.stableSeconds;
+      const newExits = hasExited ? [now] : [];
+      const exitTimes = isStoppedOrStable ? [] : [...recentExits, ...newExits];
       this.#exitTimes.set(name, exitTimes);
       return [name, { ...state, isCrashing: exitTimes.length >= crashLoop.exits }] as const;
     });
     this.#last = services;
-    return new Map(judged);
+    return new Map(entries);
   }
 }

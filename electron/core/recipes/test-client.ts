@@ -74,7 +74,10 @@ export type ServerRole = 'leader' | 'follower' | 'forwarder' | 'copy' | 'standal
 export interface ConnectionEvents {
   /** The server has responded for the first time, or its role has changed. Null: it does not have the database. */
   serves(role: ServerRole | null): void;
-  /** The time at which the next data arrived in the node, if the socket knows it. This process can be late. */
+  /**
+   * Reports when the data that comes next arrived in the node, or null if the socket does not know. The caller cannot
+   * use its own clock, since this process may handle the data late.
+   */
   arrived(at: Millis | null): void;
   /** The connection broke, or could not be opened. */
   ended(): void;
@@ -82,10 +85,11 @@ export interface ConnectionEvents {
 
 /**
  * A test client's connection to one server. A series is the numbered writes of one client; its name consists of
- * lower-case letters, digits and dots. Each write is a record of its own, so that lost ones can be named.
+ * lower-case letters, digits and dots. Each write is a record of its own, so that lost writes can be named.
  *
- * A method that returns was acknowledged. One that throws LabError 'source/unreadable' was refused, with the server's
- * message. After 'source/silent' the result is unknown: the server can still commit it.
+ * If a method returns, the server has acknowledged the request. If it throws LabError 'source/unreadable', the server
+ * has refused the request, and the error has the server's message. If it throws 'source/silent', the result is unknown:
+ * the server can still commit the request.
  */
 export interface TestConnection {
   /** Writes the marker record that enables writes to a series. The marker may already exist. */
@@ -115,7 +119,8 @@ export function groupBySeries(
   const numbersBySeries = new Map<string, Set<number>>();
   for (const [series, n] of records) {
     const numbers = numbersBySeries.get(series) ?? new Set();
-    numbersBySeries.set(series, Number.isInteger(Number(n)) ? numbers.add(Number(n)) : numbers);
+    if (Number.isInteger(Number(n))) numbers.add(Number(n));
+    numbersBySeries.set(series, numbers);
   }
   return numbersBySeries;
 }

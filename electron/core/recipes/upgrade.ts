@@ -45,12 +45,15 @@ export function planUpgradeOrder(versions: ProductVersions, actionRequest: Actio
   refuseCurrent(versions, actionRequest.request);
   const countLedDatabases = (node: string) =>
     actionRequest.view?.databases.filter((one) => getTally(one).leaders.includes(node)).length ?? 0;
-  const older = listOlderNodes(versions, actionRequest).toSorted((a, b) => countLedDatabases(a) - countLedDatabases(b));
-  const order = versions.order?.(actionRequest, older) ?? older.map((node) => ({ node }));
+  const olderNodes = listOlderNodes(versions, actionRequest).toSorted(
+    (a, b) => countLedDatabases(a) - countLedDatabases(b),
+  );
+  const order = versions.order?.(actionRequest, olderNodes) ?? olderNodes.map((node) => ({ node }));
   if (order.length > 0) return order;
   throw new LabError('input/invalid', `All nodes already have ${versions.current}.`, { field: 'lab' });
 }
 
+/** @throws LabError 'input/invalid' if the lab was deployed with the current version, so that there is no upgrade */
 function refuseCurrent(versions: ProductVersions, request: LabRequest): void {
   if (getDeployedVersion(versions, request) === 'previous') return;
   throw new LabError('input/invalid', `${request.name} was deployed with the current version, ${versions.current}.`, {
@@ -78,13 +81,13 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
     check: ({ request }) => refuseCurrent(versions, request),
     caution: (actionRequest) => versions.caution?.(actionRequest, listOlderNodes(versions, actionRequest)) ?? null,
     plan: (actionRequest) => {
-      const { node, again } = actionRequest;
-      const older = listOlderNodes(versions, actionRequest);
-      if (again !== true && !older.includes(node) && versions.isUnfinished?.(actionRequest) !== true)
+      const { node, again: isRetry } = actionRequest;
+      const olderNodes = listOlderNodes(versions, actionRequest);
+      if (isRetry !== true && !olderNodes.includes(node) && versions.isUnfinished?.(actionRequest) !== true)
         throw new LabError('input/invalid', `${node} already has ${versions.product} ${versions.current}.`, {
           field: 'node',
         });
-      return versions.steps(actionRequest, older);
+      return versions.steps(actionRequest, olderNodes);
     },
   });
 
@@ -93,10 +96,10 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
  * @throws LabError 'input/invalid' if the node is not running; without `force`, in addition if another replica does not
  *   respond, so that writes could stop
  */
-export function refuseUnsafeRestart({ view, node, settings, again }: NodeActionRequest): void {
+export function refuseUnsafeRestart({ view, node, settings, again: isRetry }: NodeActionRequest): void {
   if (view?.nodes.find(({ name }) => name === node)?.state !== 'running')
     throw new LabError('input/invalid', `${node} is not running.`, { field: 'node', fix: 'Start it first.' });
-  if (again === true || settings[forceParameter.key] === true) return;
+  if (isRetry === true || settings[forceParameter.key] === true) return;
   const affectedReplicas = view.databases
     .filter((one) => (findReplica(one, node)?.kind ?? 'none') !== 'none')
     .flatMap(({ replicas }) => replicas);
@@ -130,17 +133,16 @@ export function waitForUpgradeStep(
     const reportedVersions = view.nodes.find(({ name }) => name === node)?.versions ?? {};
     const names = programs ?? Object.keys(reportedVersions);
     if (names.length === 0) return `${node} has not reported its version yet`;
-    const old = names.find((name) => !isRelease(reportedVersions[name], current));
-    if (old !== undefined)
-      return `${old} ${reportedVersions[old] === undefined ? 'does not respond yet' : `still has ${reportedVersions[old]}`}`;
+    const outdatedProgram = names.find((name) => !isRelease(reportedVersions[name], current));
+    if (outdatedProgram !== undefined)
+      return `${outdatedProgram} ${reportedVersions[outdatedProgram] === undefined ? 'does not respond yet' : `still has ${reportedVersions[outdatedProgram]}`}`;
     for (const database of view.databases) {
       const databaseBefore = before?.databases.find(({ id }) => id === database.id);
-      if (
-        databaseBefore === undefined ||
-        getTally(databaseBefore).state !== 'quorum' ||
-        findReplica(databaseBefore, node)?.answers !== true
-      )
-        continue;
+      const workedBefore =
+        databaseBefore !== undefined &&
+        getTally(databaseBefore).state === 'quorum' &&
+        findReplica(databaseBefore, node)?.answers === true;
+      if (!workedBefore) continue;
       const replica = findReplica(database, node);
       const works =
         replica?.answers === true && replica.connected !== false && !['candidate', 'joining'].includes(replica.kind);

@@ -21,7 +21,10 @@ export interface RecipeData {
    * @throws LabError 'input/invalid' if this lab cannot load them
    */
   check(on: DataServer, input: DataInput): Promise<CheckedData>;
-  /** Returns the steps that complete a load that was interrupted after {@link LoadContext.noteSwitch}. */
+  /**
+   * For a database whose members first stage the new data, and then all switch to it: returns the steps of that switch.
+   * They also complete a load that was interrupted after {@link LoadContext.noteSwitch}.
+   */
   readonly switchOver?: (lab: LabContext) => readonly Step[];
 }
 
@@ -65,11 +68,14 @@ export interface LoadContext {
   /** Opens another workspace, which is closed at the end of the load. */
   openWorkspace(node: string): Promise<DataWorkspace>;
   /**
-   * Adds later findings to the result.
-   * @throws LabError 'input/invalid' if they lose data, unless the user ignores errors
+   * Adds findings that were made after the check (errors, notes, what was left out) to the result of the load.
+   * @throws LabError 'input/invalid' if the findings show a loss of data, unless the user ignores errors
    */
   report(found: DataDescription): void;
-  /** Stores whether the data is being replaced. If so, `finish` has to wait for the replacement, or complete it. */
+  /**
+   * Stores whether the replacement of the data has begun. If Quorate is interrupted after that, `quorate finish` has to
+   * wait for the replacement, or complete it.
+   */
   noteSwitch(hasBegun: boolean): Promise<void>;
 }
 
@@ -78,8 +84,8 @@ export interface DataLoad {
   /** Steps that change nothing that clients see, so a cancellation interrupts them. */
   readonly prepare: readonly Step[];
   /**
-   * Steps that replace the data atomically: wherever they stop, even by `kill -9`, the database has its old contents or
-   * all new ones, at the latest after `finish`. A cancellation waits for them.
+   * Steps that replace the data atomically. Wherever they stop, even by `kill -9`, the database has either its old
+   * contents or all new ones, at the latest after `quorate finish`. A cancellation waits for these steps.
    */
   readonly replace: readonly Step[];
   /** Steps that fail if the product cannot work with the new contents. */

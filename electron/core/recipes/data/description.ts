@@ -51,21 +51,24 @@ export const withFindings = <T extends Omit<DataPreview, 'database'>>(first: T, 
 
 /** Returns a listener for the output of a script, which passes on the text of each line `progress TEXT`. */
 export function createProgressListener(onProgress: (text: string) => void): (output: string) => void {
-  let unfinished = '';
+  let partialLine = '';
   return (output) => {
-    const lines = (unfinished + output).split('\n');
-    unfinished = lines.pop()?.slice(0, maxValueLength) ?? '';
-    const last = lines.findLast((line) => line.startsWith('progress '));
-    if (last !== undefined) onProgress(sanitiseAndTruncate(last.slice('progress '.length), maxValueLength));
+    const lines = (partialLine + output).split('\n');
+    partialLine = lines.pop()?.slice(0, maxValueLength) ?? '';
+    const lastProgress = lines.findLast((line) => line.startsWith('progress '));
+    if (lastProgress !== undefined)
+      onProgress(sanitiseAndTruncate(lastProgress.slice('progress '.length), maxValueLength));
   };
 }
 
+/** Parses e.g. `12 keys`. A count of 0 is left out, and the text of `1 keys` becomes `1 key`. */
 function parseCount(text: string): readonly DataCount[] {
   const [, count, kind] = /^(\d+) (.+)$/.exec(text) ?? [];
   if (kind === undefined || count === '0') return [];
   return [{ kind, count: Number(count), text: text.replace(/^(1 \w+)s$/, '$1') }];
 }
 
+/** Parses `FILE:LINE: MESSAGE`. Text of any other form is taken as the message. */
 function parseError(text: string, key: 'error' | 'loss'): DataError {
   const [, file = '', line = '0', message = text] = /^(.*?):(\d+): (.*)$/.exec(text) ?? [];
   return { file, line: Number(line) || null, message, losesData: key === 'loss' };

@@ -20,6 +20,8 @@ export function scriptedData(scripts: DataScripts): RecipeData {
       const failurePrefix = 'The data could not be saved';
       const content = server.workspace.read(`cat ${file}`, server.signal);
       const output = requireSuccess(await attemptScript(scripts, server, { script: 'save' }), failurePrefix, server);
+      // A `save` script that prints a `format` line has described its file. Otherwise the `check` script has to do
+      // that.
       if (/^format /m.test(output)) return { ...parseDataDescription(output), content };
       const checked = await attemptScript(scripts, server, { script: 'check', input: file });
       // The saved file is complete, so drop the check's remarks about what a load would leave out.
@@ -31,6 +33,7 @@ export function scriptedData(scripts: DataScripts): RecipeData {
       };
     },
     check: async (server, { name, add, requireMemory }) => {
+      // With `switchOver`, every member has to load the file.
       if (switchOver !== undefined) requireAllMembers(server.lab);
       const { workspace } = server;
       const environment = add ? { add: 'true' } : {};

@@ -19,7 +19,10 @@ import {
   type ScriptCall,
 } from './scripts.ts';
 
-/** Files that `check` has accepted. */
+/**
+ * The user's files, after the recipe's `check` script has accepted them. They are in a workspace, a temporary folder in
+ * one node.
+ */
 interface CheckedFiles {
   readonly name: string;
   readonly workspace: DataWorkspace;
@@ -29,22 +32,26 @@ interface CheckedFiles {
 
 /**
  * Plans the load of checked files with a recipe's scripts: back up the present data, replace it, and roll back on
- * failure. If the recipe has `switchOver`, every member loads the file and all switch to it together; otherwise only
- * the writer loads it.
+ * failure. There are two kinds of load:
+ * - Direct: the `load` script runs on the writer (the node that accepts writes), and replaces the data.
+ * - Staged, if the recipe has `switchOver`: the `load` script stages the data on every member, and the steps of
+ *   `switchOver` then make all members switch to it.
  * @throws LabError 'input/invalid'
  */
 export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, context: LoadContext): DataLoad {
-  const { name, workspace, has, environment } = files;
+  const { name, workspace, has: counts, environment } = files;
   const { lab, writer, earlierData } = context;
   const members = scripts.switchOver === undefined ? null : requireAllMembers(lab);
-  if (members === null && writer !== workspace.node)
+  const isDirect = members === null;
+  if (isDirect && writer !== workspace.node)
     throw new LabError(
       'input/invalid',
       `${name} was checked on ${workspace.node}, but ${writer} takes the writes now. Nothing was changed.`,
       { field: 'lab', fix: 'Load it again.' },
     );
+  // Whether the present data may have been replaced, so that a failure needs a rollback.
   let mayBeReplaced = false;
-  const notLoaded = `${name} could not be loaded`;
+  const loadFailurePrefix = `${name} could not be loaded`;
   const step = (id: string, title: string, run: (server: DataServer) => Promise<string | void>): Step => ({
     kind: 'procedure',
     id,
@@ -52,46 +59,49 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     timeout: dataTimeoutMs,
     run: async (operator, task) => (await run({ lab, workspace, operator, ...task })) ?? '',
   });
-  const run = async (server: DataServer, call: ScriptCall, failurePrefix: string) =>
+  const runScript = async (server: DataServer, call: ScriptCall, failurePrefix: string) =>
     requireSuccess(await attemptScript(scripts, server, call), failurePrefix, server);
   const switchSteps = (prefix: string) =>
     scripts.switchOver?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
 
   /** The servers on which `load` runs, each with the file that it gets. */
   let targets: readonly LoadTarget[] = [];
-  const distribute = async (server: DataServer) => {
-    targets = members === null ? [{ workspace: server.workspace }] : await copyToMembers(server, members, context);
+  const distributeFile = async (server: DataServer) => {
+    targets = isDirect ? [{ workspace: server.workspace }] : await copyToMembers(server, members, context);
   };
-  const load = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
+  const loadOnTargets = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
     const call = { script: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
     const wasReplaced = mayBeReplaced;
-    await context.noteSwitch(members === null);
-    mayBeReplaced ||= members === null;
+    // A direct load starts to replace the data now, and a staged load only once all members have staged it.
+    await context.noteSwitch(isDirect);
+    mayBeReplaced ||= isDirect;
     const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
       const target = { ...server, workspace: targetWorkspace };
-      const printed = await attemptScript(scripts, target, { ...call, ...input });
+      const result = await attemptScript(scripts, target, { ...call, ...input });
       // A script that exits with an error has changed nothing, but one killed by a signal may have replaced the data.
-      if (printed.exitCode > 0 && printed.exitCode <= commandNotFoundExitCode) mayBeReplaced = wasReplaced;
-      return requireSuccess(printed, failurePrefix, target);
+      if (result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode) mayBeReplaced = wasReplaced;
+      return requireSuccess(result, failurePrefix, target);
     };
     const [output = ''] = await waitForAllResults(targets.map(loadOn));
     mayBeReplaced = true;
-    if (members !== null) await context.noteSwitch(true);
+    if (!isDirect) await context.noteSwitch(true);
     return output;
   };
 
   const prepare = step('prepare', `Prepare ${name} beside the present data`, async (server) =>
-    context.report(parseDataDescription(await run(server, { script: 'prepare', environment }, notLoaded))),
+    context.report(
+      parseDataDescription(await runScript(server, { script: 'prepare', environment }, loadFailurePrefix)),
+    ),
   );
   const backUp = step('keep', 'Save the present data', async (server) => {
-    await distribute(server);
-    await run(server, { script: 'save', environment }, 'The present data could not be saved');
+    await distributeFile(server);
+    await runScript(server, { script: 'save', environment }, 'The present data could not be saved');
     server.note('Copying it to this computer');
     await earlierData.write(workspace.read(`cat ${getScriptFilePath(server, 'save')}`, server.signal));
   });
-  const replace = step('load', members === null ? `Load ${name}` : `Prepare ${name} on each member`, async (server) => {
-    context.report(parseDataDescription(await load(server, environment, notLoaded)));
-    return formatDataCounts(has);
+  const replace = step('load', isDirect ? `Load ${name}` : `Prepare ${name} on each member`, async (server) => {
+    context.report(parseDataDescription(await loadOnTargets(server, environment, loadFailurePrefix)));
+    return formatDataCounts(counts);
   });
   const rollBack = (node: string) =>
     step(rollbackStepId, 'Restore the earlier data', async (originalServer) => {
@@ -100,11 +110,11 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
       await server.workspace.receive(earlierData.read());
       await unpackWorkspaceFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
       if (loadDependsOnCheck(scripts))
-        refuseIncomplete(await run(server, { script: 'check' }, failurePrefix), failurePrefix);
+        refuseIncomplete(await runScript(server, { script: 'check' }, failurePrefix), failurePrefix);
       if (scripts.prepare !== null)
-        refuseIncomplete(await run(server, { script: 'prepare' }, failurePrefix), failurePrefix);
-      await distribute(server);
-      await load(server, {}, failurePrefix);
+        refuseIncomplete(await runScript(server, { script: 'prepare' }, failurePrefix), failurePrefix);
+      await distributeFile(server);
+      await loadOnTargets(server, {}, failurePrefix);
     });
   return {
     prepare: scripts.prepare === null ? [backUp] : [prepare, backUp],
@@ -118,7 +128,10 @@ interface LoadTarget extends Pick<ScriptCall, 'input'> {
   readonly workspace: DataWorkspace;
 }
 
-/** Gives every member the same file: `$work/prepared` if a script has written that, or else the user's. */
+/**
+ * Gives every member the same file: `$work/prepared` if one of the recipe's scripts has written that, or else the
+ * user's file (`$1`).
+ */
 function copyToMembers(
   server: DataServer,
   members: readonly string[],
@@ -132,19 +145,20 @@ function copyToMembers(
       if (member === source.node) return { workspace: source, input };
       const workspace = await context.openWorkspace(member);
       await workspace.receive(source.read(`cat ${input}`, server.signal));
+      // A workspace stores the first file that it receives as `in/0`.
       return { workspace, input: `${workspace.folder}/in/0` };
     }),
   );
 }
 
 /**
- * Whether `check` can leave something that `load` needs. Otherwise a rollback skips `check`, which could refuse what
- * the lab itself has saved, such as an empty database.
+ * Whether the `check` script can leave files behind that the `load` script needs. If not, a rollback skips `check`,
+ * which could refuse the lab's own backup, e.g. of an empty database.
  */
 const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
   accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
 
-/** Fails a rollback that loses data. If it counted as done, the only complete backup would be removed. */
+/** Fails a rollback that loses data. If that rollback counted as done, the only complete backup would be removed. */
 function refuseIncomplete(output: string, failurePrefix: string): void {
   const loss = parseDataDescription(output).errors.find(({ losesData }) => losesData);
   if (loss !== undefined) throw new LabError('command/failed', `${failurePrefix} completely: ${loss.message}`);

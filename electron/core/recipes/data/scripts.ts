@@ -56,9 +56,11 @@ export const readsVariable = (script: string, name: 'file' | 'work'): boolean =>
 export function attemptScript(scripts: DataScripts, server: DataServer, call: ScriptCall): Promise<NodeCommandResult> {
   const { workspace, operator, lab, note } = server;
   const text = scripts[call.script] ?? '';
+  // Only pass the variables that the script mentions.
   const variables = Object.entries(scripts.variables?.(lab) ?? {}).filter(([name]) => text.includes(name));
   const isLoad = call.script === 'load';
   const script = [...buildPreamble(scripts, server, call), text].join('\n');
+  // In the mode `complete`, a load keeps running even if Quorate is killed.
   const command = {
     ...on(workspace.node, ...workspace.scriptCommand(isLoad ? 'complete' : 'run', script)),
     environment: { ...Object.fromEntries(variables), ...call.environment },
@@ -71,11 +73,11 @@ export function attemptScript(scripts: DataScripts, server: DataServer, call: Sc
  * @param failurePrefix the beginning of the error message, e.g. `shop.sql could not be loaded`
  * @throws LabError 'command/failed'
  */
-export function requireSuccess(printed: NodeCommandResult, failurePrefix: string, { workspace }: DataServer): string {
-  if (printed.exitCode === 0) return printed.stdout;
-  const { fix } = parseDataDescription(printed.stdout);
-  throw new LabError('command/failed', `${failurePrefix} on ${workspace.node}: ${describeCommandFailure(printed)}`, {
-    ...(printed.stderr.trim().includes('\n') && { detail: printed.stderr }),
+export function requireSuccess(result: NodeCommandResult, failurePrefix: string, { workspace }: DataServer): string {
+  if (result.exitCode === 0) return result.stdout;
+  const { fix } = parseDataDescription(result.stdout);
+  throw new LabError('command/failed', `${failurePrefix} on ${workspace.node}: ${describeCommandFailure(result)}`, {
+    ...(result.stderr.trim().includes('\n') && { detail: result.stderr }),
     ...(fix !== null && { fix }),
   });
 }
@@ -88,6 +90,7 @@ function buildPreamble(scripts: DataScripts, server: DataServer, { script, input
   const setArguments = input === undefined ? [] : [`set -- ${input}`];
   const file = `export file=${getScriptFilePath(server, script)}; mkdir "\${file%/*}"`;
   if (script === 'save') return [file];
+  // A recipe that accepts no extra features (`accepts`) always gets `$file`.
   const needsFile = scripts.accepts.length === 0 || readsVariable(scripts[script] ?? '', 'file');
   return needsFile ? [...setArguments, `${file}; cp -r "$1" "$file"`] : setArguments;
 }

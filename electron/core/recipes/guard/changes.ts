@@ -18,38 +18,45 @@ type DatabaseChange = { readonly database: DatabaseView } & (
       readonly candidate?: string;
       /** Nodes that keep their replica and role, because they are on the other side of a partition. */
       readonly except?: readonly string[];
-      /** Set if faults can take the best replica away first, so every other one has to be up to date, too. */
+      /**
+       * Set if faults can take the best replica away before the promotion. Every other replica then has to be up to
+       * date, too.
+       */
       readonly afterFaults?: true;
     }
   /**
-   * The replica on this node is erased, or replaced by that of the primary. `isNew`: it has never been a full member.
+   * The replica on this node is erased, or replaced by the primary's.
+   * `isNew`: the node has never been a full member.
    */
   | { readonly does: 'erase'; readonly node: string; readonly isNew?: boolean }
   /**
-   * The server on this node is killed. `returnsAsItWas`: it restarts in its old role, because no other replica has
-   * taken over yet, or all replicas restart.
+   * The server on this node is killed.
+   * `returnsAsItWas`: the server restarts in its old role, either because no other replica has taken over yet, or
+   * because all replicas restart.
    */
   | { readonly does: 'crash'; readonly node: string; readonly returnsAsItWas: boolean }
   /**
-   * The primary on this node loses its role, or has been replaced and is woken as a follower. Its commits are compared
-   * by another change.
+   * The primary on this node loses its role, or is woken as a follower after it was replaced. This change only covers
+   * data that is never replicated; a separate change compares the commits.
    */
   | { readonly does: 'demote'; readonly node: string }
   /**
-   * The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. `isImplied`: the
-   * start is a side effect of what the user requested.
+   * The server on this node starts or restarts.
+   * `keepsMemory`: the server is only resumed or reconnected.
+   * `isImplied`: the start is a side effect of what the user requested.
    */
   | { readonly does: 'start'; readonly node: string; readonly keepsMemory?: boolean; readonly isImplied?: boolean }
   /**
-   * The cut links of this node are healed, so the failover manager can reach it again. `after`: this happens only when
-   * a timed fault ends, during which one of these nodes takes over.
+   * The cut links of this node are healed, so the failover manager can reach it again.
+   * `after`: set if the links only heal when a timed fault ends. Lists the nodes of which one takes over during that
+   * fault.
    */
   | { readonly does: 'reunite'; readonly node: string; readonly after?: readonly string[] }
   /** The servers on these nodes shut down together. */
   | { readonly does: 'stop'; readonly nodes: readonly string[] }
   /**
-   * The replica of `source` is replaced by that of `survivor`. For a product that chooses the replicas itself, because
-   * it stops the writes and compares again. The two need not be connected then.
+   * The replica of `source` is replaced by the replica of `survivor`. Used where the recipe names the pair, stops the
+   * writes and compares again. The two nodes need not be connected.
    */
   | ({ readonly does: 'replace' } & ReplicaPair)
 );

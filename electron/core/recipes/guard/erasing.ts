@@ -22,25 +22,26 @@ export async function findEraseLosses(
   if (replica === undefined || replica.kind === 'none') return [];
   const { short } = database;
   const saveAdvice = `Save what you need from ${node} first.`;
-  const loss = (what: string, instead = saveAdvice) => [{ what, instead }];
+  // A loss says what is lost (`what`), and how to avoid that (`instead`).
+  const asLosses = (what: string, instead = saveAdvice) => [{ what, instead }];
   const foreignClusterMessage = `${node} is in another cluster of ${short} than the other nodes, which lack all its writes`;
   // In a quorum-based database the majority has every acknowledged write, unless this replica belongs to another
   // cluster.
-  if (hasVotes(database)) return listForeignReplicas(database).includes(replica) ? loss(foreignClusterMessage) : [];
-  const primaries = getTally(database).leaders.flatMap((one) =>
+  if (hasVotes(database)) return listForeignReplicas(database).includes(replica) ? asLosses(foreignClusterMessage) : [];
+  const otherPrimaries = getTally(database).leaders.flatMap((one) =>
     one === node ? [] : (findReplica(database, one) ?? []),
   );
-  const [primary] = primaries;
-  // This recipe can only compare a replica with the primary, so there must be exactly one.
-  if (comparer.compares === undefined && primaries.length !== 1) {
+  const [primary] = otherPrimaries;
+  // Without `compares`, the recipe can only compare a replica with the primary, so there must be exactly one.
+  if (comparer.compares === undefined && otherPrimaries.length !== 1) {
     const why =
       primary === undefined
         ? `No other node is ${getRolePhrases(database).theActive} of ${short}`
         : `${short} is split`;
-    return loss(`${why}, so ${node} may have the newest copy`, 'Repair the cluster first.');
+    return asLosses(`${why}, so ${node} may have the newest copy`, 'Repair the cluster first.');
   }
   if (replica.clusterId !== null && primary?.clusterId != null && replica.clusterId !== primary.clusterId)
-    return loss(foreignClusterMessage);
+    return asLosses(foreignClusterMessage);
   // Data that is never replicated, e.g. unlogged tables, is lost even if another replica has every write.
   const mayHaveUnreplicatedData = replica.answers
     ? replica.kind === 'active' || (replica.kind === 'standby' && !isNew)
@@ -48,28 +49,34 @@ export async function findEraseLosses(
   const unreplicated = [
     (mayHaveUnreplicatedData ? await comparer.findUnreplicatedData?.(operator, database, node) : null) ?? [],
   ].flat();
+  // A follower that has never been a full member has no writes of its own.
   if (replica.leads !== true && isNew) return unreplicated;
   if (await hasNoUniqueWrites(operator, database, replica, primary, comparer)) return unreplicated;
   // The replica may have unique writes, so look for another one that has them all.
   const followers = database.replicas.filter((one) => one !== replica && one.answers && one.leads === false);
-  const survivors = [...primaries, ...(comparer.compares === undefined ? [] : followers)].map((one) => one.node);
+  const survivors = [...otherPrimaries, ...(comparer.compares === undefined ? [] : followers)].map((one) => one.node);
   const [survivor] = survivors;
   if (survivor === undefined)
     return [
-      ...loss(`No other server of ${short} responds, so ${node} may have the only copy`, 'Start another server first.'),
+      ...asLosses(
+        `No other server of ${short} responds, so ${node} may have the only copy`,
+        'Start another server first.',
+      ),
       ...unreplicated,
     ];
-  const isRunning = replica.kind !== 'gone' && replica.kind !== 'frozen';
-  if (!replica.answers && !(isRunning && comparer.compares === 'running nodes'))
+  // `gone`: the node is not running. `frozen`: the node is paused.
+  const isNodeRunning = replica.kind !== 'gone' && replica.kind !== 'frozen';
+  const canCompareFiles = isNodeRunning && comparer.compares === 'running nodes';
+  if (!replica.answers && !canCompareFiles)
     return [
-      ...loss(
-        `${node} ${isRunning ? 'does not respond' : 'is not running'}, so it is unknown whether it has writes of ${short} that ${survivor} lacks`,
+      ...asLosses(
+        `${node} ${isNodeRunning ? 'does not respond' : 'is not running'}, so it is unknown whether it has writes of ${short} that ${survivor} lacks`,
         `Bring ${node} back first.`,
       ),
       ...unreplicated,
     ];
   const missingWrites = await findWritesMissingFromAll(operator, { database, source: node }, survivors, comparer);
-  return [...(missingWrites === null ? [] : loss(missingWrites)), ...unreplicated];
+  return [...(missingWrites === null ? [] : asLosses(missingWrites)), ...unreplicated];
 }
 
 /**
@@ -105,12 +112,14 @@ async function hasNoUniqueWrites(
 }
 
 /**
- * Whether a follower may have writes that the primary lacks. After the promotion of a lagging replica, the other
- * replicas cannot follow it, and have the only copies of the last writes.
+ * Whether a follower may have writes that the primary lacks. That happens after a lagging replica was promoted: the
+ * other replicas are ahead of the new primary, cannot follow it, and have the only copies of the last writes.
  */
 function mayHaveOwnWrites(database: DatabaseView, replica: Replica, primary: Replica): boolean {
+  // An unresponsive replica that was last seen as a follower is assumed to have none.
   if (!replica.answers && replica.leads === false) return false;
-  if (database.promotedBy === undefined) return true;
+  const isPromotedManually = database.promotedBy === undefined;
+  if (isPromotedManually) return true;
   // A failover manager makes every replica follow the primary, so only one that is still on an earlier term can differ.
   return primary.term !== null && (replica.term ?? 1) < primary.term;
 }

@@ -21,7 +21,7 @@ export interface GuardRequest {
    * A sentence that says how to keep the writes, if the recipe has better advice than the guard. A function gets the
    * changes that would lose data.
    */
-  readonly instead?: string | ((losing: readonly GuardedChange[]) => string | null);
+  readonly instead?: string | ((lossyChanges: readonly GuardedChange[]) => string | null);
 }
 
 /** The comparer for recipes that cannot compare replicas. It reports every pair as possibly different. */
@@ -38,16 +38,17 @@ export const fallbackComparer: ReplicaComparer = {
  */
 export async function runGuard(
   operator: Operator,
-  { changes, copies, consent, instead }: GuardRequest,
+  { changes, copies: comparer, consent, instead }: GuardRequest,
 ): Promise<string | null> {
   const losses: DataLoss[] = [];
-  const losing: GuardedChange[] = [];
+  const lossyChanges: GuardedChange[] = [];
   for (const change of changes) {
-    const changeLosses = await findLosses(operator, change, copies ?? fallbackComparer);
+    const changeLosses = await findLosses(operator, change, comparer ?? fallbackComparer);
     losses.push(...changeLosses);
-    if (changeLosses.length > 0) losing.push(change);
+    if (changeLosses.length > 0) lossyChanges.push(change);
   }
-  return acceptLosses(losses, consent, (typeof instead === 'function' ? instead(losing) : instead) ?? null);
+  const advice = typeof instead === 'function' ? instead(lossyChanges) : instead;
+  return acceptLosses(losses, consent, advice ?? null);
 }
 
 /** A step in which the guard runs. */
@@ -64,13 +65,16 @@ export function guardSteps(
 }
 
 function buildStepTitle(changes: readonly GuardedChange[]): string {
-  const candidates = changes.flatMap((one) =>
-    one.does === 'promote' ? [one.candidate] : one.does === 'replace' ? [one.survivor] : [],
-  );
-  const [candidate, another] = new Set(candidates);
-  if (candidates.length > 0)
-    return `Check that ${candidate === undefined || another !== undefined ? 'each successor' : candidate} has every write`;
-  return `Check what only ${formatList([...new Set(changes.flatMap((one) => ('node' in one ? one.node : [])))])} has`;
+  // The nodes that must have every write. Undefined stands for a candidate that has not been chosen yet.
+  const candidates = changes.flatMap((change) => {
+    if (change.does === 'promote') return [change.candidate];
+    return change.does === 'replace' ? [change.survivor] : [];
+  });
+  const [firstCandidate, secondCandidate] = new Set(candidates);
+  const subject = firstCandidate === undefined || secondCandidate !== undefined ? 'each successor' : firstCandidate;
+  if (candidates.length > 0) return `Check that ${subject} has every write`;
+  const affectedNodes = new Set(changes.flatMap((change) => ('node' in change ? change.node : [])));
+  return `Check what only ${formatList([...affectedNodes])} has`;
 }
 
 async function findLosses(

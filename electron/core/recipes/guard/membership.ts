@@ -39,10 +39,10 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
   if (state === 'split') return ['is split', 'Repair the cluster first.'];
   if (state === 'unknown') return ['does not respond', 'Start its nodes, or try again in a few seconds.'];
   if (!hasVotes(database)) {
-    const { missing, backup } = getRolePhrases(database);
+    const { missing: primaryRole, backup } = getRolePhrases(database);
     const { promotedBy } = database;
-    const wait = `Wait until ${promotedBy} has promoted a ${backup}. Repair it first if it cannot.`;
-    return [`has no ${missing}`, promotedBy === undefined ? `Promote a ${backup} first.` : wait];
+    const waitAdvice = `Wait until ${promotedBy} has promoted a ${backup}. Repair it first if it cannot.`;
+    return [`has no ${primaryRole}`, promotedBy === undefined ? `Promote a ${backup} first.` : waitAdvice];
   }
   if (state === 'no-leader') return [`has no ${database.traits.words.leader}`, 'Wait until one is elected.'];
   return [
@@ -52,8 +52,8 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
 }
 
 /**
- * The check before a retry or an undo erases a new node. Such a node can already have a vote although its join has not
- * finished.
+ * Checks whether a new node may be erased by a retry or an undo of its join. The node can already have a vote although
+ * the join has not finished.
  * @returns why the cluster may not work without this node's disk, or null
  */
 export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {

@@ -6,9 +6,10 @@ import type { LossConsent } from '../losses.ts';
 import { acceptLosses } from './accept.ts';
 
 /**
- * Guards the removal of a node against losing entities that only it stores, e.g. LXD instances. It uses the lab's view
- * and runs no command, so it can refuse before a run begins.
+ * Guards the removal of a node against losing entities that only this node stores, e.g. LXD instances. The check uses
+ * the lab's view and runs no command, so it can refuse before a run begins.
  * @param kinds the kinds of entities that exist only on their node
+ * @param instead a sentence that says how to avoid the loss
  * @returns a step that reports what is lost, if anything is
  * @throws LabError 'input/invalid' if something is lost without consent
  */
@@ -18,16 +19,19 @@ export function guardNodeLocalEntities(
   consent: LossConsent,
   instead: string,
 ): readonly Step[] {
-  const stored = kinds.flatMap((kind) => {
+  const descriptions = kinds.flatMap((kind) => {
     const entities = view?.entities?.entities ?? [];
     const names = entities
-      .filter((one) => one.kind === kind && one.on.some((at) => at.node === node))
+      .filter((entity) => entity.kind === kind && entity.on.some((location) => location.node === node))
       .map(({ name }) => name);
     return names.length === 0
       ? []
       : [`${names.length} ${plural(names.length, kind, `${kind}s`)} (${names.join(', ')})`];
   });
-  const losses = stored.length === 0 ? [] : [{ what: `${node} has the only copy of ${formatList(stored)}`, instead }];
-  const lost = acceptLosses(losses, consent, null);
-  return lost === null ? [] : [procedureStep('stored', `Check what only ${node} has`, () => Promise.resolve(lost))];
+  const losses =
+    descriptions.length === 0 ? [] : [{ what: `${node} has the only copy of ${formatList(descriptions)}`, instead }];
+  const lossReport = acceptLosses(losses, consent, null);
+  return lossReport === null
+    ? []
+    : [procedureStep('stored', `Check what only ${node} has`, () => Promise.resolve(lossReport))];
 }

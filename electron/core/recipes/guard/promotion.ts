@@ -33,21 +33,25 @@ export async function findPromotionLosses(
     lossesByCandidate.push(
       await findCandidateLosses(operator, change, { candidate: one, reachable, primaries }, comparer),
     );
-  // A manager that only promotes replicas in sync needs just one safe candidate. Otherwise any can be chosen.
+  // A failover manager that only promotes replicas in sync needs just one safe candidate. Otherwise every candidate
+  // must be safe, because any can be chosen.
   const choosesInSync = database.promotesInSync === true && afterFaults !== true;
   const losses =
     choosesInSync && lossesByCandidate.some((candidateLosses) => candidateLosses.length === 0)
       ? []
       : lossesByCandidate.flat();
-  const unresponsive = reachable.filter((one) => !one.answers && wasPrimary(database, one)).map(({ node }) => node);
-  for (const node of primaries.length > 0 ? primaries : unresponsive)
+  // The old primary also loses its data that is never replicated, even if it does not respond.
+  const unresponsivePrimaries = reachable
+    .filter((one) => !one.answers && wasPrimary(database, one))
+    .map(({ node }) => node);
+  for (const node of primaries.length > 0 ? primaries : unresponsivePrimaries)
     losses.push(...[(await comparer.findUnreplicatedData?.(operator, database, node)) ?? []].flat());
   return [...losses, ...(primaries.length === 0 ? findUnresponsivePrimaryLosses(database, reachable, candidates) : [])];
 }
 
 /**
- * Whether a replica that does not respond was the primary. If Quorate has not observed its role, it counts as the
- * primary if a follower still names it as its source.
+ * Whether a replica that does not respond was the primary. If Quorate has not observed the replica's role, the answer
+ * is yes when a follower still names the replica as its source.
  */
 export const wasPrimary = ({ replicas }: DatabaseView, replica: Replica): boolean =>
   willReturnAsPrimary(replica) ?? replicas.some(({ sync }) => sync?.node === replica.node);
@@ -67,7 +71,7 @@ async function findCandidateLosses(
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const { node: survivor } = candidate;
-  const repair =
+  const repairAdvice =
     requestedNode === undefined && database.promotedBy !== undefined
       ? `Repair the replication of ${survivor} first, or keep ${database.promotedBy} from promoting it.`
       : `Repair the replication of ${survivor} first.`;
@@ -76,7 +80,7 @@ async function findCandidateLosses(
     return [
       {
         what: `${subject} does not respond, so it is unknown which writes of ${database.short} it has`,
-        instead: repair,
+        instead: repairAdvice,
       },
     ];
   // A follower has nothing that its primary lacks, so the other standbys are only compared if there is no primary.
@@ -87,27 +91,30 @@ async function findCandidateLosses(
   for (const source of primaries.length > 0 ? primaries : otherStandbys) {
     const what = await comparer.findMissingWrites(operator, { database, source, survivor });
     if (what !== null)
-      losses.push({ what, instead: primaries.length > 0 ? repair : `Promote the node with the newest copy.` });
+      losses.push({ what, instead: primaries.length > 0 ? repairAdvice : `Promote the node with the newest copy.` });
   }
   // A candidate that does not replicate is unsafe even if it is up to date, because the primary keeps accepting writes.
-  const why = primaries.length === 0 ? null : explainNotReplicating(candidate, database);
-  if (why === null) return losses;
+  const notReplicatingReason = primaries.length === 0 ? null : explainNotReplicating(candidate, database);
+  if (notReplicatingReason === null) return losses;
   const meanwhile = losses.length === 0 ? ', so it would lack the writes that arrive meanwhile' : '';
-  return [{ what: `${subject} does not replicate (${why})${meanwhile}`, instead: repair }, ...losses];
+  return [
+    { what: `${subject} does not replicate (${notReplicatingReason})${meanwhile}`, instead: repairAdvice },
+    ...losses,
+  ];
 }
 
 /** Returns why new writes are not known to reach a replica, or null if they do. */
 function explainNotReplicating(replica: Replica, database: DatabaseView): string | null {
-  const following = getReplicationStatus(replica, database);
-  if (following === null) return `it is ${replica.role ?? replica.kind}`;
-  if (following.state === 'follows' || following.state === 'behind') return null;
-  return following.why || 'its source is unknown';
+  const replication = getReplicationStatus(replica, database);
+  if (replication === null) return `it is ${replica.role ?? replica.kind}`;
+  if (replication.state === 'follows' || replication.state === 'behind') return null;
+  return replication.why || 'its source is unknown';
 }
 
 /**
  * Reports the last writes of an unresponsive primary as a loss if there is a failover manager (Patroni, Sentinel,
- * Pacemaker), which overwrites that replica as soon as it is back. With manual promotion nothing is lost yet: the
- * replica stays as it is until it has been compared.
+ * Pacemaker), because the manager overwrites the old primary as soon as it is back. With manual promotion nothing is
+ * lost yet: the old primary is left alone until it has been compared.
  */
 function findUnresponsivePrimaryLosses(
   database: DatabaseView,
@@ -117,17 +124,20 @@ function findUnresponsivePrimaryLosses(
   const { promotedBy, short } = database;
   const unresponsive = reachable.filter(({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false);
   if (promotedBy === undefined || unresponsive.length === 0) return [];
-  const followed = unresponsive.filter(
+  // Any of these may be the primary. Prefer those that were last seen leading, or that a follower names as its source.
+  const likelyPrimaries = unresponsive.filter(
     ({ node, leads }) => leads === true || reachable.some(({ sync }) => sync?.node === node),
   );
-  const nodes = (followed.length > 0 ? followed : unresponsive).map(({ node }) => node);
+  const nodes = (likelyPrimaries.length > 0 ? likelyPrimaries : unresponsive).map(({ node }) => node);
   const candidateNames = formatList(
     candidates.map(({ node }) => node),
     'or',
   );
+  // Capitalises e.g. `the primary`.
+  const thePrimary = getRolePhrases(database).theActive.replace('t', 'T');
   return [
     {
-      what: `${getRolePhrases(database).theActive.replace('t', 'T')} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
+      what: `${thePrimary} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
       instead: `Bring ${formatList(nodes)} back first.`,
     },
   ];

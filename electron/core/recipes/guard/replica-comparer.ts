@@ -30,9 +30,10 @@ export interface ReplicaComparer {
    */
   findMissingWrites(operator: Operator, pair: ReplicaPair): Promise<string | null>;
   /**
-   * Which replicas `findMissingWrites` can compare, whatever their roles: those of all responding servers, or also
-   * those of stopped servers on running nodes. If this is unset, a replica that is to be erased is only compared with
-   * the single primary.
+   * Which replicas `findMissingWrites` can compare, whatever their roles.
+   * - `servers`: the replicas of all responding servers.
+   * - `running nodes`: also the replicas of stopped servers, if their nodes are running.
+   * If this is unset, a replica that is to be erased is only compared with the single primary.
    */
   readonly compares?: 'servers' | 'running nodes';
   /**
@@ -75,8 +76,8 @@ export interface ReplicaComparer {
    */
   wasPromoted?(operator: Operator, node: string): Promise<boolean>;
   /**
-   * Returns what is lost if the manager promotes `survivor` as soon as it is back, before it has replicated from the
-   * primary `source`.
+   * Returns what is lost if the failover manager promotes the returning node `survivor` before that node has replicated
+   * from the primary `source`.
    */
   findTakeoverLoss?(operator: Operator, pair: ReplicaPair): Promise<DataLoss | null>;
 }

@@ -24,12 +24,12 @@ export async function findStartLosses(
   const { leaders } = getTally(database);
   const takeoverLosses = await findTakeoverLosses(operator, change, comparer);
   const replica = findReplica(database, node);
-  const emptyStartLoss =
-    keepsMemory === true || replica === undefined
-      ? null
-      : await (leaders.includes(node)
-          ? findRestartLoss(operator, change, comparer)
-          : findFollowerLoss(operator, change, replica, comparer));
+  let emptyStartLoss: DataLoss | null = null;
+  // A server that is only resumed or reconnected (`keepsMemory`) cannot start empty.
+  if (keepsMemory !== true && replica !== undefined)
+    emptyStartLoss = await (leaders.includes(node)
+      ? findRestartLoss(operator, change, comparer)
+      : findLossOnFollowers(operator, change, replica, comparer));
   return [
     takeoverLosses,
     emptyStartLoss ?? [],
@@ -56,7 +56,11 @@ async function findPendingFailoverLoss(
   };
 }
 
-/** Returns the data that would be lost if the failover manager promoted a node as soon as it is reachable again. */
+/**
+ * Returns the data that would be lost if the failover manager promoted a node as soon as it is reachable again. `after`
+ * is set if the node only returns when a timed fault ends, and lists the candidates that can take over during the
+ * fault.
+ */
 export async function findTakeoverLosses(
   operator: Operator,
   { database, node: returningNode, after }: Omit<GuardedChangeOfKind<'reunite'>, 'does'>,
@@ -69,8 +73,8 @@ export async function findTakeoverLosses(
     const lossesBySource: (DataLoss | null)[] = [];
     for (const source of after) lossesBySource.push(await findLossAgainst(source));
     const [firstLoss] = lossesBySource;
-    // The manager promotes its best candidate meanwhile. The returning node only displaces that one if it would
-    // displace every candidate.
+    // The manager promotes one of the candidates meanwhile. There is only a certain loss if the returning node would
+    // displace every one of them.
     if (firstLoss == null || lossesBySource.includes(null)) return [];
     return [
       { ...firstLoss, what: `${returningNode} can lose its role, and would come back by itself. ${firstLoss.what}` },
@@ -96,16 +100,19 @@ async function findRestartLoss(
   { database, node }: Start,
   comparer: ReplicaComparer,
 ): Promise<DataLoss | null> {
-  const why = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
-  if (why === null) return (await comparer.findUnsavedData?.(operator, database, node)) ?? null;
-  return { what: `${why}, so it would start again without its writes`, instead: 'Let it store them on disk first.' };
+  const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
+  if (emptyStartReason === null) return (await comparer.findUnsavedData?.(operator, database, node)) ?? null;
+  return {
+    what: `${emptyStartReason}, so it would start again without its writes`,
+    instead: 'Let it store them on disk first.',
+  };
 }
 
 /**
- * Returns what the other replicas would lose if a server that is down came back empty as their primary. Its own copy of
- * the writes is gone already, but they still have theirs, and would discard them to follow it.
+ * Returns what the other replicas would lose if a server that is down came back empty as their primary. They still have
+ * the writes that this server has lost, and would discard those writes to follow it.
  */
-async function findFollowerLoss(
+async function findLossOnFollowers(
   operator: Operator,
   change: Start,
   replica: Replica,
@@ -114,38 +121,40 @@ async function findFollowerLoss(
   const { database, node } = change;
   const others = database.replicas.filter((one) => one !== replica && one.kind !== 'none');
   const followers = others.filter(({ answers, leads, sync }) => answers && leads === false && sync?.node === node);
-  // The node may come back as the primary if no other responding server leads or follows another.
+  // The node may come back as the primary if no other responding server leads, or has a source to follow.
   const mayBecomePrimary =
     willReturnAsPrimary(replica) !== false &&
     !others.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
   if (followers.length === 0 && !mayBecomePrimary) return null;
   const formatNodes = (replicas: readonly Replica[]) => formatList(replicas.map((one) => one.node));
+  // If the recipe does not say whether the server keeps its writes, only a start that the user asked for is allowed.
   if (change.isImplied && comparer.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
     return {
       what: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
       instead: `If you know that it does, start ${node} first.`,
     };
-  const why = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
-  if (why === null) return null;
+  const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
+  if (emptyStartReason === null) return null;
   const { backup, theActive } = getRolePhrases(database);
   if (followers.length > 0)
     return {
-      what: `${why}, so ${formatNodes(followers)} would lose all rows`,
+      what: `${emptyStartReason}, so ${formatNodes(followers)} would lose all rows`,
       instead:
         database.promotedBy === undefined
           ? `Promote a ${backup} instead.`
           : `Wait until ${database.promotedBy} has promoted a ${backup}. Repair it first if it cannot.`,
     };
-  const holders = await listReplicasWithData(operator, change, others, comparer);
-  if (holders.length === 0) return null;
+  const replicasWithData = await listReplicasWithData(operator, change, others, comparer);
+  if (replicasWithData.length === 0) return null;
   return {
-    what: `${why}, so ${formatNodes(holders)} would lose all rows if it is ${theActive}`,
-    instead: `Bring ${formatNodes(holders)} back first.`,
+    what: `${emptyStartReason}, so ${formatNodes(replicasWithData)} would lose all rows if it is ${theActive}`,
+    instead: `Bring ${formatNodes(replicasWithData)} back first.`,
   };
 }
 
 /**
- * Lists the unresponsive replicas that may still hold writes. A server that is paused or hangs still has its memory.
+ * Lists the unresponsive replicas that may still hold writes. A server that is paused or hangs still has its memory. A
+ * server that has exited counts unless it is known to start empty.
  */
 async function listReplicasWithData(
   operator: Operator,
@@ -153,10 +162,11 @@ async function listReplicasWithData(
   replicas: readonly Replica[],
   comparer: ReplicaComparer,
 ): Promise<readonly Replica[]> {
-  const holders: Replica[] = [];
+  const replicasWithData: Replica[] = [];
   for (const one of replicas.filter(({ answers }) => !answers)) {
     const hasExited = one.kind === 'gone' || one.kind === 'stopped';
-    if (!hasExited || (await comparer.explainEmptyStart?.(operator, database, one.node)) == null) holders.push(one);
+    if (!hasExited || (await comparer.explainEmptyStart?.(operator, database, one.node)) == null)
+      replicasWithData.push(one);
   }
-  return holders;
+  return replicasWithData;
 }

@@ -27,6 +27,7 @@ export async function findStopLosses(
     const unsaved = await findMemoryOnlyData(operator, database, replica, comparer);
     if (unsaved === null) continue;
     const losses = await findLossesOnSurvivors(operator, change, replica, comparer);
+    // Null means that no survivor responds, so everything in memory is lost.
     if (losses === null) return [unsaved];
     if (losses.length > 0) return [unsaved, ...losses];
   }
@@ -34,8 +35,8 @@ export async function findStopLosses(
 }
 
 /**
- * Lists the stopping replicas that may have the newest writes: the primaries among them. Without a primary that is all
- * of them, unless the last primary has its writes on disk.
+ * Lists the stopping replicas that may have the newest writes. If there is a primary, only primaries count. Without a
+ * primary, all stopping replicas count, unless the last primary has exited with its writes on disk.
  */
 async function listNewestReplicas(
   operator: Operator,
@@ -59,16 +60,20 @@ async function findMemoryOnlyData(
   replica: Replica,
   comparer: ReplicaComparer,
 ): Promise<DataLoss | null> {
-  const why = (await comparer.explainEmptyStart?.(operator, database, replica.node)) ?? null;
-  if (why !== null) return { what: `${why}, so they end with it`, instead: 'Let it store them on disk first.' };
-  // Persistence can be turned off at runtime without changing any file. Only a test write, and so only a primary,
-  // reveals that.
+  const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, replica.node)) ?? null;
+  if (emptyStartReason !== null)
+    return { what: `${emptyStartReason}, so they end with it`, instead: 'Let it store them on disk first.' };
+  // Persistence can be turned off at runtime without changing any file. Only a test write reveals that, and only a
+  // primary accepts one.
   return replica.answers && replica.leads === true
     ? ((await comparer.findUnsavedData?.(operator, database, replica.node)) ?? null)
     : null;
 }
 
-/** Returns the writes of a stopping replica that the remaining replicas lack. Null if none of them responds. */
+/**
+ * Returns the writes of a stopping replica that the survivors (the replicas that keep running) lack. Null if no
+ * survivor responds.
+ */
 async function findLossesOnSurvivors(
   operator: Operator,
   { database, nodes }: Stop,
@@ -83,13 +88,14 @@ async function findLossesOnSurvivors(
   }
   const candidates = listPromotableReplicas(database).filter(({ node }) => !nodes.includes(node));
   if (replica.leads === true && database.promotedBy !== undefined && candidates.length > 0) {
-    // A failover manager that only promotes replicas in sync must choose among those that keep running.
+    // The failover manager will promote another replica. If it only promotes replicas in sync, exclude those that stop,
+    // too, by marking them as `passedOver`.
     const replicas = database.replicas.map((one) =>
       database.promotesInSync === true && nodes.includes(one.node) ? { ...one, passedOver: `${one.node} stops` } : one,
     );
     return findPromotionLosses(operator, { does: 'promote', database: { ...database, replicas } }, comparer);
   }
-  const names = survivors.map(({ node }) => node);
-  const what = await findWritesMissingFromAll(operator, { database, source: replica.node }, names, comparer);
+  const survivorNodes = survivors.map(({ node }) => node);
+  const what = await findWritesMissingFromAll(operator, { database, source: replica.node }, survivorNodes, comparer);
   return what === null ? [] : [{ what, instead: 'Or repair the replication.' }];
 }

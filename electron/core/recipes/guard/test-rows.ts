@@ -3,9 +3,13 @@ import type { Operator } from '../../steps/step.ts';
 import type { ReplicaComparer, ReplicaDigester, ReplicaPair } from './replica-comparer.ts';
 
 /** Returns the digest of a replica's data, or null if the replica cannot be read. @throws LabError 'cancelled' */
-export async function tryReadDigest(digest: ReplicaDigester, operator: Operator, node: string): Promise<string | null> {
+export async function tryReadDigest(
+  readDigest: ReplicaDigester,
+  operator: Operator,
+  node: string,
+): Promise<string | null> {
   try {
-    return await digest(operator, node);
+    return await readDigest(operator, node);
   } catch (error) {
     if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
     return null;
@@ -13,36 +17,37 @@ export async function tryReadDigest(digest: ReplicaDigester, operator: Operator,
 }
 
 /**
- * Whether the only unique data on `source` is rows of Quorate's test clients, which may be discarded. Digests leave
- * those rows out, so this holds if the source's digest equals the survivor's, or the one from before the fault. Returns
- * null if the source cannot be read.
+ * Whether the only unique data on `source` is rows of Quorate's test clients, which may be discarded. A digest is a
+ * checksum of a replica's data without those rows. So the answer is yes if the source's digest equals the survivor's
+ * digest, or `digestBeforeFault`. Returns null if the source cannot be read.
  * @param digestBeforeFault the digest of what the primary had replicated before the fault; null if it is not known
  */
 export async function hasOnlyTestRows(
-  digest: ReplicaDigester,
+  readDigest: ReplicaDigester,
   operator: Operator,
   { source, survivor }: { readonly source: string; readonly survivor: string | null },
   digestBeforeFault: string | null,
 ): Promise<boolean | null> {
-  const sourceDigest = await tryReadDigest(digest, operator, source);
+  const sourceDigest = await tryReadDigest(readDigest, operator, source);
   if (sourceDigest === null) return null;
   return (
     sourceDigest === digestBeforeFault ||
-    (survivor !== null && sourceDigest === (await tryReadDigest(digest, operator, survivor)))
+    (survivor !== null && sourceDigest === (await tryReadDigest(readDigest, operator, survivor)))
   );
 }
 
 /**
- * Checks an old primary that cannot be made read-only, and whose only unique data so far is test rows. If its digest
- * differs from the survivor's, other clients are writing, and their next write could reach it after the comparison.
+ * Checks whether other clients are writing, for an old primary (`source`) that cannot be made read-only. They are if
+ * the digests of the source and the survivor differ. Their next write could then reach the old primary after the
+ * comparison, and be lost.
  * @returns the risk in a sentence without its full stop; null if no other client has written
  */
 export async function explainConcurrentWriteRisk(
-  digest: ReplicaDigester,
+  readDigest: ReplicaDigester,
   operator: Operator,
   pair: Pick<ReplicaPair, 'source' | 'survivor'>,
 ): Promise<string | null> {
-  if ((await hasOnlyTestRows(digest, operator, pair, null)) === true) return null;
+  if ((await hasOnlyTestRows(readDigest, operator, pair, null)) === true) return null;
   return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`), so they must be stopped first`;
 }
 
@@ -52,13 +57,13 @@ export async function explainConcurrentWriteRisk(
  */
 export const ignoringTestRows = (
   comparer: ReplicaComparer,
-  digest: ReplicaDigester,
+  readDigest: ReplicaDigester,
   digestBeforeFault: string | null,
   canHoldWrites: boolean,
 ): ReplicaComparer => ({
   findMissingWrites: async (operator, pair) => {
-    if ((await hasOnlyTestRows(digest, operator, pair, digestBeforeFault)) !== true)
+    if ((await hasOnlyTestRows(readDigest, operator, pair, digestBeforeFault)) !== true)
       return comparer.findMissingWrites(operator, pair);
-    return canHoldWrites ? null : explainConcurrentWriteRisk(digest, operator, pair);
+    return canHoldWrites ? null : explainConcurrentWriteRisk(readDigest, operator, pair);
   },
 });

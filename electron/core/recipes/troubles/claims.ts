@@ -7,25 +7,26 @@ import { summariseVerdict } from '../../../../shared/verdict/summary.ts';
 import type { TroubleClaim, NodeSelector } from './trouble.ts';
 
 /**
- * Claims that the headline contains a pattern (see `shared/text/matches.ts`). Like the others in this file, it is an
- * assertion that a trouble makes about what Quorate shows.
+ * Claims that the headline contains a pattern (see `shared/text/matches.ts`). A claim is an assertion that a trouble
+ * makes about what Quorate shows. Its `holds` gets the lab's view, and a function that resolves a selector such as
+ * `leader` to node names.
  */
 export const headlineHas = (pattern: string): TroubleClaim => ({
   text: `the headline has "${pattern}"`,
   holds: (view) => containsPattern(summariseVerdict(view).text, pattern),
 });
 
-const expendableClaim = (isExpendable: boolean, roles: readonly NodeSelector[]): TroubleClaim => ({
-  text: `it ${isExpendable ? 'can' : 'cannot'} lose ${formatList(roles, 'or')}`,
-  holds: (view, nodes) =>
-    roles.flatMap(nodes).every((node) => summariseVerdict(view).expendable.includes(node) === isExpendable),
+const expendableClaim = (isExpendable: boolean, selectors: readonly NodeSelector[]): TroubleClaim => ({
+  text: `it ${isExpendable ? 'can' : 'cannot'} lose ${formatList(selectors, 'or')}`,
+  holds: (view, selectNodes) =>
+    selectors.flatMap(selectNodes).every((node) => summariseVerdict(view).expendable.includes(node) === isExpendable),
 });
 
 /** Claims that the verdict allows the loss of each of these nodes. */
-export const canLose = (...roles: readonly NodeSelector[]): TroubleClaim => expendableClaim(true, roles);
+export const canLose = (...selectors: readonly NodeSelector[]): TroubleClaim => expendableClaim(true, selectors);
 
 /** Claims that the verdict allows the loss of none of these nodes. */
-export const cannotLose = (...roles: readonly NodeSelector[]): TroubleClaim => expendableClaim(false, roles);
+export const cannotLose = (...selectors: readonly NodeSelector[]): TroubleClaim => expendableClaim(false, selectors);
 
 /** Claims that exactly `count` replicas of the first database could take over. */
 export const replicasInSync = (count: number): TroubleClaim => ({
@@ -86,8 +87,8 @@ export const noRestartForLinks: TroubleClaim = {
  */
 export const advisesWithoutButton = (on: NodeSelector, message: string, advice: string): TroubleClaim => ({
   text: `the advice is "${advice}", without a button`,
-  holds: ({ warnings }, nodes) => {
+  holds: ({ warnings }, selectNodes) => {
     const { node = '', fix = '', remedies } = warnings.find((one) => containsPattern(one.message, message)) ?? {};
-    return nodes(on).includes(node) && containsPattern(fix, advice) && remedies === undefined;
+    return selectNodes(on).includes(node) && containsPattern(fix, advice) && remedies === undefined;
   },
 });

@@ -19,7 +19,7 @@ export function nodeTroubles(roleNames: Pick<ProductRoleNames, 'leader'> | null)
     title: `${roleNames === null ? 'A node' : `The ${roleNames.leader}'s node`} is ${state}`,
     stage: [{ on, act }],
     says: { about: on },
-    // A replica that was paused or disconnected can have writes that no other one has.
+    // A replica that was paused or disconnected can have writes that no other replica has, so the repair may lose them.
     ...(act === 'kill' ? {} : { loses: true }),
     leavesNoTrace: true,
   }));
@@ -56,8 +56,9 @@ export const serviceTroubles = ({ name, stop, freeze }: TroubleService): readonl
   }));
 
 /**
- * A script that fills the file system of `/dev/shm`, which has 64 MiB in every node, and fails if it is larger. It
- * repeats, because a server whose write has failed can free space by removing its temporary file.
+ * A script that fills `/dev/shm`, which has 64 MiB in every node. It appends 70 MiB, and fails if that write succeeds,
+ * since the file system is then too large. It repeats until no space is left, because a server whose write has failed
+ * can free space by removing its temporary file.
  */
 export const fillSmallDisk =
   '{ until df --output=avail /dev/shm | grep -qx " *0"; do ! head -c 70M /dev/zero >>/dev/shm/fill || exit 1; done; }';

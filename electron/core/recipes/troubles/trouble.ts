@@ -10,8 +10,8 @@ type Script = string;
 type Settings = Readonly<Record<string, Setting>>;
 
 /**
- * Selects nodes by the roles that they had before the first fault step. `follower` and `other` are the first two
- * followers, and `entry` is the node through which all clients connect.
+ * Selects nodes by the roles that they had before the first fault step. `follower` is the first follower, `other` is
+ * the second, and `entry` is the node through which all clients connect.
  */
 export type NodeSelector = 'leader' | 'follower' | 'other' | 'followers' | 'all' | 'entry' | `node-${number}`;
 
@@ -68,15 +68,15 @@ export type SequelStep =
       /** Kills a node while a client writes. Here, `leader` is the node that leads now. */
       readonly kill: NodeSelector;
       /**
-       * Whether writes must continue, as the verdict must have predicted. If unset, the verdict only must not promise
-       * too much.
+       * Whether writes must continue after the kill. The verdict must have predicted the same. If unset, writes only
+       * have to continue if the verdict promised that.
        */
       readonly survives?: boolean;
     }
   | {
       /**
-       * Checks that the clients on these nodes can write, and that the first one that can list the earlier writes finds
-       * them.
+       * Checks that the clients on the nodes of `writeOn` can write, and that those of `failOn` cannot. The first
+       * writing client that can list records must also find the earlier writes.
        */
       readonly writeOn: readonly NodeSelector[];
       readonly failOn?: readonly NodeSelector[];
@@ -100,8 +100,8 @@ export interface ExpectedWarning {
 }
 
 /**
- * The verdict that a trouble must cause. A number: the lab can lose any that many nodes. `followers`: it can lose a
- * follower, but not the leader.
+ * The verdict that a trouble must cause. A number is the margin: how many nodes can fail at once, whichever they are.
+ * `followers` means that the lab can lose a follower, but not the leader.
  */
 export type ExpectedVerdict = number | 'followers' | 'no-writes' | 'split';
 
@@ -153,7 +153,10 @@ export interface Trouble {
   readonly slowdown?: number;
   /** Steps that check the verdict. They run instead of the repair. */
   readonly sequel?: readonly SequelStep[];
-  /** The steps that a user takes if the advice is text instead of a button. Any buttons are followed afterwards. */
+  /**
+   * The manual repair: the steps that a user takes if the warning's advice is text instead of a button. The remedies of
+   * any buttons are applied afterwards.
+   */
   readonly mend?: readonly FaultStep[];
   /** Set if the repair discards writes, so the guard may refuse it without `force`. */
   readonly loses?: true;

@@ -40,7 +40,9 @@ export const expectsOutage: MarginExpectation = { expect: 'no-writes', sequel: [
 
 /**
  * For manual promotion: writes stop when the primary is lost, and resume without data loss once the script `promote`
- * has run on `other`.
+ * has run on the second follower (`other`).
+ * @param inSync how many replicas must be able to take over
+ * @param followerIs the state of the first follower after the trouble is staged
  */
 export const resumesAfterPromotion = (
   promote: string,
@@ -70,6 +72,7 @@ interface MarginTrouble extends Staging {
 /** Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. */
 export function marginTrouble({ margin, warning, also = [], ...staging }: MarginTrouble): Trouble {
   const invariants = [noOtherCause([warning ?? [], also].flat())];
+  // `says` is the expected warning. Without one, the lab may stay healthy (`mayHeal`).
   if (warning !== undefined) return { ...staging, ...margin, invariants, says: { code: warning } };
   const claims = [...(margin.claims ?? []), noServerWarning(also)];
   return { ...staging, ...margin, invariants, claims, says: {}, mayHeal: true };
@@ -95,6 +98,7 @@ export function exactTrouble({
   ...overrides
 }: ExactTrouble): Trouble {
   return {
+    // `{}` expects some warning, and null expects a healthy lab.
     says: warnings.length === 0 ? null : {},
     claims: [headlineHas(headline), onlyWarnings(warnings, symptoms), ...claims],
     invariants: [noRestartForLinks],
