@@ -80,21 +80,25 @@ export const makeLinkFaultsPermanent = (
  */
 export async function previewLinks(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<LinksPreview> {
   const { engine, images } = deps;
-  const { title, editAt } = await ('links' in input
-    ? planLinks(deps, input)
-    : 'partition' in input
-      ? planLabPartition(deps, input)
-      : planHealing(deps, input.lab));
-  const [image, edit] = [await images.tag(netImage), editAt(Date.now())];
+  const { title, editAt } = await planAnyChange(deps, input);
+  const image = await images.tag(netImage);
+  const edit = editAt(Date.now());
   const lines = await engine.links.previewCommands(input.lab, edit, image);
-  const needsImage = engine.traits.hasSidecars === true && edit([]).length > 0;
+  const addsFaults = () => edit([]).length > 0;
+  const needsImage = engine.traits.hasSidecars === true && addsFaults();
   return { title, lines, buildsImage: needsImage && !(await engine.images.has(image)) };
+}
+
+function planAnyChange(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<PlannedLinkChange> {
+  if ('links' in input) return planLinks(deps, input);
+  if ('partition' in input) return planLabPartition(deps, input);
+  return planHealing(deps, input.lab);
 }
 
 interface PlannedLinkChange {
   readonly title: string;
   /**
-   * Returns the edit to apply to the lab's link faults.
+   * Returns the edit: a function from the lab's current link faults to its new ones.
    * @param startedAt the time from which the duration of new timed faults counts
    */
   readonly editAt: (startedAt: Millis) => LinkEdit;
@@ -111,39 +115,41 @@ async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'lin
 
 async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<PlannedLinkChange> {
   const { lab, partition, network, seconds } = input;
-  const found = await deps.labs.find(lab);
-  const nodes = found.nodes.map(({ node, labels }) => {
+  const resources = await deps.labs.find(lab);
+  const nodes = resources.nodes.map(({ node, labels }) => {
     const auxiliary = getAuxiliaryRole(labels);
     return auxiliary === null ? { name: node } : { name: node, auxiliary };
   });
-  const hasOnlyNames = listPartitionNames(partition).every((word) => nodes.some(({ name }) => name === word));
-  const view = hasOnlyNames
+  // A partition names nodes or roles. Only a role, such as `leader`, requires the lab to be inspected.
+  const namesOnlyNodes = listPartitionNames(partition).every((word) => nodes.some(({ name }) => name === word));
+  const view = namesOnlyNodes
     ? { name: lab, nodes, databases: [] }
     : await deps.labs.inspect(lab, { timeout: rolesTimeoutMs });
   const { title, links } = planPartition(view, partition);
   const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
-  const cuts = resolveRequestedLinks(lab, found, links.map(inNetwork), { skipsUnlinked: true });
+  const cuts = resolveRequestedLinks(lab, resources, links.map(inNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
   return buildChange(network === undefined ? title : `${title} (in ${network})`, applyPartition, cuts, seconds);
 }
 
 async function planHealing(deps: LinkDeps, lab: string): Promise<PlannedLinkChange> {
-  await deps.labs.find(lab);
-  return { title: 'Heal all links', editAt: () => () => [] };
+  await deps.labs.find(lab); // Throws if the lab does not exist.
+  const removeAllFaults: LinkEdit = () => [];
+  return { title: 'Heal all links', editAt: () => removeAllFaults };
 }
 
 function buildChange(
   title: string,
-  add: typeof applyLinkFaults,
+  mergeFaults: typeof applyLinkFaults,
   links: readonly LabLink[],
   seconds: number | undefined,
 ): PlannedLinkChange {
-  if (seconds === undefined) return { title, editAt: () => (current) => add(current, links) };
+  if (seconds === undefined) return { title, editAt: () => (current) => mergeFaults(current, links) };
   const withExpiry = (startedAt: Millis) =>
     links.map((link) => ({ ...link, until: startedAt + Math.round(seconds * 1000) }));
   return {
     title: `${title}, for ${seconds} s`,
-    editAt: (startedAt) => (current) => add(current, withExpiry(startedAt)),
+    editAt: (startedAt) => (current) => mergeFaults(current, withExpiry(startedAt)),
   };
 }
 
@@ -169,7 +175,10 @@ async function applyChange(
   let startedAt = Date.now();
   // Start the clock only when the edit is applied, so that building the image or waiting for another change does not
   // shorten a timed fault.
-  const edit: LinkEdit = (current) => editAt((startedAt = Date.now()))(current);
+  const edit: LinkEdit = (current) => {
+    startedAt = Date.now();
+    return editAt(startedAt)(current);
+  };
   const image = () => images.ensure(netImage, () => undefined, signal, engine);
   const links = await engine.links.change(lab, edit, { signal, onCommand, image });
   return { title, links, startedAt, endedAt: Date.now() };

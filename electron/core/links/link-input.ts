@@ -25,8 +25,8 @@ export interface LinkCommandOptions extends CommonOptions {
 }
 
 /**
- * The command line options of `quorate partition`. The value of a shape is the node that it names, or true if it names
- * none.
+ * The command line options of `quorate partition`. Each option selects a shape of partition. Its value is the node that
+ * the user has given, as in `--isolate node-1`, or true if the option stands alone.
  */
 export interface PartitionOptions extends CommonOptions {
   readonly isolate?: string | true;
@@ -45,7 +45,8 @@ export function parseLinkFault(options: LinkCommandOptions): Omit<LinkState, 'fr
     ...(rate === undefined ? {} : { rateKbit: parseOptionAmount('rate', rate, linkAmounts.rate) }),
     ...(port === undefined ? {} : { port: parseOptionAmount('port', port, linkAmounts.port) }),
   };
-  if (options.for !== undefined && fault.delayMs + fault.loss === 0 && rate === undefined)
+  const hasNoFault = fault.delayMs + fault.loss === 0 && rate === undefined;
+  if (options.for !== undefined && hasNoFault)
     throw new LabError('input/invalid', '--for needs a fault, such as --cut or --delay.', { field: 'for' });
   return fault;
 }
@@ -65,8 +66,9 @@ export function parsePartitionArguments(
   const shapeAroundNode = (shape: 'isolate' | 'bridge' | 'one-way', node: string | true | undefined): Partition[] =>
     node === undefined ? [] : [node === true ? { shape } : { shape, node }];
   const groups = sides.map((side) => side.split(',').filter((name) => name !== ''));
-  if (sides.length > 0 && oneWay === true && [isolate, bridge, ring].every((one) => one === undefined))
-    return { shape: 'groups', groups, oneWay };
+  const hasNoOtherShape = [isolate, bridge, ring].every((option) => option === undefined);
+  // Together with sides, a bare `--one-way` is not a shape of its own: it cuts the sides in one direction only.
+  if (sides.length > 0 && oneWay === true && hasNoOtherShape) return { shape: 'groups', groups, oneWay };
   const partitions: readonly Partition[] = [
     ...(sides.length === 0 ? [] : [{ shape: 'groups' as const, groups }]),
     ...shapeAroundNode('isolate', isolate),

@@ -12,12 +12,16 @@ import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
  */
 export function resolveRequestedLinks(
   lab: string,
-  found: FoundResources,
+  resources: FoundResources,
   links: readonly LinkInput[],
   { skipsUnlinked = false } = {},
 ): readonly LabLink[] {
-  const addresses = new Map(found.nodes.map((node) => [node.node, getLabelledAddresses(node)]));
-  const networks = new Map(found.networks.map(({ name, labels }) => [labels[labelKeys.role] ?? '', name]));
+  // For each node, its addresses by the name of the network.
+  const addresses = new Map(resources.nodes.map((node) => [node.node, getLabelledAddresses(node)]));
+  // Users refer to a network by its role, such as `mgmt`, rather than by its name on the engine.
+  const networkNamesByRole = new Map(
+    resources.networks.map(({ name, labels }) => [labels[labelKeys.role] ?? '', name]),
+  );
   const requireKnown = (what: string, field: string, name: string, known: ReadonlyMap<string, unknown>) => {
     if (known.has(name)) return;
     const fix = `It has ${[...known.keys()].join(', ')}.`;
@@ -27,13 +31,15 @@ export function resolveRequestedLinks(
     const { from, to, network } = link;
     requireKnown('node', 'from', from, addresses);
     requireKnown('node', 'to', to, addresses);
-    if (network !== undefined) requireKnown('network', 'network', network, networks);
+    if (network !== undefined) requireKnown('network', 'network', network, networkNamesByRole);
     if (from === to)
       throw new LabError('input/invalid', `A link needs two nodes, but both are ${to}.`, { field: 'to' });
-    const roles = [...networks]
-      .filter(([role, name]) => (network ?? role) === role && [from, to].every((end) => addresses.get(end)?.has(name)))
+    const isRequested = (role: string) => (network ?? role) === role;
+    const hasBothNodes = (name: string) => [from, to].every((end) => addresses.get(end)?.has(name));
+    const sharedRoles = [...networkNamesByRole]
+      .filter(([role, name]) => isRequested(role) && hasBothNodes(name))
       .map(([role]) => role);
-    if (roles.length > 0 || skipsUnlinked) return roles.map((role) => toLabLink(link, role));
+    if (sharedRoles.length > 0 || skipsUnlinked) return sharedRoles.map((role) => toLabLink(link, role));
     const message = `${from} and ${to} are not both in ${network === undefined ? 'any network' : `the network ${network}`}.`;
     throw new LabError('input/invalid', message, { field: 'network' });
   });

@@ -5,14 +5,20 @@
 export type JsonLeafType = 'text' | 'number' | 'boolean' | 'flag' | 'value' | 'any';
 
 /**
- * A table that maps a value of the internal model to its public JSON, which is a stable interface. A leaf is copied,
+ * A table that maps a value of the internal model to its public JSON, which is a stable interface. For example,
+ * `{ name: 'text', ports: ['number'] }` publishes a string and a list of numbers. A leaf type copies the value,
  * `[KEYS]` describes a list, and an object has an entry for each public key. Anything without an entry is not
- * published. The table does not compile if an entry is missing, or if the model no longer provides what the public type
- * promises.
+ * published.
+ * The types below resolve to `never`, so that the table does not compile, if the model does not provide what the public
+ * type promises. `[A] extends [B]` tests a union as a whole, and `T & {}` removes null and undefined.
  */
 export type JsonKeys<Model, Json> = [Extract<Model, null>] extends [Json] ? NonNullKeys<Model & {}, Json & {}> : never;
 
-type NonNullKeys<Model, Json> = [Json] extends [Plain]
+/**
+ * The table for a non-null value. The cases are, in order: a primitive, a list, a record with arbitrary keys, and an
+ * object with fixed keys.
+ */
+type NonNullKeys<Model, Json> = [Json] extends [Primitive]
   ? [Model] extends [Json]
     ? LeafOf<Json>
     : never
@@ -27,19 +33,19 @@ type NonNullKeys<Model, Json> = [Json] extends [Plain]
       : { readonly [K in KeyOf<Json>]: Entry<Model, K, ValueAt<Json, K>> };
 
 /**
- * The entry for one public key. The model has the key under the same name, or under another name (`From`), or the value
- * is computed (`Computed`).
+ * The entry for one public key. The model has the key under the same name, or under another name (`Renamed`), or the
+ * value is computed (`Computed`).
  */
 type Entry<Model, K extends PropertyKey, Json> =
   | (K extends KeyOf<Model>
       ? RequiredKeys<ValueAt<Model, K>, Json>
-      : { [Other in KeyOf<Model>]: From<Other, RequiredKeys<ValueAt<Model, Other>, Json>> }[KeyOf<Model>])
-  | ([Json] extends [Plain | null | undefined] ? Computed<Model, Json> : never);
+      : { [Other in KeyOf<Model>]: Renamed<Other, RequiredKeys<ValueAt<Model, Other>, Json>> }[KeyOf<Model>])
+  | ([Json] extends [Primitive | null | undefined] ? Computed<Model, Json> : never);
 
 /** Ensures that a key which is required in the JSON is also required in the model. */
 type RequiredKeys<Model, Json> = [Extract<Model, undefined>] extends [Json] ? JsonKeys<Model, Json> : never;
 
-type Plain = string | number | boolean;
+type Primitive = string | number | boolean;
 type LeafOf<T> = [T] extends [true]
   ? 'flag'
   : [T] extends [boolean]
@@ -54,7 +60,7 @@ type LeafOf<T> = [T] extends [true]
 type KeyOf<T> = T extends unknown ? keyof T : never;
 type ValueAt<T, K extends PropertyKey> = T extends unknown ? (K extends keyof T ? T[K] : undefined) : never;
 
-class From<Name, Inner> {
+class Renamed<Name, Inner> {
   constructor(
     readonly name: Name,
     readonly keys: Inner,
@@ -69,7 +75,8 @@ class Computed<Model, Json> {
 }
 
 /** Creates the entry for a public key that has another name in the model. */
-export const fromModelKey = <const Name extends string, const Inner>(name: Name, keys: Inner) => new From(name, keys);
+export const fromModelKey = <const Name extends string, const Inner>(name: Name, keys: Inner) =>
+  new Renamed(name, keys);
 
 /**
  * Creates the entry for a plain value that the model does not have in this form, e.g. a word that has been renamed in
@@ -80,14 +87,14 @@ export const computedKey = <Model, const Json>(leaf: JsonLeafType, valueIn: (mod
 
 /** {@link JsonKeys} without its type parameters, for code that walks any such table. */
 export type AnyJsonKeys = JsonLeafType | readonly [AnyJsonKeys] | { readonly [key: string]: AnyEntry };
-type AnyEntry = AnyJsonKeys | From<string, AnyJsonKeys> | Computed<unknown, unknown>;
+type AnyEntry = AnyJsonKeys | Renamed<string, AnyJsonKeys> | Computed<unknown, unknown>;
 
 /** Whether this table describes a list. */
 export const isListKeys = (keys: AnyJsonKeys): keys is readonly [AnyJsonKeys] => Array.isArray(keys);
 
 /** Returns the table for the value that an entry yields, whether that value is copied, renamed or computed. */
 export const getEntryKeys = (entry: AnyEntry): AnyJsonKeys =>
-  entry instanceof From || entry instanceof Computed ? entry.keys : entry;
+  entry instanceof Renamed || entry instanceof Computed ? entry.keys : entry;
 
 /** Converts a value of the model to its public JSON, copying only the keys in the table. */
 export function toPublicJson<Model, Json>(keys: JsonKeys<Model, Json>, value: Model): Json {
@@ -100,8 +107,9 @@ function copy(keys: AnyJsonKeys, value: unknown): unknown {
   const model = value as Readonly<Record<string, unknown>>;
   const json: Record<string, unknown> = {};
   for (const [key, entry] of Object.entries(keys)) {
-    const part = entry instanceof Computed ? entry.valueIn(model) : model[entry instanceof From ? entry.name : key];
-    if (part !== undefined) json[key] = copy(getEntryKeys(entry), part);
+    const fieldValue =
+      entry instanceof Computed ? entry.valueIn(model) : model[entry instanceof Renamed ? entry.name : key];
+    if (fieldValue !== undefined) json[key] = copy(getEntryKeys(entry), fieldValue);
   }
   return json;
 }

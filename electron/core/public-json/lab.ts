@@ -128,8 +128,9 @@ export const verdictKeys: JsonKeys<VerdictSummary, Json.Verdict> = {
 };
 
 /**
- * The public JSON keys of a lab that `quorate inspect` and conditions have in common. The two differ only in the form
- * of `entities`. These tables define what is published of the internal model; see `keys.ts`.
+ * The public JSON keys of a lab, as `quorate inspect` prints it and as conditions (such as those of `quorate wait`)
+ * query it. `entities` is omitted here, because it has a different form in each. See `keys.ts` for how to read the
+ * table.
  */
 export const labJsonKeys: JsonKeys<Omit<LabViewWithVerdict, 'entities'>, Omit<Json.Lab, 'entities'>> = {
   name: 'text',

@@ -30,10 +30,11 @@ export const serviceLog = (name: string): LogFile => ({
 });
 
 /**
- * Lists the log files of a recipe folder: the output of each service, then the recipe's other logs. A line of those has
- * a time if it begins with an ISO 8601 timestamp.
+ * Lists the log files of a recipe folder: the output of each service, then the recipe's other logs. In those other
+ * logs, a line has a time only if it begins with an ISO 8601 timestamp.
  */
 export function listRecipeLogs({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
+  // Matches e.g. `2026-12-26T16:20:08Z `, `2026-12-26 16:20:08.123 UTC ` and `[2026-12-26 16:20:08,123] `.
   const time = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
   return [
     ...services.map(({ name }) => serviceLog(name)),

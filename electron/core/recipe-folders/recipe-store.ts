@@ -39,14 +39,14 @@ export class RecipeStore implements Catalogue {
   readonly #builtIn: ReadonlyMap<string, Recipe>;
   readonly #versions: RecipeFolderVersions;
   readonly #approvals: RecipeApprovals;
-  readonly #tests: RecipeTestResults;
+  readonly #testResults: RecipeTestResults;
   readonly #listeners = new Set<() => void>();
 
   constructor({ builtIn, shipped, state, results }: RecipeStoreOptions) {
     this.#builtIn = builtIn;
     const approvalStore = new ApprovalStore(state);
-    this.#tests = new RecipeTestResults(results, approvalStore);
-    this.#versions = new RecipeFolderVersions([...builtIn.keys()], shipped, approvalStore, this.#tests);
+    this.#testResults = new RecipeTestResults(results, approvalStore);
+    this.#versions = new RecipeFolderVersions([...builtIn.keys()], shipped, approvalStore, this.#testResults);
     this.#approvals = new RecipeApprovals(this.#versions);
   }
 
@@ -60,10 +60,11 @@ export class RecipeStore implements Catalogue {
     find: (name) => findRecipeImageSource(name, (...args) => this.#approvals.getFilesToBuild(...args)),
     listCurrentNames: () => {
       const { approvals } = this.#versions.approvalStore.records();
-      const newest = new Map(approvals.map(({ name, build }) => [name, getRecipeImageName(name, build)]));
-      return [...this.values().flatMap(({ version, image }) => (version ? image : [])), ...newest.values()].flatMap(
-        (name) => [name, getPreviousImageName(name)],
-      );
+      // The last approval of each recipe overwrites the earlier ones in the map.
+      const lastApprovedImages = new Map(approvals.map(({ name, build }) => [name, getRecipeImageName(name, build)]));
+      // Only recipe folders have a version.
+      const folderImages = this.values().flatMap(({ version, image }) => (version ? image : []));
+      return [...folderImages, ...lastApprovedImages.values()].flatMap((name) => [name, getPreviousImageName(name)]);
     },
   };
 
@@ -84,10 +85,10 @@ export class RecipeStore implements Catalogue {
    * @returns a function that unsubscribes
    */
   onChange(listener: () => void): () => void {
-    const stops = [this.#versions.approvalStore.watch(listener), this.#tests.watch(listener)];
+    const unsubscribers = [this.#versions.approvalStore.watch(listener), this.#testResults.watch(listener)];
     this.#listeners.add(listener);
     return () => {
-      for (const stop of stops) stop();
+      for (const stop of unsubscribers) stop();
       this.#listeners.delete(listener);
     };
   }
@@ -105,19 +106,20 @@ export class RecipeStore implements Catalogue {
   /** Describes how a lab's recipe has changed since the lab was deployed. Returns undefined if it has not. */
   describeChangeSinceDeploy(recipe: Pick<Recipe, 'version'>): string | undefined {
     if (recipe.version === undefined) return undefined;
-    const version = this.#requireByHash(recipe.version);
-    const { name } = version.file;
-    const { origin, folder } = this.#versions.describe(version);
-    const keepsVersionText = `This lab keeps version ${shortHash(version.hash)}.`;
-    const current = this.#versions.findByName(name);
-    // A folder that only shares its name with a shipped recipe is not a version of that recipe.
-    const isReplaced = current !== undefined && current !== version && !(folder && this.#versions.isShipped(current));
+    const labVersion = this.#requireByHash(recipe.version);
+    const { name } = labVersion.file;
+    const { origin, folder } = this.#versions.describe(labVersion);
+    const keepsVersionText = `This lab keeps version ${shortHash(labVersion.hash)}.`;
+    const versionForNewLabs = this.#versions.findByName(name);
+    // A shipped recipe does not replace a user's folder that merely has the same name.
+    const hasOtherVersion = versionForNewLabs !== undefined && versionForNewLabs !== labVersion;
+    const isReplaced = hasOtherVersion && !(folder && this.#versions.isShipped(versionForNewLabs));
     if (isReplaced) return `New labs of ${name} get another version of the recipe. ${keepsVersionText}`;
     if (folder === undefined)
       return origin === 'lab' ? `Its recipe is not on this machine. ${keepsVersionText}` : undefined;
     const folderHash = this.#versions.hashFolder(folder);
     if (folderHash === null) return `The folder ${folder} is gone. ${keepsVersionText}`;
-    return folderHash === version.hash ? undefined : `The recipe in ${folder} has changed. ${keepsVersionText}`;
+    return folderHash === labVersion.hash ? undefined : `The recipe in ${folder} has changed. ${keepsVersionText}`;
   }
 
   /**
@@ -144,7 +146,7 @@ export class RecipeStore implements Catalogue {
   }
 
   async storeTestResult(hash: string, result: RecipeTestResult): Promise<void> {
-    await this.#tests.store(hash, result);
+    await this.#testResults.store(hash, result);
   }
 
   #read(source: RecipeSource): CompileResult {

@@ -15,8 +15,8 @@ export const getFolderNodeAddress = (node: string, subnets: LabSubnets): string 
 /**
  * Builds the argv that runs a recipe's Bash script in a node, optionally as another user. Steps use the node's
  * `run-script` program instead, which does the same.
- * @param timeoutMs the caller enforces this timeout too, but root in a node may be unable to kill the processes of
- *   another user, so that user's `timeout` command does it
+ * @param timeoutMs the timeout that the caller enforces. Root in a node may be unable to kill the processes of another
+ *   user, so such a script also runs under `timeout`, which kills it half a second later.
  */
 export function buildScriptArgv(script: BashScript, user: string | null, timeoutMs: number): readonly string[] {
   const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(timeoutMs / 1000 + 0.5)];

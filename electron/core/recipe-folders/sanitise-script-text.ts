@@ -5,11 +5,9 @@ import { escapeControlCharacters } from '../../../shared/text/printable.ts';
  * `maxChars` characters. Backticks are replaced, because the app turns a `quorate` command in backticks into a button.
  */
 export function sanitiseScriptText(text: string, maxChars = 300): string {
-  const line = escapeControlCharacters(
-    text
-      .slice(0, 4 * maxChars)
-      .replaceAll(/\s+/g, ' ')
-      .trim(),
-  ).replaceAll('`', "'");
+  // Shorten huge output first, with a margin for the whitespace that is collapsed next.
+  const beginning = text.slice(0, 4 * maxChars);
+  const collapsed = beginning.replaceAll(/\s+/g, ' ').trim();
+  const line = escapeControlCharacters(collapsed).replaceAll('`', "'");
   return line.length > maxChars ? `${line.slice(0, maxChars - 1)}…` : line;
 }

@@ -73,14 +73,16 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     observe: createStatusObserver(file),
     logs: listRecipeLogs(file),
     ports: () => listKnownPorts(file),
+    // Matches exactly the name of one of the recipe's programs, or of Quorate's own helpers in the node.
     programs: new RegExp(`^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`),
+    // A node is idle once no script of a step runs in it.
     waitUntilIdle: waitForExitCommand('run-script', 180),
     respondsUnformed: true,
     formsCluster: shouldFormCluster,
   });
 }
 
-/** Lists the ports that the recipe names, followed by those ports of its databases that it does not name. */
+/** Lists the ports under the recipe's key `ports`, followed by any database ports that are missing from that key. */
 function listKnownPorts({ ports, databases }: RecipeFile): readonly KnownPort[] {
   const fromDatabases = databases.flatMap(({ short, ports: databasePorts }) => {
     if (databasePorts === null) return [];
@@ -91,8 +93,8 @@ function listKnownPorts({ ports, databases }: RecipeFile): readonly KnownPort[] 
       { port: databasePorts.clients, name: `${short} clients` },
     ];
   });
-  const unnamed = fromDatabases.filter(
+  const unlisted = fromDatabases.filter(
     ({ port }) => !ports.some((one) => one.port === port && one.transport === 'TCP'),
   );
-  return [...ports, ...unnamed.map((one): KnownPort => ({ ...one, transport: 'TCP' }))];
+  return [...ports, ...unlisted.map((one): KnownPort => ({ ...one, transport: 'TCP' }))];
 }

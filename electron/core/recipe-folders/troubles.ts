@@ -3,18 +3,19 @@ import { cannotStageExitCode, type Trouble } from '../recipes/troubles/trouble.t
 import { getMainDatabase, type FileDatabase, type RecipeFile } from './format/recipe-file.ts';
 
 /**
- * Lists the troubles (scripted faults with an expected diagnosis) of a recipe folder: the generic ones derived from its
- * services, data and membership, followed by those that it declares. A declared trouble replaces a generic one of the
- * same name.
+ * Lists the troubles of a recipe folder: the generic ones derived from its services, data and membership, followed by
+ * those that it declares. A declared trouble replaces a generic one of the same name.
+ * In a trouble, `stage` causes the fault, `says` is the expected warning, and `mend` repairs the fault. `mayHeal`
+ * allows the lab to recover without a warning.
  */
 export function listRecipeTroubles(file: RecipeFile): readonly Trouble[] {
-  const main = getMainDatabase(file);
+  const mainDatabase = getMainDatabase(file);
   const services = [...new Set(file.databases.flatMap(({ service }) => service ?? []))];
   const generic = [
-    ...nodeTroubles(main.leaderless ? null : main.words),
+    ...nodeTroubles(mainDatabase.leaderless ? null : mainDatabase.words),
     ...services.flatMap(buildServiceTroubles),
-    ...buildDataTroubles(main),
-    ...buildMembershipTroubles(file, main),
+    ...buildDataTroubles(mainDatabase),
+    ...buildMembershipTroubles(file, mainDatabase),
   ];
   // A single-node lab gets no generic troubles, because the test client needs a surviving node.
   const applicable = file.nodes.default === 1 ? [] : generic;
@@ -31,8 +32,8 @@ export function listRecipeTroubles(file: RecipeFile): readonly Trouble[] {
 function markAsChallenges(declared: readonly Trouble[]): readonly Trouble[] {
   if (declared.some(({ challenge }) => challenge !== undefined)) return declared;
   // Skip a trouble that causes no warning, and one that loses writes, whose repair would need `force`.
-  return declared.map((one) =>
-    one.says === null || one.loses === true ? one : { ...one, challenge: { level: 'easy' } },
+  return declared.map((trouble) =>
+    trouble.says === null || trouble.loses === true ? trouble : { ...trouble, challenge: { level: 'easy' } },
   );
 }
 
@@ -57,12 +58,14 @@ function buildServiceTroubles(name: string): readonly Trouble[] {
 
 function buildDataTroubles({ data, service }: FileDatabase): readonly Trouble[] {
   if (data === null || service === null) return [];
+  // Stops the follower's service, runs a script there, and starts the service again.
   const whileStopped = (run: string, user: string | null) =>
     [
       { on: 'follower', run: `systemctl stop ${service}` },
       { on: 'follower', run, user },
       { on: 'follower', run: `systemctl start ${service}` },
     ] as const;
+  // The small disk is /dev/shm, which is quick to fill. Data of 50 MiB or more is not moved there.
   const moveToSmallDisk = `[ "$(du -sm ${data.path} | cut -f1)" -lt 50 ] || exit ${cannotStageExitCode}
 mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
   const says = { about: 'follower' } as const;
@@ -99,8 +102,6 @@ function buildMembershipTroubles({ leave, nodes }: RecipeFile, { ports }: FileDa
     says: { about: 'follower' },
     leavesNoTrace: true,
   });
-  return [
-    ...(leave.length === 0 || nodes.default === nodes.min ? [] : [removed]),
-    ...(ports === null ? [] : [blocked(ports.peers)]),
-  ];
+  const canRemoveMember = leave.length > 0 && nodes.default !== nodes.min;
+  return [...(canRemoveMember ? [removed] : []), ...(ports === null ? [] : [blocked(ports.peers)])];
 }

@@ -21,8 +21,8 @@ export function parseDiskFault({ slow, full, errors, wipe }: DiskFlags): DiskFau
     ...(errors && { errors }),
   };
   const hasPersistentFault = Object.keys(persistentFaults).length > 0;
-  if (hasPersistentFault !== (wipe === true))
-    return hasPersistentFault ? { is: 'bad', ...persistentFaults } : { is: 'wipe' };
+  if (hasPersistentFault && wipe !== true) return { is: 'bad', ...persistentFaults };
+  if (!hasPersistentFault && wipe === true) return { is: 'wipe' };
   throw new LabError(
     'input/invalid',
     hasPersistentFault ? '--wipe cannot be used with another fault.' : 'Which fault should the disk have?',

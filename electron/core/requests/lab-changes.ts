@@ -47,13 +47,15 @@ export function diffLabAgainstFile(
   desired: LabRequest,
   info: RecipeInfo,
 ): LabFileDiff {
+  // The file's follow-up actions (`then`) must begin with those that have already run. The rest are still to run.
   const { then = [] } = desired;
   const getImmutableValues = (source: LabRequest): Readonly<Record<string, Setting>> => ({
     recipe: source.recipe,
     memoryMiB: source.memoryMiB,
     on: source.on ?? request.on ?? '',
     vm: source.vm === true,
-    // A lab deployed by an earlier version lacks the newer settings, so use their defaults.
+    // A lab deployed by an earlier version lacks the newer settings, so use their defaults. Settings are compared only
+    // if the recipe is the same.
     ...Object.fromEntries(
       (desired.recipe === request.recipe ? info.parameters : []).map((one) => [
         `settings.${one.key}`,
@@ -66,14 +68,14 @@ export function diffLabAgainstFile(
     current[key] === file ? [] : [{ key, lab: current[key] ?? null, file }],
   );
   const changedActions = actions.flatMap((done, index) => {
-    const next = then[index];
-    return next !== undefined && isSameAction(done, next)
+    const inFile = then[index];
+    return inFile !== undefined && isSameAction(done, inFile)
       ? []
       : [
           {
             key: `then.${index}`,
             lab: formatActionLine(done),
-            file: next === undefined ? null : formatActionLine(next),
+            file: inFile === undefined ? null : formatActionLine(inFile),
           },
         ];
   });
@@ -90,8 +92,8 @@ export function diffLabAgainstFile(
  * Whether an action that has run matches one in the lab file. Only the settings that it ran with are compared, because
  * a later version may have added more.
  */
-const isSameAction = (done: NextAction, next: NextAction): boolean =>
-  done.do === next.do && done.on === next.on && isDeepStrictEqual({ ...next.with, ...done.with }, next.with);
+const isSameAction = (done: NextAction, inFile: NextAction): boolean =>
+  done.do === inFile.do && done.on === inFile.on && isDeepStrictEqual({ ...inFile.with, ...done.with }, inFile.with);
 
 /** Formats an action on one line, e.g. `max-voters value=5` or `evacuate node-2`. */
 export const formatActionLine = (action: NextAction): string =>

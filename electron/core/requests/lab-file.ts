@@ -32,27 +32,28 @@ export function readLabFile(text: string): ParsedLabFile {
   const foreignFile = yaml.find(['recipe']) === undefined ? recogniseForeignFile(text, yaml) : null;
   if (foreignFile !== null)
     return { input: null, mistakes: [foreignFile.mistake], nearest: foreignFile.nearest, locate: (errors) => errors };
-  const { value, found } = checkYaml(yaml, labFileShape);
-  return buildLabFile(value, found);
+  const { value, found: findings } = checkYaml(yaml, labFileShape);
+  return buildLabFile(value, findings);
 }
 
 /** Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked. */
 export function buildLabFile(
   values: Partial<typeof labFileShape.blank> | null,
-  found: ValidationFindings,
+  findings: ValidationFindings,
 ): ParsedLabFile {
-  const { recipe, then, ...others } = pickWrittenValues(values ?? {}, { path: [], found });
+  const { recipe, then, ...others } = pickWrittenValues(values ?? {}, { path: [], found: findings });
   return {
     input: recipe === undefined ? null : { recipe, ...others, ...(then && { then: [...then] }) },
-    mistakes: found.mistakes,
+    mistakes: findings.mistakes,
     nearest: null,
-    locate: (errors, overriddenFields = []) => errors.map((one) => locate(found, one, overriddenFields)),
+    locate: (errors, overriddenFields = []) => errors.map((one) => locate(findings, one, overriddenFields)),
   };
 }
 
 /**
  * Returns all validation errors of a lab file, including those that depend on its recipe.
- * @param overrides the request after command line options have changed it, and the fields that they changed
+ * @param overrides `input` is the request after command line options have changed it, and `elsewhere` lists the fields
+ *   that they changed
  */
 export function checkLabFile(
   file: ParsedLabFile,
@@ -63,6 +64,7 @@ export function checkLabFile(
   },
 ): readonly ValidationError[] {
   const errors = new ErrorCollector();
+  // Only the errors matter here: `errors.of` records what the function throws.
   if (overrides.input !== null) errors.of(() => readRequest(overrides.input as RequestInput, context), null);
   return [...file.mistakes, ...locateRequestErrors(file, errors.all, overrides.elsewhere)];
 }
@@ -86,12 +88,13 @@ export function locateRequestErrors(
 const getDeduplicationKey = (field = '') => /^then\.\d+/.exec(field)?.[0] ?? field;
 
 function locate(
-  found: ValidationFindings,
+  findings: ValidationFindings,
   error: ValidationError,
   overriddenFields: readonly string[],
 ): ValidationError {
   if (error.field === undefined || overriddenFields.includes(error.field)) return error;
   const keys = error.field.split('.');
-  const path = [keys, ['settings', ...keys]].find((one) => found.has(one));
-  return path === undefined ? error : { ...error, at: found.getValuePosition(path, error.at) };
+  // A recipe's check may name a setting without the prefix `settings.`.
+  const path = [keys, ['settings', ...keys]].find((one) => findings.has(one));
+  return path === undefined ? error : { ...error, at: findings.getValuePosition(path, error.at) };
 }

@@ -11,8 +11,9 @@ import { amountShape, settingValue, settingValues, rawTextShape, booleanShape } 
 function deferredAmount(limits: AmountSpec): YamlShape<number | string> {
   const { what, schema } = amountShape(limits);
   const typed = transformShape(settingValue, (value) => {
-    const read = parseAmount(value, limits);
-    return 'value' in read ? read.value : typeof value === 'number' ? value : String(value);
+    const parsed = parseAmount(value, limits);
+    if ('value' in parsed) return parsed.value;
+    return typeof value === 'number' ? value : String(value);
   });
   return { ...typed, what, schema };
 }
@@ -29,7 +30,7 @@ const action = refineShape(
   ),
   { do: '' },
   // An invalid action stays in the list, so that the ones after it keep their numbers.
-  (values, spot) => ({ do: '', ...pickWrittenValues(values, spot) }),
+  (values, location) => ({ do: '', ...pickWrittenValues(values, location) }),
 );
 
 /** The keys that describe a lab, in a lab file and in the front matter of a walkthrough. */

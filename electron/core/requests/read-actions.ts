@@ -36,7 +36,7 @@ interface Fields {
   readonly settings: string;
 }
 
-const callFields: Fields = { action: actionField, node: 'node', settings: 'settings' };
+const rpcCallFields: Fields = { action: actionField, node: 'node', settings: 'settings' };
 
 /**
  * Validates a requested action against a recipe.
@@ -48,7 +48,7 @@ export function readRequestedAction(
   recipe: RecipeInfo,
   nodes: readonly string[],
   input: ActionInput,
-  fields: Fields = callFields,
+  fields: Fields = rpcCallFields,
 ): ValidatedAction {
   const info = recipe.actions.find(({ id }) => id === input.action);
   if (info === undefined) throw unknownAction(recipe, input.action, fields.action);
@@ -62,7 +62,8 @@ export function readRequestedAction(
   const fix = `Available nodes: ${nodes.join(', ')}.`;
   if (input.node === undefined) {
     // In a lab file the missing node has no position, so the error points to the action.
-    const field = fields === callFields ? fields.node : fields.action;
+    const isFromLabFile = fields !== rpcCallFields;
+    const field = isFromLabFile ? fields.action : fields.node;
     throw new LabError('input/invalid', `"${info.id}" needs a node.`, { field, fix });
   }
   if (!nodes.includes(input.node))
@@ -100,14 +101,15 @@ export function validateFollowUps(
 ): readonly NextAction[] {
   const info = { ...recipe.info, actions: listLabFileActions(recipe.info) };
   let nodes = listNodeNames(request.nodes);
-  const read = (next: (typeof inputs)[number], index: number): NextAction => {
+  const validateFollowUp = (followUp: (typeof inputs)[number], index: number): NextAction => {
     const fieldPath = `then.${index}`;
     const fields = { action: `${fieldPath}.do`, node: `${fieldPath}.on`, settings: `${fieldPath}.with` };
-    const action = { action: next.do, node: next.on, settings: next.with };
+    const action = { action: followUp.do, node: followUp.on, settings: followUp.with };
     // `on` may name a role such as `leader`, except in a removal: the nodes that remain must follow from the file
     // alone.
-    const namesRole = next.do !== memberActions.remove.id && findRole(next.on ?? '', info.databases) !== undefined;
-    const validTargets = namesRole ? [...nodes, next.on ?? ''] : nodes;
+    const namesRole =
+      followUp.do !== memberActions.remove.id && findRole(followUp.on ?? '', info.databases) !== undefined;
+    const validTargets = namesRole ? [...nodes, followUp.on ?? ''] : nodes;
     const { info: actionInfo, node, settings } = readRequestedAction(info, validTargets, action, fields);
     const { max } = getNodeLimits(info);
     if (actionInfo.id === memberActions.add.id && nodes.length >= max) {
@@ -123,7 +125,10 @@ export function validateFollowUps(
     }
     return { do: actionInfo.id, ...(node === null ? {} : { on: node }), with: settings };
   };
-  return inputs.map((next, index) => errors.of(() => read(next, index), { do: next.do, with: {} }));
+  // `errors.of` records an error and returns the placeholder, so that the later actions are validated too.
+  return inputs.map((followUp, index) =>
+    errors.of(() => validateFollowUp(followUp, index), { do: followUp.do, with: {} }),
+  );
 }
 
 const listNodeNames = (count: number): readonly string[] =>
@@ -158,7 +163,10 @@ const findFreeName = (nodes: readonly string[]) => listNodeNames(nodeLimits.max)
 export function getAddedNodeName({ nodes, then = [] }: Pick<LabRequest, 'nodes' | 'then'>, index: number): string {
   const before = then
     .slice(0, index)
-    .reduce((current, next) => listNodesAfter(current, next.do, next.on ?? null, 'then'), listNodeNames(nodes));
+    .reduce(
+      (current, followUp) => listNodesAfter(current, followUp.do, followUp.on ?? null, 'then'),
+      listNodeNames(nodes),
+    );
   const node = findFreeName(before);
   if (node === undefined) throw new LabError('internal', `No node is left for action ${index}.`);
   return node;
@@ -168,8 +176,9 @@ export function getAddedNodeName({ nodes, then = [] }: Pick<LabRequest, 'nodes' 
 function withLabFileField(error: unknown, fields: Fields): unknown {
   if (!(error instanceof LabError) || error.field === undefined) return error;
   const [first, ...rest] = error.field.split('.');
-  const name = first === actionField ? 'action' : first === 'node' || first === 'settings' ? first : null;
-  const renamed = name === null ? error.field : fields[name];
+  let renamed = error.field;
+  if (first === actionField) renamed = fields.action;
+  else if (first === 'node' || first === 'settings') renamed = fields[first];
   return new LabError(error.code, error.message, {
     ...toWireError(error),
     cause: error,

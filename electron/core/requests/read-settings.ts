@@ -80,9 +80,9 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
  * matches.
  */
 function resolveChoice(word: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
-  const exactMatch = [word, ...(hasThousandsSeparator(word) ? [] : [String(parseYamlNumber(word))])].find((one) =>
-    choices.some(({ value }) => value === one),
-  );
+  // Also try the word as a number in its plain form, e.g. `1.5` for `1.50`.
+  const spellings = hasThousandsSeparator(word) ? [word] : [word, String(parseYamlNumber(word))];
+  const exactMatch = spellings.find((one) => choices.some(({ value }) => value === one));
   if (exactMatch !== undefined) return exactMatch;
   const normalise = (text: string) => text.normalize('NFKC').toLowerCase().replace(/^tls$/, 'ssl');
   return choices.find(({ value, title }) => [value, title].map(normalise).includes(normalise(word)))?.value ?? word;
@@ -95,6 +95,7 @@ function readText(given: string, parameter: Extract<Parameter, { type: 'text' }>
   if (parameter.required === true && text.trim() === '') throw invalid('must not be empty');
   if (text.length > parameter.max)
     throw invalid(`has ${text.length} characters, but at most ${parameter.max} are allowed`);
+  // A text with several lines may contain tabs and line feeds.
   const control = parameter.lines === true ? /[\u0000-\u0008\u000b-\u001f\u007f]/ : /[\u0000-\u001f\u007f]/;
   if (control.test(text)) throw invalid('contains control characters');
   return text;

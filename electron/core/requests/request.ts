@@ -38,6 +38,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const { kind } = info;
   const errors = new ErrorCollector();
   const nodeBounds = { unit: '', ...getNodeLimits(info) };
+  // `errors.of` records what its function throws, and then returns its second argument, so that all errors are found.
   const request = {
     name: errors.of(() => (name === undefined ? findFreeName(kind, context.taken) : readName(name, context.taken)), ''),
     recipe: kind,
@@ -51,13 +52,14 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
     settings: collectSettings(settings ?? {}, info.parameters, errors),
     ...errors.of(() => readEngineTarget(on, vm), {}),
   };
-  const areValid = errors.all.length === 0;
+  const areValuesValid = errors.all.length === 0;
   const recipeErrors = new ErrorCollector();
   recipeErrors.of(() => recipe.check?.(request), undefined);
   // If a value was rejected and replaced with its default, the recipe's check may find conflicts that are not real.
   // Then report only errors with a position inside a text, which do not depend on other settings.
-  for (const error of recipeErrors.all) if (areValid || error.at !== undefined) errors.add(fromWireError(error));
-  const followUps = validateFollowUps(then ?? [], areValid ? recipe : { info }, request, errors);
+  for (const error of recipeErrors.all) if (areValuesValid || error.at !== undefined) errors.add(fromWireError(error));
+  // For the same reason, `{ info }` leaves out the actions' own checks.
+  const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : { info }, request, errors);
   errors.end();
   return followUps.length === 0 ? request : { ...request, then: followUps };
 }
@@ -79,7 +81,8 @@ function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 
 
 function toTypeError(issue: v.BaseIssue<unknown>): LabError {
   const field = v.getDotPath(issue) ?? 'request';
-  if (issue.type !== 'strict_object' || issue.expected !== 'never')
+  const isUnknownKey = issue.type === 'strict_object' && issue.expected === 'never';
+  if (!isUnknownKey)
     return new LabError('input/invalid', `\`${field}\` has the wrong type: ${issue.message}`, { field });
   const fix = 'Available options: recipe, name, nodes, memoryMiB, settings, on, vm, then.';
   return new LabError('input/unknown', `There is no option \`${field}\`.`, { field, fix });
@@ -111,8 +114,8 @@ export function getRequestedRecipe(
 }
 
 /**
- * Whether a recipe name is the path of a folder. UNC paths (`//host/share`) do not count, because a file or link could
- * otherwise make Windows log in to that host.
+ * Whether a recipe name is the path of a folder, such as `./nats`, `..`, `/srv/nats` or `C:\nats`. UNC paths
+ * (`//host/share`) do not count, because a lab file or URL could otherwise make Windows log in to that host.
  */
 export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/\\])|[a-z]:[/\\])/i.test(name);
 
@@ -134,6 +137,7 @@ export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'reci
   if (isRecipePath(name)) return loadRecipeFromFolder(name, recipes);
   const recipe = lookUpRecipe(name, recipes);
   if (recipe !== undefined) return recipe;
+  // The recipe is listed, but could not be loaded.
   if ([...recipes.keys()].includes(name))
     throw new LabError('input/invalid', `Quorate's copy of the recipe "${name}" cannot be read.`, {
       field: 'recipe',

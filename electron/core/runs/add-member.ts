@@ -66,8 +66,8 @@ export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: s
 /** Adds a guard to a join step, so that its undo is refused while the cluster still depends on the new node. */
 function withUndoGuard(step: Step, node: string): Step {
   if (step.kind === 'nodes') return { ...step, undoGuard: (view) => explainWhyNodeIsNeeded(view, node) };
-  // An undo with `undoAtOnce` only restarts what its step stopped. It does not remove the node from the cluster, so it
-  // needs no guard.
+  // An undo with `undoAtOnce` only restarts what its step stopped. Such an undo does not remove the node from the
+  // cluster, so it needs no guard.
   const undoLeavesCluster = step.kind === 'commands' && step.undo !== undefined && step.undoAtOnce !== true;
   return undoLeavesCluster ? { ...step, undoGuard: (view) => explainLeaveRefusal(view, node) } : step;
 }
@@ -76,9 +76,11 @@ async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image:
   const retainedImage = await findImageInUse(deps.engine, lab.recipe, lab);
   if (retainedImage !== null) return { image: retainedImage, build: [] };
   const image = chooseNewNodeImage(lab.found.nodes, await getLabImages(deps, lab.recipe, lab));
-  // The image may be missing, because another version of Quorate, with other images, may have deployed the lab.
+  // The image may be missing, because the lab may have been deployed by another version of Quorate, which has different
+  // images.
   const { vm } = lab.request;
-  return { image: image.tag, build: !vm && (await deps.engine.images.has(image.tag)) ? [] : [imageStep(image, vm)] };
+  const isBuilt = !vm && (await deps.engine.images.has(image.tag));
+  return { image: image.tag, build: isBuilt ? [] : [imageStep(image, vm)] };
 }
 
 /**
@@ -88,7 +90,8 @@ async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image:
 function refuseUnavailable({ request, found }: LabWithRecipe, steps: readonly Step[], joining: string): void {
   for (const step of steps.filter(({ kind }) => kind !== 'wait')) {
     const needed = listStepNodes(step).filter((node) => node !== joining);
-    const getNodeState = (name: string) => found.nodes.find(({ node }) => node === name)?.state;
+    const getNodeState = (name: string) =>
+      found.nodes.find(({ node: unavailableNode }) => unavailableNode === name)?.state;
     const node = needed.find((one) => getNodeState(one) !== 'running');
     if (node === undefined) continue;
     const remedy = { do: getNodeState(node) === 'paused' ? 'resume' : 'start', nodes: [node] } as const;

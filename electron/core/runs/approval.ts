@@ -17,13 +17,13 @@ export async function refuseUnapprovedSteps(
 ): Promise<void> {
   const plannedNetworks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
   const nodes = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
-  let found: Pick<FoundResources, 'networks'> | undefined;
+  let existing: Pick<FoundResources, 'networks'> | undefined;
   // Check each node's own labels: the nodes may come from the record of a snapshot, which cannot be trusted to be
   // consistent.
   for (const node of nodes) {
     const request = parseRequestLabel(node.labels);
     if (request?.recipeVersion === undefined) continue;
-    found ??= await listExisting();
-    await recipes.folders?.refuseUnapproved(request, [node], [...found.networks, ...plannedNetworks]);
+    existing ??= await listExisting();
+    await recipes.folders?.refuseUnapproved(request, [node], [...existing.networks, ...plannedNetworks]);
   }
 }

@@ -27,6 +27,7 @@ export async function chooseEngine(engines: Engines, lab: PlannedLab): Promise<E
   if (vm) await engine.nodes.checkMachines?.();
   const unsupported = await findCurrentObstacle(engines, engine, lab);
   if (unsupported === undefined) return engine;
+  // Only the default engine may be substituted. `dockerFix` says how to make Docker usable, if that is possible.
   const { others, dockerFix } = on === undefined ? await engines.alternatives() : { others: [], dockerFix: null };
   for (const other of others) if ((await findCurrentObstacle(engines, other, lab)) === undefined) return other;
   const refusal = createUnsupportedError(unsupported);
@@ -70,6 +71,7 @@ async function findObstacle(
   const steps = await lab.plan();
   const unsupported = findUnsupportedFeature(engine, listRequiredAbilities(steps, lab.formsCluster));
   if (unsupported !== undefined || downloadObstacle === undefined) return unsupported;
+  // Being unable to download matters only if an image still has to be built.
   for (const step of steps)
     if (step.kind === 'image' && !(await builder.images.has(step.tag)) && !(await engine.images.has(step.tag)))
       return downloadObstacle;
@@ -93,6 +95,7 @@ function findDownloadObstacle(builder: Engine): UnsupportedFeature | undefined {
 function listRequiredAbilities(steps: readonly Step[], formsCluster: boolean): readonly EngineAbility[] {
   const nodes = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
   const networks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
+  // The networks over which two or more nodes of a cluster must reach each other.
   const sharedNetworks = networks.filter(
     ({ name }) => formsCluster && nodes.filter((node) => node.networks.some((one) => one.name === name)).length > 1,
   );

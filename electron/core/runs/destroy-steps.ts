@@ -20,6 +20,7 @@ export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInv
   const nodes = found.nodes.map(({ node }) => node);
   const networks = found.networks.map(({ name }) => name);
   const timeoutMs = 120_000;
+  // A `work` step runs its own function. Its `lines` are the equivalent commands, for the command history.
   const steps: readonly Step[] = [
     {
       kind: 'work',
@@ -49,6 +50,7 @@ export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInv
       },
     },
   ];
+  // The number of objects that each step removes, in the order of `steps`.
   const counts = [sidecars.length, nodes.length, networks.length, volumes.length, snapshots.length];
   return steps.filter((_step, index) => counts[index] !== 0);
 }

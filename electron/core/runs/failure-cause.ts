@@ -18,11 +18,12 @@ export async function addFailureCause(
   const isTimeout = timeoutCodes.includes(error.code);
   // An error with a fix needs no cause added, since the recipe has already recognised it.
   if ((!isTimeout && error.code !== 'command/failed') || error.fix !== undefined) return error;
-  const failed = steps.find(({ state }) => state === 'failed');
-  // The message may be the only place that names the node: a wait for the whole lab names it in its last observation,
-  // and a command in its arguments.
-  const mentioned = error.message.split(/[^\w-]+/);
-  const isInvolved = (node: string) => (failed !== undefined && concernsNode(failed, node)) || mentioned.includes(node);
+  const failedStep = steps.find(({ state }) => state === 'failed');
+  // The error message may be the only place that names the node, e.g. for a wait on the whole lab, or if the node is
+  // only an argument of the failed command.
+  const wordsInMessage = error.message.split(/[^\w-]+/);
+  const isInvolved = (node: string) =>
+    (failedStep !== undefined && concernsNode(failedStep, node)) || wordsInMessage.includes(node);
   const warnings = await observe().catch((thrown: unknown) => {
     // If the lab cannot be observed, report the step's own error.
     if (thrown instanceof LabError) return [];
@@ -34,6 +35,7 @@ export async function addFailureCause(
   if (cause?.quote === undefined || error.message.includes(cause.quote.text)) return error;
   const causeText = `${cause.message} ${cause.quote.log === undefined ? 'The error' : 'Its log'}: ${cause.quote.text}`;
   const { detail = '', ...otherFields } = toWireError(error);
+  // The message of a timeout says little, so the cause replaces it, and it moves to the details.
   return isTimeout
     ? new LabError(error.code, causeText, {
         ...otherFields,

@@ -5,8 +5,9 @@ import { writeFollowUpStates, type FollowUpList } from './recovery/follow-up-sta
 
 /**
  * Tracks the follow-up actions that a run performs after the deploy. Their states are stored on the nodes, so that a
- * later run can continue if the backend is killed. In all methods, `done` is the number of actions that this run has
- * already completed.
+ * later run can continue if the backend is killed. Each write has a higher sequence number (`seq`), which identifies
+ * the newest among the nodes' copies. A skipped action has the state `left`. In all methods, `done` is the number of
+ * actions that this run has already completed.
  */
 export class FollowUps {
   #states: readonly FollowUpState[];
@@ -47,6 +48,7 @@ export class FollowUps {
   async #write(states: readonly FollowUpState[]): Promise<void> {
     // Update the states in memory first: if the write fails, the next write still includes this change.
     this.#states = states;
-    await writeFollowUpStates(this.engine, this.lab, { seq: ++this.#seq, states });
+    this.#seq++;
+    await writeFollowUpStates(this.engine, this.lab, { seq: this.#seq, states });
   }
 }

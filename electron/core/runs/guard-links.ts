@@ -16,9 +16,9 @@ import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-
 const partitionThreshold = { lossPercent: 20, roundTripMs: 500 } as const;
 
 /**
- * Checks a change of link faults (network impairments) for data loss before it is applied. Removing a fault can
- * reconnect a stale replica, which a failover manager may then promote. The expiry of a timed fault is checked here
- * too, when the fault is set.
+ * Checks a change of link faults for data loss before it is applied. Removing a fault can reconnect a stale replica,
+ * which a failover manager may then promote. A timed fault is removed at its expiry (`until`), so that removal is
+ * checked now too.
  * @returns whether there is a timed fault whose expiry must be checked again when it is due (see
  *   `guard-timed-links.ts`)
  * @throws LabError 'input/invalid' if a failover manager would regain a node and promote it with its old data
@@ -29,15 +29,19 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
   const after = edit(before);
   const isTimed = after.some(({ until }) => until !== undefined);
   if (before.length === 0 && !isTimed) return false;
-  const copies = await findReplicaComparer(deps, lab, found);
-  if (copies?.findTakeoverLoss === undefined) return false;
-  await guardDirectChange(deps, { lab, found, copies }, howToForce, (view) => listReunions(view, before, after));
+  const comparer = await findReplicaComparer(deps, lab, found);
+  // Only a recipe whose failover manager can promote a stale replica has `findTakeoverLoss`.
+  if (comparer?.findTakeoverLoss === undefined) return false;
+  await guardDirectChange(deps, { lab, found, copies: comparer }, howToForce, (view) =>
+    listReunions(view, before, after),
+  );
   return isTimed;
 }
 
 /**
- * Lists the nodes that a failover manager regains when the faults in `after` replace those in `before`, or when the
- * timed faults in `after` expire. Databases that elect their own leader by vote are skipped.
+ * Lists the reunions: the nodes that a failover manager can reach again after a partition. A reunion happens either at
+ * once, when the faults in `after` replace those in `before`, or later, when the timed faults in `after` expire.
+ * Databases that elect their own leader by vote are skipped.
  */
 export function listReunions(
   view: LabView,
@@ -45,25 +49,24 @@ export function listReunions(
   after: readonly LabLink[],
 ): readonly GuardedChangeOfKind<'reunite'>[] {
   const untimedFaults = after.filter(({ until }) => until === undefined);
-  const [wasPartitioned, isPartitioned, staysPartitioned] = [
-    createPartitionTest(view, before),
-    createPartitionTest(view, after),
-    createPartitionTest(view, untimedFaults),
-  ];
+  const wasPartitioned = createPartitionTest(view, before);
+  const isPartitioned = createPartitionTest(view, after);
+  const staysPartitioned = createPartitionTest(view, untimedFaults);
   const isUp = (node: string) => view.nodes.some((one) => one.name === node && one.state === 'running' && !one.cut);
   return view.databases.flatMap((database) => {
     if (hasVotes(database)) return [];
     const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    const up = members.filter(isUp);
-    const mayKeepQuorum = (node: string) => 2 * up.filter((one) => !isPartitioned(node, one)).length >= members.length;
+    const upMembers = members.filter(isUp);
+    // Whether the node still reaches at least half of the members, itself included.
+    const mayKeepQuorum = (node: string) =>
+      2 * upMembers.filter((one) => !isPartitioned(node, one)).length >= members.length;
     const inSyncNodes = listReplicatingBackups(database).map(({ node }) => node);
-    return up.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
+    return upMembers.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
       const change = { does: 'reunite', database, node } as const;
       const rejoinsStale =
-        !inSyncNodes.includes(node) && up.some((one) => wasPartitioned(node, one) && !isPartitioned(node, one));
-      // Nodes that may be promoted while a timed fault separates them from this one, and that it meets again at the
-      // expiry.
-      const candidates = up.filter(
+        !inSyncNodes.includes(node) && upMembers.some((one) => wasPartitioned(node, one) && !isPartitioned(node, one));
+      // The nodes that a timed fault separates from `node`, and that may be promoted before the fault expires.
+      const candidates = upMembers.filter(
         (one) => isPartitioned(node, one) && !staysPartitioned(node, one) && mayKeepQuorum(one),
       );
       return [...(rejoinsStale ? [change] : []), ...(candidates.length > 0 ? [{ ...change, after: candidates }] : [])];
@@ -74,6 +77,7 @@ export function listReunions(
 /** Returns a predicate that tells whether these faults partition the failover managers on two nodes from each other. */
 function createPartitionTest(view: LabView, faults: readonly LabLink[]): (a: string, b: string) => boolean {
   const links = new KnownLinks(viewWithLinks(view, faults));
+  // A fault may apply to one port only, so test general traffic (`{}`) and the peer traffic of each voting database.
   const trafficKinds = [{}, ...view.databases.filter(hasVotes).map((one) => getPeerTraffic(one, { address: null }))];
   return (a, b) =>
     trafficKinds.some((traffic) => {

@@ -24,8 +24,9 @@ export async function guardNodeReturn(
 ): Promise<void> {
   if (!isReturnAction(action)) return;
   const found = await deps.labs.find(lab);
+  const isWholeLab = names === undefined;
   const returning = found.nodes
-    .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, names === undefined))
+    .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, isWholeLab))
     .map(({ node, state }) => ({ node, isImplied, keepsMemory: action === 'reconnect' || state === 'paused' }));
   await refuseSecondCluster(
     deps,
@@ -33,17 +34,22 @@ export async function guardNodeReturn(
     returning.map(({ node }) => node),
     formatForceCommand(lab, action, names),
   );
-  const copies = await findReplicaComparer(deps, lab, found);
-  if (copies === null) return;
+  const comparer = await findReplicaComparer(deps, lab, found);
+  if (comparer === null) return;
+  // The recipe's comparer has each of these optional members only if the product has the corresponding risk.
+  const mayPromoteStaleNode = comparer.findTakeoverLoss !== undefined || comparer.explainPendingFailover !== undefined;
+  const isImpliedWithUnknownDisk = isImplied && comparer.isDiskUnknown === true;
+  const mayStartWithoutData =
+    comparer.explainEmptyStart !== undefined || (action === 'restart' && comparer.findUnsavedData !== undefined);
   const canLoseWrites = ({ keepsMemory }: (typeof returning)[number]) =>
-    copies.findTakeoverLoss !== undefined ||
-    copies.explainPendingFailover !== undefined ||
-    (isImplied && copies.isDiskUnknown === true) ||
-    (!keepsMemory &&
-      (copies.explainEmptyStart !== undefined || (action === 'restart' && copies.findUnsavedData !== undefined)));
+    mayPromoteStaleNode || isImpliedWithUnknownDisk || (!keepsMemory && mayStartWithoutData);
   if (!returning.some(canLoseWrites)) return;
-  await guardDirectChange(deps, { lab, found, copies }, formatForceCommand(lab, action, names), ({ databases }) =>
-    databases.flatMap((database) => returning.map((one): GuardedChange => ({ does: 'start', database, ...one }))),
+  await guardDirectChange(
+    deps,
+    { lab, found, copies: comparer },
+    formatForceCommand(lab, action, names),
+    ({ databases }) =>
+      databases.flatMap((database) => returning.map((one): GuardedChange => ({ does: 'start', database, ...one }))),
   );
 }
 
@@ -54,27 +60,33 @@ export async function guardNodeReturn(
  */
 export async function guardStop(deps: GuardDeps, lab: string, names?: readonly string[]): Promise<void> {
   const found = await deps.labs.find(lab);
-  const copies = await findReplicaComparer(deps, lab, found);
-  if (copies === null) return;
-  // Not every engine can read a failover manager's state from a stopped virtual machine, so check now whether the next
-  // start would be safe.
-  const checksNextStart = copies.findTakeoverLoss !== undefined && usesVirtualMachines(readRequestOrGuess(lab, found));
-  if (!checksNextStart && copies.explainEmptyStart === undefined && copies.findUnsavedData === undefined) return;
+  const comparer = await findReplicaComparer(deps, lab, found);
+  if (comparer === null) return;
+  // Not every engine can read the state of a failover manager from a stopped virtual machine, so check now whether the
+  // next start would be safe.
+  const checksNextStart =
+    comparer.findTakeoverLoss !== undefined && usesVirtualMachines(readRequestOrGuess(lab, found));
+  if (!checksNextStart && comparer.explainEmptyStart === undefined && comparer.findUnsavedData === undefined) return;
   const nodes = found.nodes
     .filter(({ node, state }) => (names?.includes(node) ?? true) && (state === 'running' || state === 'paused'))
     .map(({ node }) => node);
   if (nodes.length === 0) return;
-  await guardDirectChange(deps, { lab, found, copies }, formatForceCommand(lab, 'stop', names), ({ databases }) =>
-    databases.flatMap((database): readonly GuardedChange[] => {
-      const stopsPrimary = database.replicas.some(
-        ({ node, leads, answers }) => answers && leads && nodes.includes(node),
-      );
-      const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
-      return [
-        { does: 'stop', database, nodes },
-        ...unresponsive.map(({ node }): GuardedChange => ({ does: 'reunite', database, node })),
-      ];
-    }),
+  await guardDirectChange(
+    deps,
+    { lab, found, copies: comparer },
+    formatForceCommand(lab, 'stop', names),
+    ({ databases }) =>
+      databases.flatMap((database): readonly GuardedChange[] => {
+        const stopsPrimary = database.replicas.some(
+          ({ node, leads, answers }) => answers && leads && nodes.includes(node),
+        );
+        // The next start brings the unresponsive replicas back too, so check them as returning nodes (`reunite`).
+        const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
+        return [
+          { does: 'stop', database, nodes },
+          ...unresponsive.map(({ node }): GuardedChange => ({ does: 'reunite', database, node })),
+        ];
+      }),
   );
 }
 
@@ -91,5 +103,6 @@ function comesBack(node: FoundNode, action: ReturnAction, isWholeLab: boolean): 
   const { state } = node;
   if (action === 'reconnect') return state === 'running' && isNodeDisconnected(node);
   if (state === 'paused') return action === 'resume' || (action === 'start' && isWholeLab);
-  return state === 'stopped' ? action !== 'resume' : state === 'running' && action === 'restart';
+  if (state === 'stopped') return action !== 'resume';
+  return state === 'running' && action === 'restart';
 }

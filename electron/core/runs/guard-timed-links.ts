@@ -7,8 +7,8 @@ import { guardLinks } from './guard-links.ts';
 import type { GuardDeps } from './guard-direct-change.ts';
 
 /**
- * `lead` is how long before an expiry the guard starts checking, which must be enough even if a node hangs. `near` and
- * `far` are the polling intervals inside and outside that window.
+ * `lead` is how long before an expiry the guard starts checking. It must be enough for a check even if a node hangs.
+ * `near` is the polling interval from then on, and `far` the interval before that.
  */
 const timingMs = { lead: 20_000, near: 500, far: 2000 } as const;
 
@@ -35,7 +35,8 @@ export async function guardTimedLinks(
   signal: AbortSignal,
   { guard, sleep } = defaultTools,
 ): Promise<void> {
-  // If another process holds the lock for two polling intervals, it has seen the new faults too, and will guard them.
+  // If another process holds the lock for two polling intervals, that process has seen the new faults too, and will
+  // guard them.
   const release = await takeProcessLock(`timed links of ${lab}`, 2 * timingMs.far);
   if (release === null) return;
   const latestPossibleExpiryAt = Date.now() + linkLimits.seconds * 1000;
@@ -80,7 +81,8 @@ async function listExpiries({ labs }: GuardDeps, lab: string): Promise<readonly 
 
 async function wouldExpiryLoseData(guard: typeof guardLinks, deps: GuardDeps, lab: string): Promise<boolean> {
   try {
-    await guard(deps, lab, removeTimedFaults, '');
+    const howToForce = ''; // The refusal is never shown, so it needs no advice.
+    await guard(deps, lab, removeTimedFaults, howToForce);
     return false;
   } catch (error) {
     if (toWireError(error).reason === 'loses-data') return true;

@@ -32,9 +32,10 @@ export interface LiveRunDependencies extends PlannedStepsDependencies {
 const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot'];
 
 /**
- * One run: executes the steps of a plan, tracks their state, and can be cancelled, retried, kept or undone. The object
- * outlives the execution. After changes it sends a new {@link RunView} to its watchers, at most once per turn of the
- * event loop.
+ * One run: executes the steps of a plan, tracks their state, and can be cancelled. After a failure the user can retry
+ * it, undo it, or keep what it has created. A *conducted* run has no fixed list of steps: its plan adds steps as it
+ * goes, and restores the lab itself after a failure. After changes the run sends a new {@link RunView} to its watchers,
+ * at most once per turn of the event loop.
  */
 export class LiveRun {
   readonly startedAt = Date.now();
@@ -84,10 +85,7 @@ export class LiveRun {
     return this.#state === 'running' || this.#state === 'undoing';
   }
 
-  /**
-   * Whether the run has failed and can be retried, kept or undone. A run whose steps are added by a conductor (see
-   * `ConductedRun`) never can.
-   */
+  /** Whether the run has failed and can be retried, kept or undone. This is never true of a conducted run. */
   get canResume(): boolean {
     return this.plan.conducted === undefined && (this.#state === 'failed' || this.#state === 'kept');
   }
@@ -118,6 +116,7 @@ export class LiveRun {
     if (this.kind === 'destroy') this.#closedTerminals += this.plan.closeTerminals();
     try {
       await this.#steps.run(this.#abort.signal);
+      // A plan can continue with a second plan (`becomes`). The steps of the first can then no longer be undone.
       while (this.plan.becomes !== undefined) {
         for (const step of this.record.steps) step.isFinal = true;
         this.plan = await this.plan.becomes();
@@ -126,7 +125,7 @@ export class LiveRun {
         if (this.plan.conducted !== undefined) return await this.#conduct(this.plan.conducted);
         await this.#steps.run(this.#abort.signal);
       }
-      // Check that the engine has really removed everything.
+      // A destroy has the lab's inventory in `before`. Check that the engine has really removed all of it.
       if (this.plan.before !== undefined) await this.#takeReceipt(this.plan.before, this.startedAt);
       if (this.kind === 'remove-node') this.plan.closeTerminals();
       if (this.#error === null) await this.plan.ended?.();
@@ -134,7 +133,9 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       if (error.code !== 'cancelled') {
-        this.#error = await this.#addAdvice(await this.#steps.rollBack(await this.#addCause(error)));
+        const errorWithCause = await this.#addCause(error);
+        const errorAfterRollback = await this.#steps.rollBack(errorWithCause);
+        this.#error = await this.#addAdvice(errorAfterRollback);
         this.#end('failed');
       } else if (kindsWithoutUndo.includes(this.kind)) {
         this.#end('cancelled');
@@ -179,15 +180,16 @@ export class LiveRun {
     try {
       const startedAt = Date.now();
       const before = await takeInventory(this.deps.engine, this.lab);
-      const made = new Set(this.record.steps.flatMap((step) => step.made));
+      const createdNames = new Set(this.record.steps.flatMap((step) => step.made));
       this.#closedTerminals += this.plan.closeTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
-      // A container that the undo recreated does not have the stored states of the follow-up actions, and may be the
-      // lab's only node, so write them again.
+      // The undo may have recreated a removed container. That container lacks the stored states of the follow-up
+      // actions, and may be the lab's only node, so write the states again.
       if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
       // Actions and snapshots get no receipt of removed objects. Their steps show what was undone.
-      if (this.kind !== 'action' && this.kind !== 'take-snapshot') await this.#takeReceipt(before, startedAt, made);
+      if (this.kind !== 'action' && this.kind !== 'take-snapshot')
+        await this.#takeReceipt(before, startedAt, createdNames);
       const [failure] = failures;
       this.#error =
         failure === undefined ? null : new LabError('engine/refused', `Not everything could be undone: ${failure.why}`);
@@ -197,7 +199,10 @@ export class LiveRun {
     this.#end(this.#error === null ? 'undone' : 'failed');
   }
 
-  /** Executes a plan whose conductor adds steps as it goes, and restores the lab itself. */
+  /**
+   * Executes a conducted run. Its `run` executes steps that a cancellation stops, and its `finish` steps that always
+   * run to their end.
+   */
   async #conduct(conducted: ConductedRun): Promise<void> {
     try {
       await conducted.conduct({
@@ -242,7 +247,8 @@ export class LiveRun {
   }
 
   /**
-   * Builds the receipt of a removal by comparing `before` with what the engine has now.
+   * Builds the receipt of a removal, which lists what was removed and what remains, by comparing `before` with what the
+   * engine has now.
    * @param made the names of the objects that should have been removed; by default everything of the lab
    */
   async #takeReceipt(before: LabInventory, startedAt: number, made?: ReadonlySet<string>): Promise<void> {

@@ -122,7 +122,8 @@ export class LiveRuns {
   /**
    * Locks the lab, creates a plan and starts a run for it. If planning fails, no run is created.
    * @param options `at` is the engine of a new lab. `always` starts the run even while another process holds the lab's
-   *   lock: a destroy must always work, and for a deploy the engine itself refuses a second lab with the same name
+   *   lock. A destroy uses it because it must always work. A deploy uses it because the engine itself refuses a second
+   *   lab with the same name
    * @returns the id of the run
    * @throws LabError 'lab/busy'
    */
@@ -171,6 +172,7 @@ export class LiveRuns {
   /** Takes the lab's cross-process lock. @returns a function that releases it @throws LabError 'lab/busy' */
   async #lock(deps: RunsDeps, lab: string, always = false): Promise<() => void> {
     const unlock = await this.deps.lockLab?.(deps.engine, lab);
+    // Null means that another process holds the lock. Undefined means that this backend uses no locks.
     if (unlock !== null || always) return unlock ?? (() => {});
     // Prefer the more specific errors, which say what the other process is doing.
     await refuseDuringProof(deps.engine, lab);
@@ -186,6 +188,7 @@ export class LiveRuns {
     const { lab } = this.#getFailedRun(runId);
     const unlock = await this.#lock(await this.getLabDeps(lab), lab);
     try {
+      // Check again, since the state may have changed while this method waited for the lock.
       const run = this.#getFailedRun(runId);
       const ended = resume(run);
       this.#trackRun(run, ended, unlock);
@@ -207,16 +210,17 @@ export class LiveRuns {
   }
 
   /**
-   * Marks the lab as changed by this run, and releases the lock, sources, terminals and subnets when `running` ends.
+   * Records that this run is changing the lab. When `running` ends, it releases what the run has held: the lock, the
+   * observation of the lab, its terminals and its reserved subnets.
    */
   #trackRun(run: LiveRun, running: Promise<void>, unlock: () => void): void {
     const { labs } = this.deps;
     labs.setRun(run.lab, run.id, { isDeploy: run.kind === 'deploy' });
-    const release = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
+    const stopObserving = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
     const releaseTerminals = run.kind === 'restore-snapshot' ? this.deps.holdTerminals?.(run.lab) : undefined;
     void running.finally(() => {
       unlock();
-      release();
+      stopObserving();
       releaseTerminals?.();
       this.subnets.forget(run.lab);
       const removed = run.record.steps.flatMap(({ step, state }) =>
@@ -234,6 +238,7 @@ export class LiveRuns {
   /** Whether a run of any process is changing the lab, or is being planned for it. */
   async isChanging(lab: string, engine: Engine): Promise<boolean> {
     if (this.listBusyLabs().includes(lab)) return true;
+    // Test the lock by taking it and releasing it at once.
     const unlock = await this.deps.lockLab?.(engine, lab);
     unlock?.();
     return unlock === null;

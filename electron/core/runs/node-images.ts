@@ -86,9 +86,9 @@ export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
 });
 
 /**
- * For a lab from a recipe folder, finds the tag of the image that its existing nodes run. New nodes must reuse it,
- * because the folder may be gone, and an update of Quorate changes the parent image. Returns null for a built-in
- * recipe, or if no node runs such an image.
+ * For a lab from a recipe folder, finds the tag of the image that its existing nodes run. New nodes must reuse that
+ * image: the folder may be gone, and after an update of Quorate a new build would have another parent image. Returns
+ * null for a built-in recipe, or if no node runs such an image.
  * @param lab `image` is the tag that a newly deployed lab would get
  */
 export async function findImageInUse(

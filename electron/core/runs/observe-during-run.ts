@@ -3,11 +3,13 @@ import type { Labs } from '../labs/labs.ts';
 import type { LiveRun } from './live-run.ts';
 
 /**
- * Keeps a lab's status sources open during a run, so that its wait steps can observe the lab. The sources are opened
- * one step before the first wait: early enough to be ready for it, and late enough not to slow down the earlier steps.
- * A run without a wait opens them at the start, because actions and drills may need them. A deploy opens them only at
- * its first wait, since observing a cluster while it forms costs more time than it saves.
- * @returns a function that releases the sources
+ * Keeps a lab under observation during a run, because its wait steps need current views. Observation starts at these
+ * times:
+ * - Usually one step before the first wait: early enough to be ready for it, and late enough not to slow down the
+ *   earlier steps.
+ * - In a deploy, only at the first wait, since observing a cluster while it forms costs more time than it saves.
+ * - In a run without a wait, at the start, because actions and drills may need views.
+ * @returns a function that ends the observation
  */
 export function observeDuringRun(
   run: Pick<LiveRun, 'kind' | 'lab' | 'record' | 'watch'>,
@@ -15,7 +17,8 @@ export function observeDuringRun(
 ): () => void {
   let release: (() => void) | null = null;
   const unwatch = run.watch(() => {
-    if (isWaitNear(run.record.steps, run.kind === 'deploy' ? 0 : 1)) release ??= labs.hold(run.lab);
+    const leadSteps = run.kind === 'deploy' ? 0 : 1;
+    if (isWaitNear(run.record.steps, leadSteps)) release ??= labs.hold(run.lab);
   });
   return () => {
     unwatch();

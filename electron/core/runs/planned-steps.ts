@@ -17,16 +17,17 @@ export interface PlannedStepsDependencies extends ExecutionDeps {
 
 /**
  * Executes the steps of a plan on behalf of a `LiveRun`, and then the follow-up actions of a deploy. Each follow-up
- * action is planned only when the previous one is done.
+ * action is planned only when the previous one is done. The progress of the follow-up actions is stored in the nodes,
+ * so that a later run can continue if the backend is killed.
  */
 export class PlannedSteps {
   /** The lab's nodes and networks at planning time, if known. Used once only, because the first step makes it stale. */
   #found: FoundResources | undefined;
-  /** The number of completed follow-up actions (`plan.next`). */
-  #nextDone = 0;
-  /** Whether the record already contains the steps of the current follow-up action. */
-  #nextPlanned = false;
-  #nodesMadeHook: Promise<void> | null = null;
+  /** The number of follow-up actions that this run has completed. */
+  #completedFollowUps = 0;
+  /** Whether the steps of the current follow-up action have been appended to `record`, the run's list of steps. */
+  #isFollowUpInRecord = false;
+  #nodesMadeHookResult: Promise<void> | null = null;
 
   constructor(
     private readonly plan: RunPlan,
@@ -40,18 +41,22 @@ export class PlannedSteps {
   /** Runs all steps that are not done. @throws LabError of the failed step, or 'cancelled' */
   async run(signal: AbortSignal): Promise<void> {
     await this.#runPlanSteps(signal);
-    const { next } = this.plan;
-    if (next === undefined) return;
+    const followUps = this.plan.next;
+    if (followUps === undefined) return;
     for (;;) {
-      // Count the action as done even if no node can store that, so that a retry continues with the next one.
-      const completedIndex = this.#nextPlanned ? this.#nextDone++ : null;
-      this.#nextPlanned = false;
-      if (completedIndex !== null) await next.mark(completedIndex, 'done');
-      const steps = await next.steps(this.#nextDone);
+      // If a follow-up action is in the record, its steps have just finished. Count it before storing its state, so
+      // that a retry continues with the next action even if storing fails.
+      if (this.#isFollowUpInRecord) {
+        const completedIndex = this.#completedFollowUps;
+        this.#completedFollowUps++;
+        this.#isFollowUpInRecord = false;
+        await followUps.mark(completedIndex, 'done');
+      }
+      const steps = await followUps.steps(this.#completedFollowUps);
       if (steps === null) return;
-      await next.mark(this.#nextDone, 'begun');
+      await followUps.mark(this.#completedFollowUps, 'begun');
       this.record.append(steps);
-      this.#nextPlanned = true;
+      this.#isFollowUpInRecord = true;
       await this.#runPendingSteps(signal);
     }
   }
@@ -71,8 +76,8 @@ export class PlannedSteps {
   }
 
   /**
-   * Runs the immediate undos (`undoAtOnce`) after a failure, which restart what the steps from index `from` on have
-   * stopped.
+   * After a failure, restarts whatever the steps from index `from` on have stopped, by running the undos that are
+   * marked `undoAtOnce`.
    * @returns `error`, or an error that also reports the failure of the rollback
    */
   async rollBack<E>(error: E, from = 0): Promise<E | LabError> {
@@ -86,9 +91,9 @@ export class PlannedSteps {
 
   /** Plans the remaining steps again from the lab's current state. @throws LabError */
   async replan(): Promise<void> {
-    this.#nodesMadeHook = null;
+    this.#nodesMadeHookResult = null;
     const steps = await this.plan.replan(null);
-    this.#nextPlanned = false;
+    this.#isFollowUpInRecord = false;
     if (steps !== null) this.record.replan(steps);
   }
 
@@ -96,7 +101,7 @@ export class PlannedSteps {
     for (let attempts = 1; ; attempts++) {
       try {
         await this.#runPendingSteps(signal);
-        await this.#nodesMadeHook;
+        await this.#nodesMadeHookResult;
         return;
       } catch (thrown) {
         // Two backends can choose the same subnet at the same time. The engine then refuses the second network, so undo
@@ -121,8 +126,8 @@ export class PlannedSteps {
       onStep: (record) => {
         this.hooks.onStep(record);
         const { step, state } = record;
-        const isPlanStep = this.#nextDone === 0 && !this.#nextPlanned;
-        if (isPlanStep && step.kind === 'nodes' && (state === 'done' || state === 'skipped'))
+        const isBeforeFollowUps = this.#completedFollowUps === 0 && !this.#isFollowUpInRecord;
+        if (isBeforeFollowUps && step.kind === 'nodes' && (state === 'done' || state === 'skipped'))
           this.#startNodesMadeHook();
       },
       ...(found === undefined ? {} : { found }),
@@ -130,12 +135,12 @@ export class PlannedSteps {
   }
 
   /**
-   * Calls the plan's `nodesMade` hook as soon as the nodes are running. If the backend is killed after that, the nodes
-   * have a record that no follow-up action has started.
+   * Calls the plan's `nodesMade` hook once, as soon as the nodes are running. In a deploy, the hook stores in the nodes
+   * that all follow-up actions are still to run.
    */
   #startNodesMadeHook(): void {
-    this.#nodesMadeHook ??= this.plan.nodesMade?.() ?? null;
+    this.#nodesMadeHookResult ??= this.plan.nodesMade?.() ?? null;
     // Avoid an unhandled rejection. `#runPlanSteps` awaits the promise and throws its error.
-    this.#nodesMadeHook?.catch(() => undefined);
+    this.#nodesMadeHookResult?.catch(() => undefined);
   }
 }

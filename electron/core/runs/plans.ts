@@ -47,22 +47,23 @@ export class RunPlanner {
   ) {}
 
   /**
-   * Plans the deploy of a new lab, and its follow-up actions. On a replan it chooses other subnets if nothing exists
-   * yet, and otherwise completes what exists.
+   * Plans the deploy of a new lab, and its follow-up actions. If the run has to plan again, it chooses other subnets if
+   * nothing of the lab exists yet, and otherwise completes what exists.
    */
   async deploy(request: LabRequest): Promise<RunPlan> {
     const lab = request.name;
     const recipe = getLabRecipe(this.deps.recipes, request);
-    const avoid: string[] = [];
+    const subnetsToAvoid: string[] = [];
     const roles = listNetworkRoles(recipe, request);
     const waited = new Set<string>();
     const planWithFreeSubnets = async () => {
       const [subnets, tags] = await Promise.all([
-        this.subnets.choose(lab, roles, avoid),
+        this.subnets.choose(lab, roles, subnetsToAvoid),
         resolveImageTags(this.deps.images, recipe, request),
       ]);
       return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
     };
+    // `failed` is the error of a subnet conflict, or null if the user retries.
     const replan = async (failed: LabError | null) => {
       const previousSubnets = this.subnets.getReserved(lab);
       if (failed !== null && previousSubnets.length > 0) await this.subnets.waitUntilListed(previousSubnets);
@@ -72,10 +73,10 @@ export class RunPlanner {
         if (failed !== null) throw new LabError('input/taken', `A lab named ${lab} already exists.`, { field: 'name' });
         return planFinishSteps(this.deps, this.subnets, lab, waited);
       }
-      avoid.push(...previousSubnets);
+      subnetsToAvoid.push(...previousSubnets);
       return planWithFreeSubnets();
     };
-    const followUpFields = this.#followUps(request, 0, createFollowUpList(request));
+    const followUpFields = this.#buildFollowUpFields(request, 0, createFollowUpList(request));
     return {
       kind: 'deploy',
       lab,
@@ -97,15 +98,19 @@ export class RunPlanner {
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
     const waited = new Set<string>();
     const steps = () => planFinishSteps(this.deps, this.subnets, lab, waited);
-    const before = await readFollowUps(this.deps, lab);
-    const next = this.#followUps(before.request, findFirstFollowUpToRun(before, from), before);
+    const storedFollowUps = await readFollowUps(this.deps, lab);
+    const followUpFields = this.#buildFollowUpFields(
+      storedFollowUps.request,
+      findFirstFollowUpToRun(storedFollowUps, from),
+      storedFollowUps,
+    );
     return {
       kind: 'finish',
       lab,
       title: `Finish ${lab}`,
       steps: await steps(),
       replan: steps,
-      ...next,
+      ...followUpFields,
       ended: () => endReplacements(this.deps, lab),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
@@ -116,10 +121,10 @@ export class RunPlanner {
     return (await readFollowUps(this.deps, lab)).actions;
   }
 
-  #followUps(
+  #buildFollowUpFields(
     request: LabRequest,
     from: number,
-    before: Pick<FollowUpList, 'actions' | 'seq'>,
+    storedFollowUps: Pick<FollowUpList, 'actions' | 'seq'>,
   ): Pick<RunPlan, 'next' | 'nodesMade'> {
     const { name: lab, then = [] } = request;
     if (then.length === 0) return {};
@@ -129,8 +134,8 @@ export class RunPlanner {
       const steps = await this.#followUpSteps(request, action, index);
       return steps.map((step) => ({ ...step, id: `then-${index + 1}:${step.id}` }));
     };
-    const next = new FollowUps(this.deps.engine, lab, from, before, plan);
-    return { next, nodesMade: () => next.ready() };
+    const followUps = new FollowUps(this.deps.engine, lab, from, storedFollowUps, plan);
+    return { next: followUps, nodesMade: () => followUps.ready() };
   }
 
   /** Plans the steps of one follow-up action. */
@@ -139,8 +144,8 @@ export class RunPlanner {
     if (action.do === memberActions.add.id) return this.#addSteps(lab, getAddedNodeName(request, index));
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#removeSteps(lab, { node: action.on, force: action.with['force'] === true });
-    const [on] = await resolveLabNodeNames(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
-    return (await this.actionSteps(lab, { action: action.do, node: on?.node, settings: action.with })).steps;
+    const [target] = await resolveLabNodeNames(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
+    return (await this.actionSteps(lab, { action: action.do, node: target?.node, settings: action.with })).steps;
   }
 
   async #addSteps(lab: string, node: string, isSettling = false): Promise<readonly Step[]> {
@@ -155,8 +160,8 @@ export class RunPlanner {
   }
 
   /**
-   * Reads the records that the nodes store about their lab, since containers that these steps create will not have
-   * them.
+   * Reads the records that the nodes store about their lab (which follow-up and applied actions have run), since
+   * containers that these steps create will not have them.
    * @returns a function that writes the records to the new containers
    */
   async #preserveRecords(lab: string, steps: readonly Step[]): Promise<() => Promise<void>> {
@@ -166,7 +171,10 @@ export class RunPlanner {
     return async () => void (await Promise.all(writers.map((write) => write())));
   }
 
-  /** Plans adding a node to the cluster. @param isSettling see {@link readLabForJoin} */
+  /**
+   * Plans adding a node to the cluster.
+   * @param isSettling whether a member has just left, so that the cluster may first need time to recover
+   */
   async addMember(lab: string, node: string, isSettling = false): Promise<RunPlan> {
     const steps = () => this.#addSteps(lab, node, isSettling);
     const planned = await steps();
@@ -217,6 +225,7 @@ export class RunPlanner {
     const nodesMade = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
     const plan: RunPlan = { kind: 'action', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
+    // Only a recovery has `gaveUp`, the list of the nodes that it deletes.
     if (gaveUp === undefined) return plan;
     return {
       ...plan,
@@ -237,7 +246,7 @@ export class RunPlanner {
       node,
       settings,
     };
-    planAction(action, request);
+    planAction(action, request); // Throws if the action is not possible now.
     return action.caution?.(request) ?? null;
   }
 
@@ -249,6 +258,7 @@ export class RunPlanner {
   ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly gaveUp?: readonly string[] }> {
     const { title, action, node, settings } = await this.readAction(lab, input);
     const labState = await this.actionRequest(lab);
+    // If the action brings a node back in a certain role, the title names that role.
     const role =
       labState.view === null || node === null
         ? undefined
@@ -264,8 +274,8 @@ export class RunPlanner {
   /** Reads everything that the plan of an action depends on, apart from the user's input. */
   async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const labState = await readLab(this.deps, lab);
-    const { next, upgraded } = await getLabImages(this.deps, labState.recipe, labState);
-    return { ...labState, ...(next === null ? {} : { nextImage: next.tag, upgraded }) };
+    const { next: nextImage, upgraded } = await getLabImages(this.deps, labState.recipe, labState);
+    return { ...labState, ...(nextImage === null ? {} : { nextImage: nextImage.tag, upgraded }) };
   }
 
   /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */

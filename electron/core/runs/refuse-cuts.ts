@@ -57,12 +57,13 @@ export function checkRemovalAgainstCuts(
 ): readonly Step[] {
   if (view === null) return steps;
   for (const database of view.databases.filter(hasVotes)) {
-    if (database.replicas.every(({ cutFrom }) => cutFrom === undefined)) continue;
+    const hasCuts = database.replicas.some(({ cutFrom }) => cutFrom !== undefined);
+    if (!hasCuts) continue;
     const tally = getTally(database);
-    if (
+    const wouldLoseQuorum =
       tally.members.includes(node) &&
-      listRemainingVoters(database, tally, [node]).length < getQuorumAfterLeave(tally, node).needed
-    )
+      listRemainingVoters(database, tally, [node]).length < getQuorumAfterLeave(tally, node).needed;
+    if (wouldLoseQuorum)
       throw createCutLinkError(
         view.name,
         `Without ${node}, too few voters of ${database.short} would reach each other`,

@@ -44,12 +44,17 @@ export async function planReplace(
     readLabRequest(lab, found).nodes,
     ...names.map(parseNodeNumber).filter(Number.isFinite),
   );
-  if (!isKnown && !isResumed && !(parseNodeNumber(node) <= highestNumber)) throw unknownNode(lab, node, found.nodes);
+  // A lost node that the cluster has forgotten is recognised by its number. An invalid name gives NaN, and so false.
+  const hasPlausibleNumber = parseNodeNumber(node) <= highestNumber;
+  if (!isKnown && !isResumed && !hasPlausibleNumber) throw unknownNode(lab, node, found.nodes);
   refuseAnyCut(lab, found, 'A node cannot be replaced');
-  if (!isKnown) return planJoin(deps, plans, lab, node, false);
+  if (!isKnown) return planJoin(deps, plans, lab, node, { isSettling: false });
+  // Creating the new node needs the same approval as a deploy, so check that before anything is removed.
   await refuseUnapprovedSteps(deps.recipes, recipe.deploy({ ...labState, ...emptyLab }), () => Promise.resolve(found));
   const oldContainerId = found.nodes.find((one) => one.node === node)?.id;
   const removal = await plans.removeMember(lab, { ...leaving, isReplaced: true });
+  // Puts the join's checks and image build before the removal's steps, and retains the disk before the container is
+  // removed.
   const withJoinChecks = async (currentLab: LabWithRecipe, steps: readonly Step[]): Promise<readonly Step[]> => [
     ...(await buildJoinSteps(deps, predictAfterRemoval(currentLab, node), node))
       .filter((step) => isCheckStep(step) || step.kind === 'image')
@@ -64,15 +69,17 @@ export async function planReplace(
     steps: await withJoinChecks({ recipe, ...labState }, removal.steps),
     replan: async (failed) =>
       withJoinChecks(await readLabForJoin(deps, lab), (await removal.replan(failed)) ?? removal.steps),
+    // What `quorate finish` needs if this run is interrupted.
     open: {
       title,
       containers: listContainerIds(found, [node]),
       rest: { do: 'replace-member', node, old: oldContainerId },
     },
     advice: () => getReplacementAdvice(deps, lab, node),
+    // After the removal, the run continues with the join.
     becomes: () => {
       removal.closeTerminals();
-      return planJoin(deps, plans, lab, node, true);
+      return planJoin(deps, plans, lab, node, { isSettling: true });
     },
   };
 }
@@ -91,24 +98,25 @@ export async function planRestOfReplace(
   if (successor === undefined) return planReplace(deps, plans, lab, { node, force: false });
   if (successor.state !== 'running' && successor.state !== 'created') return null;
   await waitForNodesToRespond(deps.labs, lab, (await readLab(deps, lab)).recipe);
-  return planJoin(deps, plans, lab, node, true);
+  return planJoin(deps, plans, lab, node, { isSettling: true });
 }
 
+/** @param isSettling whether the old node has just left, so that the cluster may first need time to recover */
 async function planJoin(
   deps: RunsDeps,
   plans: RunPlanner,
   lab: string,
   node: string,
-  isSettling: boolean,
+  { isSettling }: { readonly isSettling: boolean },
 ): Promise<RunPlan> {
   const plan = await plans.addMember(lab, node, isSettling);
   return { ...plan, title: formatReplaceTitle(lab, node), advice: () => getReplacementAdvice(deps, lab, node) };
 }
 
 /**
- * Predicts the lab's state after the removal, as the new node will find it. The old node's replicas still count, since
- * the removal plan ensures a quorum and a primary without them. They are dropped only from a split-brain database,
- * because the removal ends that side of the split.
+ * Predicts the lab's state after the removal, as the new node will find it. The old node's replicas stay in the view,
+ * since the removal plan ensures that each database has a quorum or a primary afterwards. The exception is a database
+ * with a split brain: the removal ends the node's side of the split, so its replica is dropped.
  */
 function predictAfterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
   const { found, view } = lab;

@@ -11,7 +11,10 @@ import type { LabInventory } from './lab-inventory.ts';
 import type { Remedy } from '../../../shared/verdict/remedy.ts';
 import type { OpenChange } from './recovery/open-changes.ts';
 
-/** Lets a conducted run append steps to itself and execute them. The ids of the steps must be new within the run. */
+/**
+ * Lets a conducted run (see {@link ConductedRun}) append steps to itself and execute them. The ids of the steps must be
+ * new within the run.
+ */
 export interface StepConductor {
   /** Executes the steps, and stops if the run is cancelled. @throws LabError of the failed step, or 'cancelled' */
   run(steps: readonly Step[]): Promise<void>;
@@ -55,8 +58,8 @@ export interface RunPlan {
    */
   readonly advice?: () => Promise<string | null>;
   /**
-   * Returns the plan that the run continues with after these steps, if it can only be made then. Undoing that plan does
-   * not undo these steps.
+   * Returns a second plan with which the run continues after these steps, for work that can only be planned then.
+   * Undoing the second plan does not undo these steps.
    */
   readonly becomes?: () => Promise<RunPlan>;
   /** For a run that decides its steps as it goes. It is used instead of `steps`. */

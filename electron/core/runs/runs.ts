@@ -78,18 +78,21 @@ export class Runs extends LiveRuns {
    *   whether to repeat it
    */
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
+    // A lab that an interrupted trial has created for itself is only left to be destroyed.
     if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announce(deps, lab, 'finish');
       const run = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
+      // First removes any rows that Keep writing has left behind. The run then continues with the plan from `becomes`.
       const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
         const step = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
         const becomes = () => plans.finish(lab, from);
         if (step === null) return becomes();
         return { ...run, steps: [step], replan: () => Promise.resolve(null), becomes, closeTerminals: () => 0 };
       };
-      // The first that applies: clean up after a trial, roll back, complete an interrupted change, complete the deploy.
+      // Use the first plan that applies: clean up after a trial, roll back a snapshot, complete an interrupted change,
+      // or complete the deploy.
       const plan = async () =>
         (await this.deps.trials?.planEnd(deps, plans, lab)) ??
         (await planSnapshotRollback(deps, lab)) ??
@@ -260,7 +263,8 @@ export class Runs extends LiveRuns {
   }
 
   /**
-   * Starts a run that changes an existing lab, and whose plan depends on the state of the nodes.
+   * Starts a run that changes an existing lab, and whose plan depends on the state of the nodes. It is refused during a
+   * trial. Before the first step, it stores what `quorate finish` must do if the run is interrupted.
    * @param run describes the run until its plan exists
    * @returns the id of the run
    */

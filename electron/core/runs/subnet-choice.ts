@@ -7,13 +7,13 @@ import type { LabSubnets } from '../../engines/subnets.ts';
  * labs that are deployed at the same time get different ones.
  */
 export class SubnetChoice {
-  readonly #chosen = new Map<string, LabSubnets>();
+  readonly #reservedByLab = new Map<string, LabSubnets>();
 
   constructor(private readonly engine: Pick<Engines, 'networks'>) {}
 
   /** Returns the subnets reserved for a lab, as CIDRs. */
   getReserved(lab: string): readonly string[] {
-    const subnets = this.#chosen.get(lab);
+    const subnets = this.#reservedByLab.get(lab);
     return Object.values(subnets ?? {}).map((prefix) => `${prefix}.0/24`);
   }
 
@@ -22,11 +22,11 @@ export class SubnetChoice {
    * @param avoid CIDRs that must not be chosen
    */
   async choose(lab: string, roles: readonly string[], avoid: readonly string[]): Promise<LabSubnets> {
-    const others = [...this.#chosen.keys()]
+    const others = [...this.#reservedByLab.keys()]
       .filter((other) => other !== lab)
       .flatMap((other) => this.getReserved(other));
     const subnets = await this.findFree(roles, [...others, ...avoid]);
-    this.#chosen.set(lab, subnets);
+    this.#reservedByLab.set(lab, subnets);
     return subnets;
   }
 
@@ -48,18 +48,16 @@ export class SubnetChoice {
    * refusing a subnet a moment before it lists the network that took it.
    */
   async waitUntilListed(taken: readonly string[]): Promise<void> {
-    for (
-      const deadlineAt = Date.now() + 1000;
-      Date.now() < deadlineAt;
-      await new Promise((resolve) => setTimeout(resolve, 50))
-    ) {
+    const deadlineAt = Date.now() + 1000;
+    while (Date.now() < deadlineAt) {
       const subnets = (await this.engine.networks.subnets()).map(({ subnet }) => subnet);
       if (taken.some((cidr) => overlapsAnySubnet(cidr, subnets))) return;
+      await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }
 
   /** Releases the lab's reservation, because its networks exist or will not be created. */
   forget(lab: string): void {
-    this.#chosen.delete(lab);
+    this.#reservedByLab.delete(lab);
   }
 }

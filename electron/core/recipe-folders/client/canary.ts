@@ -40,7 +40,8 @@ function buildManualFailover(
   file: RecipeFile,
   promote: FileAction,
 ): Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin' | 'byHand'> {
-  const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
+  const demote = file.actions.find(({ repairs }) => repairs === 'old primary');
+  // Builds the commands that block and unblock writes on a node. Undefined if the recipe has no such scripts.
   const holdWrites = getWriteHold(file);
   const listActionCommands = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = {
@@ -51,32 +52,31 @@ function buildManualFailover(
       chains.flat(),
     );
   };
-  const drills: Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin'> = {
+  const failover: Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin'> = {
     chooseCandidate: (drill) => findPromotionCandidate(file, drill),
     promote: (drill) => {
       const candidate = findPromotionCandidate(file, drill);
-      // The view is from before the fault, so drop the commands that would run on the broken node.
+      // The view predates the fault, so the action may plan commands on the broken node. Drop those.
       return candidate === null
         ? []
         : listActionCommands(promote, drill, candidate, drill.target).filter(({ node }) => node !== drill.target);
     },
     rejoin: (drill, promoteCommands) => {
       const candidate = findPromotionCandidate(file, drill);
-      return follow === undefined || candidate === null || promoteCommands.length === 0
-        ? []
-        : [
-            ...listActionCommands(follow, drill, drill.target, candidate),
-            ...(holdWrites?.(drill.target).release ?? []),
-          ];
+      if (demote === undefined || candidate === null || promoteCommands.length === 0) return [];
+      const demoteCommands = listActionCommands(demote, drill, drill.target, candidate);
+      const unblockWrites = holdWrites?.(drill.target).release ?? [];
+      return [...demoteCommands, ...unblockWrites];
     },
   };
-  if (follow === undefined) return drills;
+  if (demote === undefined) return failover;
   const digest = getCanaryDigest(file);
   return {
-    ...drills,
+    ...failover,
+    // What is needed to repair a lab after a manual promotion.
     byHand: {
       promote: promote.id,
-      follow: (node) => ({ action: follow.id, node }),
+      follow: (node) => ({ action: demote.id, node }),
       replaceCopies: [],
       ...(digest === undefined ? {} : { digest }),
       ...(holdWrites === undefined ? {} : { holdWrites }),
@@ -86,7 +86,7 @@ function buildManualFailover(
 
 /**
  * Returns the follower with the newest data, as the candidate for promotion. Returns null if the broken node is not the
- * primary, or comes back by itself.
+ * primary, or if only its process is killed, which restarts by itself.
  */
 function findPromotionCandidate(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
   const database = findMainDatabaseView(file, view);

@@ -16,8 +16,9 @@ import { getFolderNodeAddress, buildScriptArgv, buildNodeListVariables } from '.
 import { findCauseLine } from '../../../../shared/text/cause-line.ts';
 
 /**
- * Sequence numbers from this value on denote the marker row of a series, not a write. The marker is written more than
- * once, each time with a random number, so that a table can have a unique key. All these numbers fit into 31 bits.
+ * Sequence numbers from this value on denote a marker rather than a write. A marker is a row that shows that a series
+ * exists, even before its first write. It can be written more than once, so it gets a random number each time, which
+ * lets a table have a unique key. All these numbers fit into 31 bits.
  */
 const firstMarkerNumber = 1_000_000_000;
 
@@ -42,7 +43,9 @@ class AdaptiveTimeouts {
    * timeout.
    */
   get writeMs(): number {
-    const medianMs = this.#durationsMs.toSorted((a, b) => a - b)[this.#durationsMs.length >> 1] ?? Infinity;
+    const sortedMs = this.#durationsMs.toSorted((a, b) => a - b);
+    // Before the first write, `Infinity` selects the maximum timeout.
+    const medianMs = sortedMs[Math.floor(sortedMs.length / 2)] ?? Infinity;
     const adaptedMs = Math.ceil((slowdownFactor * medianMs) / 1000) * 1000;
     return Math.min(this.maxMs, Math.max(this.usualMs, adaptedMs));
   }
@@ -51,13 +54,16 @@ class AdaptiveTimeouts {
   async time(write: Promise<unknown>): Promise<void> {
     const startedAt = Date.now();
     await write;
-    if (this.#durationsMs.push(Date.now() - startedAt) > 10) this.#durationsMs.shift();
+    this.#durationsMs.push(Date.now() - startedAt);
+    if (this.#durationsMs.length > 10) this.#durationsMs.shift();
   }
 }
 
 /**
- * Creates a test client that runs the scripts of a recipe's canary. It holds no connection: each write is a process on
- * the client's node, which finds the server by itself. The replicas are only read, each by a script on its own node.
+ * Creates a test client that runs the scripts of a recipe's canary. It holds no connection. It has two kinds of
+ * endpoint.
+ * The entry endpoint makes the writes: each is a process on the client's node, which finds the server by itself.
+ * A replica endpoint is only read, by a script on the replica's own node.
  */
 export function createScriptClient(canary: FileCanary, from: ClientNode): TestClient {
   const entry: ServerEndpoint = { address: `the recipe's client on ${from.node}`, node: null };
@@ -71,7 +77,8 @@ export function createScriptClient(canary: FileCanary, from: ClientNode): TestCl
     local: entry,
     isCostly: true,
     connect: ({ node }, events) => {
-      queueMicrotask(() => events.serves(node === null ? 'forwarder' : 'copy'));
+      const isEntry = node === null;
+      queueMicrotask(() => events.serves(isEntry ? 'forwarder' : 'copy'));
       return createConnection(node ?? from.node, canary, from, timeouts);
     },
   };
@@ -85,7 +92,7 @@ function createConnection(
 ): TestConnection {
   const run = async (script: BashScript, values: Record<string, string>, timeoutMs: number): Promise<ExecResult> => {
     const environment = { ...buildNodeListVariables(from.nodes, from.subnets), ...values };
-    // The caller's timeout is extended for emulated virtual machines, so extend the one inside the node as well.
+    // The caller's timeout is extended for emulated virtual machines, so extend the timeout inside the node as well.
     const argv = buildScriptArgv(script, canary.user, timeoutMs * (usesVirtualMachines(from.request) ? 10 : 1));
     const result = await from.exec(node, argv, { timeout: timeoutMs, environment }).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
@@ -146,10 +153,12 @@ function toClientError({ exitCode, stdout, stderr }: ExecResult, refusals: reado
 export function parseCanaryList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
   const numbersBySeries = new Map<string, Set<number>>();
   for (const line of output.split('\n').map((one) => one.trim())) {
-    const [, drill, n] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
-    if (drill !== undefined) {
-      const numbers = numbersBySeries.get(drill) ?? new Set();
-      numbersBySeries.set(drill, Number(n) >= firstMarkerNumber ? numbers : numbers.add(Number(n)));
+    const [, series, n] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
+    if (series !== undefined) {
+      const numbers = numbersBySeries.get(series) ?? new Set();
+      const isMarker = Number(n) >= firstMarkerNumber;
+      if (!isMarker) numbers.add(Number(n));
+      numbersBySeries.set(series, numbers);
     } else if (line.split(/[^0-9a-f]+/).some(isOwnSeries))
       throw new LabError(
         'source/unreadable',

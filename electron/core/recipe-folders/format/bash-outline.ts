@@ -12,7 +12,7 @@ export interface VariableUse extends ScriptFragment {
   readonly guarded: boolean;
   /** Whether Bash evaluates the value as an arithmetic expression, which can run commands. */
   readonly arithmetic: boolean;
-  /** The variable that is assigned this value or a part of it, or null. */
+  /** The variable to which this value, or a part of it, is assigned. Null outside an assignment. */
   readonly into: string | null;
 }
 
@@ -30,8 +30,8 @@ export interface ScriptOutline {
 
 interface Context extends Pick<VariableUse, 'arithmetic' | 'into'> {
   /**
-   * The offset to report for everything inside, if the parser's own offsets refer to another text, as they do in
-   * backquotes with escapes. Otherwise null.
+   * The offset to report for everything inside this syntax node, or null to use the parser's offsets. Inside backquotes
+   * with escapes, the parser's offsets refer to the unescaped text rather than to the script.
    */
   readonly at: number | null;
   readonly quoted: boolean;
@@ -64,12 +64,18 @@ export function outlineScript(script: string): ScriptOutline {
 
   function visitExpansion(node: ParameterExpansionPart, context: Context): void {
     const { parameter, prefix, index, operation } = node;
+    // The operator of `${name:-value}`, `${name:=value}` and the like. Those that end in `=` assign the value.
     const operator = operation?.type === 'Default' ? operation.operator : '';
+    const isGuarded = operator !== '';
+    // `${#name}` yields only a length, so the value itself is neither evaluated nor assigned.
+    const useContext = prefix === '#' ? { ...context, ...plainContext } : context;
+    // `${!prefix*}` lists variable names, and reads no value.
+    const listsNames = operation?.type === 'Names';
     if (operator.endsWith('=')) sets.add(parameter);
     if (operation?.type === 'Unknown') errors.push({ text: 'bad substitution', at: context.at ?? node.pos });
-    else if (operation?.type !== 'Names')
-      recordUse(parameter, node.pos, prefix === '#' ? { ...context, ...plainContext } : context, operator !== '');
+    else if (!listsNames) recordUse(parameter, node.pos, useContext, isGuarded);
     if (index !== undefined) visit(index, { ...context, into: null, arithmetic: areIndexesArithmetic });
+    // The offset and length in `${name:offset:length}` are arithmetic.
     if (operation !== undefined)
       visit(operation, operation.type === 'Slice' ? { ...context, into: null, arithmetic: true } : context);
   }
@@ -80,8 +86,10 @@ export function outlineScript(script: string): ScriptOutline {
     );
     const [name = '', ...args] = words.map(({ text }) => text);
     commands.push(words);
+    // `printf` sets only the variable after `-v`.
     const assignedNames = name === 'printf' ? args.filter((_, index) => args[index - 1] === '-v') : args;
     if (assigningBuiltins.includes(name)) for (const word of assignedNames) sets.add(identifier.exec(word)?.[0] ?? '');
+    // The arguments of `let` are arithmetic.
     forEachChild(node, (child) => visit(child, { ...context, arithmetic: name === 'let' && child !== node.name }));
   }
 
@@ -89,6 +97,7 @@ export function outlineScript(script: string): ScriptOutline {
   function visitLiteral(text: string, pos: number, context: Context): void {
     if (!context.quoted) bare.push({ text, at: context.at ?? pos });
     if (!context.arithmetic) return;
+    // Matches identifiers, but not the letters of a number such as `0xff` or `16#ff`.
     for (const name of text.matchAll(/(?<![\w#])[A-Za-z_]\w*/g)) recordUse(name[0], pos + name.index, context);
   }
 
@@ -99,6 +108,7 @@ export function outlineScript(script: string): ScriptOutline {
       for (const { message, pos } of node.errors ?? []) errors.push({ text: message, at: context.at ?? pos });
       visitChildren(plainContext);
     } else if (node.type === 'CommandExpansion')
+      // A nested script with a `source` of its own has offsets into that text; see `Context.at`.
       visitChildren(node.script?.source === undefined ? {} : { at: context.at ?? node.pos });
     else if (node.type === 'SimpleExpansion') recordUse(node.text.slice(1), node.pos, context);
     else if (node.type === 'ParameterExpansion') visitExpansion(node, context);

@@ -34,9 +34,11 @@ function checkForAuthor(recipe: RecipeFile, findings: ValidationFindings): void 
 function warnAboutCausePatterns({ causes }: RecipeFile, findings: ValidationFindings): void {
   for (const [index, { pattern, command }] of causes.entries()) {
     const at = (key: string) => ['causes', index, key];
-    if (pattern.some((one) => /^[*\s]*$/.test(one)))
-      findings.warn(at('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
-    else if (pattern.some((one) => /^\^|\.\*|\\[dsw]|\$$/.test(one)))
+    const hasOnlyWildcards = pattern.some((text) => /^[*\s]*$/.test(text));
+    // A leading `^`, a `.*`, a class such as `\d`, or a trailing `$`.
+    const looksLikeRegex = pattern.some((text) => /^\^|\.\*|\\[dsw]|\$$/.test(text));
+    if (hasOnlyWildcards) findings.warn(at('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
+    else if (looksLikeRegex)
       findings.warn(at('pattern'), [
         'A pattern is not a regular expression.',
         'Only `*` is special: it stands for any characters.',
@@ -46,7 +48,10 @@ function warnAboutCausePatterns({ causes }: RecipeFile, findings: ValidationFind
   }
 }
 
-/** Checks one script. Returns its outline, or null if it could not be read or parsed. */
+/**
+ * Checks one script. Returns its outline (the commands and variables that parsing has found), or null if the script
+ * could not be read or parsed.
+ */
 function checkScript(
   script: RecipeScript,
   outline: ScriptOutline,
@@ -90,23 +95,25 @@ function parseScript(text: string): ScriptOutline {
 function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: ValidationFindings): void {
   const { path, text } = script;
   const asBlock = 'Write `|` after the colon, and the script in the lines below it.';
-  const hidden = findHiddenCharacter(text);
-  if (hidden !== -1)
+  const hiddenCharacterAt = findHiddenCharacter(text);
+  if (hiddenCharacterAt !== -1)
     findings.refuse(
       path,
       [
-        `This script has the invisible character ${formatCodePoint(text.charAt(hidden))}.`,
+        `This script has the invisible character ${formatCodePoint(text.charAt(hiddenCharacterAt))}.`,
         "Remove it, or write it as an escape in `$'…'`.",
       ],
-      hidden,
+      hiddenCharacterAt,
     );
   const { type, tag } = findings.findLeaf(path)?.scalar ?? {};
   if (tag === '!') findings.refuse(path, ['YAML drops the `!` at the start of this script.', asBlock]);
+  // The lines as written in the YAML file. The first line of a folded block is only its `>`.
   const lines = findings
     .getSource(path)
     .trim()
     .split(/\n\s*/)
     .slice(type === 'BLOCK_FOLDED' ? 1 : 0);
+  // A line starts a new command if it begins with a word or `[`, and the previous line does not end in `|`, `&` or `;`.
   const beginsCommand = (line: string, index: number) =>
     index > 0 && /^[\w[]/.test(line) && !/[|&;]$/.test(lines[index - 1] ?? '');
   if ((type === 'PLAIN' || type === 'BLOCK_FOLDED') && lines.some(beginsCommand))
@@ -130,22 +137,19 @@ function checkCommands(
   findings: ValidationFindings,
 ): void {
   for (const { text, at } of bare) {
+    // Matches typographic quotes, non-breaking spaces, and a leading typographic dash.
     const { 0: character, index = 0 } = /[“”„‘’‚\u00a0\u202f]|^[–—]/.exec(text) ?? {};
     if (character === undefined) continue;
-    const [what, plain] = /\s/.test(character)
-      ? ['a space', 'space']
-      : /[–—]/.test(character)
-        ? ['an option', '`-` or `--`']
-        : ['a quote', 'quote'];
+    const { intended, replacement } = describeTypographicCharacter(character);
     findings.warn(
       path,
       [
-        `Bash does not take ${formatCodePoint(character)} (${character}) for ${what}.`,
-        `Type a plain ${plain} instead.`,
+        `Bash does not take ${formatCodePoint(character)} (${character}) for ${intended}.`,
+        `Type a plain ${replacement} instead.`,
       ],
       at + index,
     );
-    break;
+    break; // One such warning per script is enough.
   }
   for (const [name, ...args] of commands) {
     if (name?.text === 'eval')
@@ -157,8 +161,9 @@ function checkCommands(
     if (name !== undefined && installers.includes(name.text) && args.some(({ text }) => text === 'install'))
       findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], name.at);
   }
-  const refer = createReferenceChecker(recipe, findings);
-  for (const { name, at } of listServiceCommands(commands)) if (/^[\w-]+$/.test(name)) refer(path, name, 'service', at);
+  const checkReference = createReferenceChecker(recipe, findings);
+  for (const { name, at } of listServiceCommands(commands))
+    if (/^[\w-]+$/.test(name)) checkReference(path, name, 'service', at);
 }
 
 /** Lists each service that a `systemctl` command names, with the verb. */
@@ -171,6 +176,12 @@ function listServiceCommands(commands: ScriptOutline['commands']) {
   });
 }
 
+function describeTypographicCharacter(character: string) {
+  if (/\s/.test(character)) return { intended: 'a space', replacement: 'space' };
+  if (/[–—]/.test(character)) return { intended: 'an option', replacement: '`-` or `--`' };
+  return { intended: 'a quote', replacement: 'quote' };
+}
+
 function warnAboutUnusedServices(
   outlines: readonly ScriptOutline[],
   { services }: RecipeFile,
@@ -179,6 +190,7 @@ function warnAboutUnusedServices(
   const enabled = outlines
     .flatMap(({ commands }) => listServiceCommands(commands))
     .flatMap(({ verb, name }) => (verb === 'enable' ? name : []));
+  // The list is unreliable if a service is named by a variable, or if the file has errors.
   if (enabled.some((name) => name.includes('$')) || findings.mistakes.length > 0) return;
   for (const { name } of services.filter((service) => !enabled.includes(service.name)))
     findings.warn(

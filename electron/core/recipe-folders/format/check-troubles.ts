@@ -12,13 +12,13 @@ import { checkTestLabSize, convertSettingValues } from './test-cases.ts';
  */
 export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): void {
   for (const [index, { repair, command }] of recipe.causes.entries()) {
-    const at = (key: string) => ['causes', index, key];
+    const pathOf = (key: string) => ['causes', index, key];
     if (repair !== null && command !== null)
-      findings.refuse(at('command'), ['A cause has `repair` or `command`, not both.', 'Remove one of them.']);
+      findings.refuse(pathOf('command'), ['A cause has `repair` or `command`, not both.', 'Remove one of them.']);
     if (repair === memberActions.remove.id && recipe.join.length === 0 && findings.wasRead(['join']))
-      findings.refuse(at('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
-    if (repair !== memberActions.remove.id && repair !== startServicesId)
-      createReferenceChecker(recipe, findings)(at('repair'), repair, 'action');
+      findings.refuse(pathOf('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
+    const isBuiltInRepair = repair === memberActions.remove.id || repair === startServicesId;
+    if (!isBuiltInRepair) createReferenceChecker(recipe, findings)(pathOf('repair'), repair, 'action');
   }
 }
 
@@ -42,20 +42,23 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
       };
     });
   return recipe.troubles.map((trouble) => {
-    const at = (key: string) => ['troubles', trouble.name, key];
+    const pathOf = (key: string) => ['troubles', trouble.name, key];
     const { nodes = null, expect = null, mend } = trouble;
-    checkTestLabSize(recipe, { nodes, expect }, at, findings);
-    if (trouble.says === null)
-      for (const key of ['about', 'says', 'quotes', 'mend', 'challenge'].filter((one) => findings.has(at(one))))
-        findings.refuse(at(key), [
+    checkTestLabSize(recipe, { nodes, expect }, pathOf, findings);
+    // `says` is the expected warning, which a trouble with `harmless: true` does not have.
+    const isHarmless = trouble.says === null;
+    if (isHarmless)
+      for (const key of ['about', 'says', 'quotes', 'mend', 'challenge'].filter((one) => findings.has(pathOf(one))))
+        findings.refuse(pathOf(key), [
           'A harmless trouble has no warning and no repair.',
           `Remove \`${key}\` or \`harmless\`.`,
         ]);
+    const noAction = null; // The settings under `set` are those of the recipe.
     return {
       ...trouble,
-      settings: convertSettingValues(recipe, null, trouble.settings ?? {}, at('set'), findings),
-      stage: validateFaultSteps(trouble.stage, at('stage')),
-      ...(mend === undefined ? {} : { mend: validateFaultSteps(mend, at('mend')) }),
+      settings: convertSettingValues(recipe, noAction, trouble.settings ?? {}, pathOf('set'), findings),
+      stage: validateFaultSteps(trouble.stage, pathOf('stage')),
+      ...(mend === undefined ? {} : { mend: validateFaultSteps(mend, pathOf('mend')) }),
     };
   });
 }

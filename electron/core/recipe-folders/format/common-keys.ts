@@ -9,12 +9,15 @@ import { variableNameShape } from './settings.ts';
 export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
 
 /**
- * The pattern for the name of a recipe, database, service, log or action. It allows 24 characters, because a lab's name
- * begins with that of its recipe, and can have at most 32.
+ * The pattern for the name of a recipe, database, service, log or action. It allows only 24 characters, because a lab's
+ * name begins with its recipe's name and is limited to 32.
  */
 export const namePattern = /^[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
 
-/** The shape of a name. This and the following shapes are shared by several sections of `recipe.yaml`. */
+/**
+ * The shape of a name. A shape validates and converts one YAML value. The shapes in this file are shared by several
+ * sections of `recipe.yaml`.
+ */
 export const nameShape = wordShape('name', namePattern, nameRule);
 /** A title of one line. */
 export const titleShape = lineShape(80);
@@ -45,7 +48,10 @@ export const userKey = (subject: string) =>
 /** A shape that accepts one of these words, or a synonym for the same role, e.g. `primary` for `leader`. */
 export function withRoleWords<const W extends string>(...words: readonly [W, ...W[]]): YamlShape<W> {
   const resolveSynonym = (word: string) => words.find((one) => one === (generalRoleNames[word] ?? word));
-  const synonyms = Object.keys(generalRoleNames).filter((word) => ![undefined, word].includes(resolveSynonym(word)));
+  const synonyms = Object.keys(generalRoleNames).filter((word) => {
+    const resolved = resolveSynonym(word);
+    return resolved !== undefined && resolved !== word;
+  });
   return transformShape(enumShape<string>(...words, ...synonyms), (word) => resolveSynonym(word) ?? words[0]);
 }
 

@@ -32,6 +32,7 @@ function completeRoleWords(kind: FileDatabase['kind'], given: typeof words.blank
   const term = given.term ?? raftRoleNames.term;
   return {
     leader,
+    // The regular plural, e.g. `leaders` or `primaries`.
     leaders: given.leaders ?? `${leader.replace(/(?<=[^aeiou])y$/, 'ie')}s`,
     follower: given.follower ?? (kind === 'primary' ? 'replica' : raftRoleNames.follower),
     term,

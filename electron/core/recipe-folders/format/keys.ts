@@ -346,8 +346,8 @@ const recipe = section(
 
 /**
  * The schema of a whole `recipe.yaml`, which yields a `RecipeFile` with all defaults filled in. The help texts of its
- * keys become the reference manual. The values under `set` and `with` of tests and troubles are still texts at this
- * stage.
+ * keys become the reference manual. A map is read as a list of `[key, value]` pairs, and `blank` is a section with only
+ * its defaults. The values under `set` and `with` of tests and troubles are still texts at this stage.
  */
 export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (written): RecipeFile => {
   const title = written.title ?? written.name;

@@ -12,8 +12,8 @@ export const recipeTemplateFolder = join(packageRoot, 'resources', 'recipe-templ
 const files = ['recipe.yaml', 'Dockerfile'] as const;
 
 /**
- * The name of the JSON Schema file in a new recipe. It is a copy, so that the folder also works on other machines, and
- * hidden, because hidden files are not part of a recipe.
+ * The name of the JSON Schema file in a new recipe. The file is copied into the folder, so that editors find it on
+ * other machines too. It is hidden, because hidden files do not count as part of a recipe.
  */
 const schemaFile = '.recipe.schema.json';
 
@@ -34,12 +34,14 @@ export interface NewRecipe {
 export async function writeNewRecipe(path: string, reserved: readonly string[]): Promise<NewRecipe> {
   const folder = resolve(path);
   const name = basename(folder);
-  refuseName(name, reserved);
-  const template = async (file: string) => normaliseLineEnds(await readFile(join(recipeTemplateFolder, file), 'utf8'));
-  const schema = `# yaml-language-server: $schema=./${schemaFile}\n`;
+  requireValidName(name, reserved);
+  const readTemplate = async (file: string) =>
+    normaliseLineEnds(await readFile(join(recipeTemplateFolder, file), 'utf8'));
+  const schemaComment = `# yaml-language-server: $schema=./${schemaFile}\n`;
   const texts = {
-    'recipe.yaml': schema + (await template('recipe.yaml')).replace(/^name: example$/m, `name: ${quoteIfNeeded(name)}`),
-    Dockerfile: await template('Dockerfile'),
+    'recipe.yaml':
+      schemaComment + (await readTemplate('recipe.yaml')).replace(/^name: example$/m, `name: ${quoteIfNeeded(name)}`),
+    Dockerfile: await readTemplate('Dockerfile'),
   };
   try {
     await mkdir(folder, { recursive: true });
@@ -71,7 +73,7 @@ const invalid = (message: string, fix: string) => new LabError('input/invalid', 
 /** Quotes the names that YAML would otherwise read as null or a boolean. */
 const quoteIfNeeded = (name: string) => (['null', 'true', 'false'].includes(name) ? `'${name}'` : name);
 
-function refuseName(name: string, reserved: readonly string[]): void {
+function requireValidName(name: string, reserved: readonly string[]): void {
   if (reserved.includes(name)) throw invalid(`Quorate has a recipe "${name}" itself.`, `Use my-${name}`);
   if (namePattern.test(name)) return;
   const suggestion = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');

@@ -36,7 +36,7 @@ export interface ReadRecipeOptions {
    * Further checks. They run even if there are validation errors, on a recipe with placeholders for the values that
    * could not be read.
    */
-  readonly check?: (recipe: RecipeFile, found: ValidationFindings) => void;
+  readonly check?: (recipe: RecipeFile, findings: ValidationFindings) => void;
 }
 
 const fileStart = { line: 1, column: 1 };
@@ -58,29 +58,30 @@ export function readRecipeFile(given: string, { reserved = [], check }: ReadReci
   const yaml = new YamlText(text);
   const wrongFileError = detectWrongFile(yaml);
   if (wrongFileError !== null) return toFailedResult([wrongFileError]);
-  const { value: written, found } = checkYaml(yaml, recipeShape);
-  if (written === null) return toFailedResult(found.mistakes);
+  // `findings` collects the validation errors (`mistakes`) and warnings of all checks below.
+  const { value: written, found: findings } = checkYaml(yaml, recipeShape);
+  if (written === null) return toFailedResult(findings.mistakes);
+  const startOfValue = 0;
   if (reserved.includes(written.name))
-    found.refuse(
+    findings.refuse(
       ['name'],
       [`Quorate has a recipe "${written.name}" itself.`, `Choose another name, e.g. \`my-${written.name}\`.`],
-      0,
+      startOfValue,
     );
-  checkReferences(written, found);
-  checkCauses(written, found);
-  const recipe = { ...written, tests: validateTests(written, found), troubles: validateTroubles(written, found) };
-  check?.(recipe, found);
+  checkReferences(written, findings);
+  checkCauses(written, findings);
+  const recipe = { ...written, tests: validateTests(written, findings), troubles: validateTroubles(written, findings) };
+  check?.(recipe, findings);
   return {
-    recipe: found.mistakes.length === 0 ? recipe : null,
-    problems: toSortedProblems(found.mistakes),
-    warnings: toSortedProblems(found.warnings, 'warning'),
+    recipe: findings.mistakes.length === 0 ? recipe : null,
+    problems: toSortedProblems(findings.mistakes),
+    warnings: toSortedProblems(findings.warnings, 'warning'),
     locateScriptLine(path, line) {
-      const before =
-        found
-          .findLeaf(path)
-          ?.text.split('\n')
-          .slice(0, line - 1) ?? [];
-      return found.getPosition(path, before.join('').length + before.length);
+      const scriptLines = findings.findLeaf(path)?.text.split('\n') ?? [];
+      const linesBefore = scriptLines.slice(0, line - 1);
+      // Each of these lines also has a line feed.
+      const offset = linesBefore.join('').length + linesBefore.length;
+      return findings.getPosition(path, offset);
     },
   };
 }

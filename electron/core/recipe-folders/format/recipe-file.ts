@@ -356,5 +356,6 @@ export function getActionEffect(
   if (action.repairs === 'old primary') return 'replaces node';
   if (action.effect !== null) return action.effect;
   if (action.repairs === 'server') return action.loses === null ? 'none' : 'replaces node';
+  // A `majority` database elects its leader itself, so no action can promote a replica with old data.
   return action.onlyReads || databases.every(({ kind }) => kind === 'majority') ? 'none' : 'unknown';
 }

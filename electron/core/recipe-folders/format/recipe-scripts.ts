@@ -27,6 +27,7 @@ export const listOperationSteps = ({
   { path: ['data', 'switch'], steps: data?.switch ?? [] },
 ];
 
+/** The kind of each script of the canary. A script's kind determines the environment variables that it gets. */
 const canaryScriptKinds = {
   prepare: 'client',
   write: 'write',
@@ -44,7 +45,7 @@ const canaryScriptKinds = {
  */
 export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
   const { services, databases, actions, canary, tests, troubles, upgrade, recoverQuorum, data } = recipe;
-  const entry = (
+  const entryIfPresent = (
     path: YamlPath,
     title: string,
     text: BashScript | null,
@@ -52,15 +53,15 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
   ) => (text === null ? [] : [{ path, title, text, ...details }]);
   const stepEntries = (path: YamlPath, titlePrefix: string, steps: readonly FileStep[]) =>
     steps.flatMap(({ title, run, user }, index) =>
-      entry([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
+      entryIfPresent([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
     );
   return [
     ...services.flatMap(({ name, run, user }) =>
-      entry(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
+      entryIfPresent(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
     ),
     ...databases.flatMap((database) =>
       (['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty', 'givenUp'] as const).flatMap((key) =>
-        entry(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
+        entryIfPresent(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
           kind: 'node',
           user: database.user,
         }),
@@ -68,35 +69,49 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
     ),
     ...lifecyclePhases.flatMap((phase) => stepEntries([phase], phase, recipe[phase])),
     ...actions.flatMap(({ id, steps }) => stepEntries(['actions', id, 'steps'], `action ${id}`, steps)),
-    ...entry(['upgrade', 'install'], 'upgrade: install', upgrade?.install ?? null, { kind: 'node', user: null }),
-    ...listOperationSteps(recipe).flatMap(({ path, steps }) => stepEntries(path, String(path[0]), steps)),
-    ...entry(['recoverQuorum', 'log', 'lastWrite'], 'recoverQuorum: lastWrite', recoverQuorum?.log?.lastWrite ?? null, {
-      kind: 'file',
+    ...entryIfPresent(['upgrade', 'install'], 'upgrade: install', upgrade?.install ?? null, {
+      kind: 'node',
       user: null,
     }),
+    ...listOperationSteps(recipe).flatMap(({ path, steps }) => stepEntries(path, String(path[0]), steps)),
+    ...entryIfPresent(
+      ['recoverQuorum', 'log', 'lastWrite'],
+      'recoverQuorum: lastWrite',
+      recoverQuorum?.log?.lastWrite ?? null,
+      {
+        kind: 'file',
+        user: null,
+      },
+    ),
     ...(['save', 'check', 'prepare', 'load', 'discard'] as const).flatMap((key) =>
-      entry(['data', key], `data: ${key}`, data?.[key] ?? null, {
+      entryIfPresent(['data', key], `data: ${key}`, data?.[key] ?? null, {
         kind: key === 'discard' ? key : 'data',
         user: data?.user ?? null,
       }),
     ),
     ...Object.entries(canaryScriptKinds).flatMap(([key, kind]) =>
-      entry(['canary', key], `canary: ${key}`, canary?.[key as keyof typeof canaryScriptKinds] ?? null, {
+      entryIfPresent(['canary', key], `canary: ${key}`, canary?.[key as keyof typeof canaryScriptKinds] ?? null, {
         kind,
         user: canary?.user ?? null,
       }),
     ),
     ...tests.flatMap(({ title, run }, index) =>
-      entry(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
+      entryIfPresent(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
     ),
+    // `stage` causes a trouble and `mend` repairs it. The scripts of both are of the kind `move`.
     ...troubles.flatMap((trouble) =>
       (['stage', 'mend'] as const).flatMap((key) =>
         (trouble[key] ?? []).flatMap((faultStep, index) =>
           'run' in faultStep
-            ? entry(['troubles', trouble.name, key, index, 'run'], `trouble ${trouble.name}: ${key}`, faultStep.run, {
-                kind: 'move',
-                user: faultStep.user ?? null,
-              })
+            ? entryIfPresent(
+                ['troubles', trouble.name, key, index, 'run'],
+                `trouble ${trouble.name}: ${key}`,
+                faultStep.run,
+                {
+                  kind: 'move',
+                  user: faultStep.user ?? null,
+                },
+              )
             : [],
         ),
       ),

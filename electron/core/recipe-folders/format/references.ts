@@ -20,8 +20,8 @@ import { recoverQuorumId, upgradeId } from '../../../../shared/model/recipe.ts';
 /** The ids of the actions that Quorate adds to every recipe. */
 const reservedActionIds = [memberActions.add.id, memberActions.remove.id, startServicesId];
 /**
- * The variable names that a setting must not have. Those that only the newer kinds of script get are left out, because
- * released recipes may already have settings with these names.
+ * The variable names that a setting must not have. The variables of four kinds of script are not reserved, because
+ * released recipes may already have settings with those names.
  */
 const reservedVariables: readonly string[] = Object.entries(variablesByScriptKind).flatMap(([kind, names]) =>
   ['move', 'file', 'data', 'discard'].includes(kind) ? [] : names,
@@ -62,7 +62,8 @@ export function createReferenceChecker(
 
 /**
  * Checks that the parts of a parsed `recipe.yaml` are consistent: every name refers to something that exists, and no
- * keys contradict each other. Errors are added to `findings`.
+ * keys contradict each other. `findings.refuse` adds an error, as a message and a fix. A value that could not be parsed
+ * is a placeholder here, so checks that depend on a value first test `findings.wasRead`.
  */
 export function checkReferences(recipe: RecipeFile, findings: ValidationFindings): void {
   const { nodes, settings, databases, actions } = recipe;
@@ -88,7 +89,12 @@ export function checkReferences(recipe: RecipeFile, findings: ValidationFindings
   checkPortsAndLogs(recipe, findings);
 }
 
-function refuseTaken(name: string, path: YamlPath, settings: readonly Parameter[], findings: ValidationFindings): void {
+function refuseTakenName(
+  name: string,
+  path: YamlPath,
+  settings: readonly Parameter[],
+  findings: ValidationFindings,
+): void {
   const fix = 'Choose another name.';
   if (reservedVariables.includes(name)) findings.refuse(path, [`Quorate sets the variable "${name}" itself.`, fix]);
   else if (settings.some(({ key }) => key === name)) findings.refuse(path, [`"${name}" is a setting already.`, fix]);
@@ -100,7 +106,7 @@ function checkNames(
   taken: readonly Parameter[],
   findings: ValidationFindings,
 ): void {
-  for (const { key } of parameters) refuseTaken(key, [...path, key], taken, findings);
+  for (const { key } of parameters) refuseTakenName(key, [...path, key], taken, findings);
 }
 
 const keysOnlyForKind = {
@@ -111,46 +117,47 @@ const keysOnlyForKind = {
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: ValidationFindings): void {
   const { databases, actions } = recipe;
   const { id, kind, service, promotedBy, promote } = database;
-  const at = (...keys: YamlPath) => ['databases', id, ...keys];
+  const pathOf = (...keys: YamlPath) => ['databases', id, ...keys];
   const checkReference = createReferenceChecker(recipe, findings);
-  checkReference(at('service'), service, 'service');
-  if (!findings.wasRead(at('kind'))) return;
+  checkReference(pathOf('service'), service, 'service');
+  if (!findings.wasRead(pathOf('kind'))) return;
   const otherKind = kind === 'majority' ? 'primary' : 'majority';
-  for (const key of keysOnlyForKind[otherKind].filter((one) => database[one] !== null && database[one] !== false))
-    findings.refuse(at(key), [
+  const isSet = (key: keyof FileDatabase) => database[key] !== null && database[key] !== false;
+  for (const key of keysOnlyForKind[otherKind].filter(isSet))
+    findings.refuse(pathOf(key), [
       `\`${key}\` is only for databases of the kind \`${otherKind}\`.`,
       'Remove it, or change `kind`.',
     ]);
   if (kind === 'majority') return;
 
   const needs = promotedBy?.needs ?? null;
-  checkReference(at('promotedBy', 'needs'), needs, 'database');
+  checkReference(pathOf('promotedBy', 'needs'), needs, 'database');
   if (databases.some((one) => one.id === needs && one.kind === 'primary'))
-    findings.refuse(at('promotedBy', 'needs'), [
+    findings.refuse(pathOf('promotedBy', 'needs'), [
       `"${needs}" has no quorum that a promotion could need.`,
       'Name a database of the kind `majority`.',
     ]);
-  checkReference(at('promote'), promote, 'action');
+  checkReference(pathOf('promote'), promote, 'action');
   if (promote !== null && promotedBy !== null)
-    findings.refuse(at('promote'), [
+    findings.refuse(pathOf('promote'), [
       '`promote` is for databases that a person promotes, but this one has `promotedBy`.',
       'Remove one of them.',
     ]);
-  if (
-    actions.some(
-      (action) => action.id === promote && action.on === 'lab' && findings.wasRead(['actions', promote, 'on']),
-    )
-  )
-    findings.refuse(at('promote'), [
+  const promotesWithLabAction = actions.some(
+    (action) => action.id === promote && action.on === 'lab' && findings.wasRead(['actions', promote, 'on']),
+  );
+  if (promotesWithLabAction)
+    findings.refuse(pathOf('promote'), [
       `The action "${promote}" has no node that it could promote.`,
       'Give it `on: node`.',
     ]);
-  checkHold(database, findings);
+  checkWriteHold(database, findings);
 }
 
-function checkHold(database: FileDatabase, findings: ValidationFindings): void {
+/** Checks that `holdWrites` and `releaseWrites` are only used together, and only with `promote`. */
+function checkWriteHold(database: FileDatabase, findings: ValidationFindings): void {
   const keys = ['holdWrites', 'releaseWrites', 'promote'] as const;
-  const given = keys.slice(0, 2).find((key) => database[key] !== null);
+  const given = (['holdWrites', 'releaseWrites'] as const).find((key) => database[key] !== null);
   const missing = keys.find((key) => database[key] === null);
   if (given === undefined || missing === undefined) return;
   findings.refuse(
@@ -176,20 +183,23 @@ function checkSteps(
   const [allowed, why] = allowedTargets[path.join('.')] ?? [];
   const main = recipe.databases.length === 0 ? null : getMainDatabase(recipe);
   for (const [index, { on, save }] of steps.entries()) {
-    const at = (key: string) => [...path, index, key];
+    const pathOf = (key: string) => [...path, index, key];
     if (allowed?.includes(on) === false)
-      findings.refuse(at('on'), [
+      findings.refuse(pathOf('on'), [
         `A step of \`${path[0]}\` cannot run \`on: ${on}\`: ${why}.`,
         `Use ${allowed.map((one) => `\`on: ${one}\``).join(' or ')}.`,
       ]);
     else if (on === 'leader' && main?.leaderless === true)
-      findings.refuse(at('on'), [`The database "${main.id}" has no leader.`, 'Use `on: peer`.']);
-    const misplaced = findCheckStepError(steps, index, path);
-    if (misplaced !== null) findings.refuse(at('check'), misplaced);
+      findings.refuse(pathOf('on'), [`The database "${main.id}" has no leader.`, 'Use `on: peer`.']);
+    const checkError = findCheckStepError(steps, index, path);
+    if (checkError !== null) findings.refuse(pathOf('check'), checkError);
     if (save === null) continue;
-    refuseTaken(save, at('save'), settings, findings);
+    refuseTakenName(save, pathOf('save'), settings, findings);
     if (on === 'others' || on === 'all')
-      findings.refuse(at('save'), ['This step runs on several nodes, so it has no single output.', 'Use `on: peer`.']);
+      findings.refuse(pathOf('save'), [
+        'This step runs on several nodes, so it has no single output.',
+        'Use `on: peer`.',
+      ]);
   }
 }
 
@@ -212,36 +222,36 @@ function findCheckStepError(steps: readonly FileStep[], index: number, [list]: Y
 
 function checkAction(action: FileAction, recipe: RecipeFile, findings: ValidationFindings): void {
   const { id, on, repairs, settings } = action;
-  const at = (...keys: YamlPath) => ['actions', id, ...keys];
+  const pathOf = (...keys: YamlPath) => ['actions', id, ...keys];
   if (reservedActionIds.includes(id))
-    findings.refuse(at(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
-  checkNames(settings, at('settings'), recipe.settings, findings);
-  checkSteps(action.steps, at('steps'), [...recipe.settings, ...settings], recipe, findings);
-  createReferenceChecker(recipe, findings)(at('needs'), action.needs, 'database');
+    findings.refuse(pathOf(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
+  checkNames(settings, pathOf('settings'), recipe.settings, findings);
+  checkSteps(action.steps, pathOf('steps'), [...recipe.settings, ...settings], recipe, findings);
+  createReferenceChecker(recipe, findings)(pathOf('needs'), action.needs, 'database');
   for (const key of ['whichNode', 'repairs'] as const)
-    if (action[key] !== null && on === 'lab' && findings.wasRead(at('on')))
-      findings.refuse(at(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
-  if (action.effect?.endsWith(' node') === true && on === 'lab' && findings.wasRead(at('on')))
-    findings.refuse(at('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
+    if (action[key] !== null && on === 'lab' && findings.wasRead(pathOf('on')))
+      findings.refuse(pathOf(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
+  if (action.effect?.endsWith(' node') === true && on === 'lab' && findings.wasRead(pathOf('on')))
+    findings.refuse(pathOf('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
   if (
     repairs === 'quorum' &&
     recipe.databases.every(({ kind }) => kind === 'primary') &&
     findings.wasRead(['databases'])
   )
-    findings.refuse(at('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
-  const first = recipe.actions.find((one) => one.repairs === repairs);
-  if (repairs !== null && first !== action)
-    findings.refuse(at('repairs'), [
-      `The action "${sanitiseInput(first?.id ?? '')}" is this repair already.`,
+    findings.refuse(pathOf('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
+  const firstWithSameRepair = recipe.actions.find((one) => one.repairs === repairs);
+  if (repairs !== null && firstWithSameRepair !== action)
+    findings.refuse(pathOf('repairs'), [
+      `The action "${sanitiseInput(firstWithSameRepair?.id ?? '')}" is this repair already.`,
       'Remove one of them.',
     ]);
   if (action.onlyReads && (action.effect ?? 'none') !== 'none')
-    findings.refuse(at('onlyReads'), [
+    findings.refuse(pathOf('onlyReads'), [
       'An action with this `effect` does not only read.',
       'Remove one of the two keys.',
     ]);
   if (action.onlyReads && action.loses !== null)
-    findings.refuse(at('onlyReads'), [
+    findings.refuse(pathOf('onlyReads'), [
       'An action that `loses` data does not only read.',
       'Remove one of the two keys.',
     ]);
@@ -255,12 +265,17 @@ function checkOperations(
   { upgrade, recoverQuorum, databases, actions, settings, join }: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  const added = [
-    [upgrade !== null, 'upgrade', upgradeId, 'version'],
-    [recoverQuorum !== null, 'recoverQuorum', recoverQuorumId, null],
-    [databases.some(({ writtenBy }) => writtenBy !== null), 'writtenBy', null, diskFaultsKey],
+  const additions = [
+    { key: 'upgrade', isUsed: upgrade !== null, action: upgradeId, setting: 'version' },
+    { key: 'recoverQuorum', isUsed: recoverQuorum !== null, action: recoverQuorumId, setting: null },
+    {
+      key: 'writtenBy',
+      isUsed: databases.some(({ writtenBy }) => writtenBy !== null),
+      action: null,
+      setting: diskFaultsKey,
+    },
   ] as const;
-  for (const [, key, action, setting] of added.filter(([isUsed]) => isUsed)) {
+  for (const { key, action, setting } of additions.filter(({ isUsed }) => isUsed)) {
     if (action !== null && actions.some(({ id }) => id === action))
       findings.refuse(['actions', action], [`\`${key}\` adds the action "${action}" itself.`, 'Choose another id.']);
     if (setting !== null && settings.some((one) => one.key === setting))
@@ -319,14 +334,15 @@ function checkUsers(recipe: RecipeFile, findings: ValidationFindings): void {
   const has = (name: string) => recipe.needs.some(({ need }) => need === name);
   if (has('other-users') || !findings.wasRead(['needs'])) return;
   const nonRootScripts = listRecipeScripts(recipe).filter(({ user }) => user !== null);
+  // A service needs `other-users`. For any other script, the weaker `become-users` is enough.
   const service = nonRootScripts.find(({ path }) => path[0] === 'services');
-  const first = service ?? (has('become-users') ? undefined : nonRootScripts[0]);
-  if (first === undefined) return;
+  const offender = service ?? (has('become-users') ? undefined : nonRootScripts[0]);
+  if (offender === undefined) return;
   const need = service === undefined ? 'become-users' : 'other-users';
   findings.refuse(
-    [...first.path.slice(0, -1), 'user'],
+    [...offender.path.slice(0, -1), 'user'],
     [
-      `To ${service === undefined ? 'run a script' : 'start and stop a service'} as "${sanitiseInput(first.user ?? '')}", the nodes need the privilege \`${need}\`.`,
+      `To ${service === undefined ? 'run a script' : 'start and stop a service'} as "${sanitiseInput(offender.user ?? '')}", the nodes need the privilege \`${need}\`.`,
       `Add \`needs: { ${need}: YOUR REASON }\`, or run it as root.`,
     ],
   );

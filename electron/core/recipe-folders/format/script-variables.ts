@@ -7,8 +7,9 @@ import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { variablesByScriptKind } from './variables.ts';
 
 /**
- * For a list of steps, the list that always runs before it in the same run, and whose saved values it therefore gets.
- * `bootstrap` does not count for `join`, since it does not run when a node is added later.
+ * Maps a phase to the phase that always runs before it in the same run. The later phase gets the values that the
+ * earlier one has saved. `bootstrap` does not precede `join` here, because it does not run when a node is added to an
+ * existing lab.
  */
 const precedingPhase: Readonly<Record<string, 'prepare' | 'leave'>> = {
   bootstrap: 'prepare',
@@ -28,13 +29,16 @@ export function listScriptVariables(
 ): { readonly all: readonly string[]; readonly texts: readonly string[] } {
   const action = recipe.actions.find(({ id }) => path[0] === 'actions' && id === path[1]);
   const phase = lifecyclePhases.find((one) => one === path[0]);
-  const earlier = precedingPhase[phase ?? ''];
+  const earlierPhase = precedingPhase[phase ?? ''];
   const operation = listOperationSteps(recipe).find((one) => one.path[0] === path[0] && one.path[1] === path[1]);
   const steps = action?.steps ?? operation?.steps ?? (phase === undefined ? [] : recipe[phase]);
-  const isCheck = steps[Number(path.at(-2))]?.check === true;
+  // The path of a step's script ends in the step's index and `run`, e.g. `['join', 0, 'run']`.
+  const stepIndex = Number(path.at(-2));
+  // A check runs before all other steps, even those of the preceding phase.
+  const isCheck = steps[stepIndex]?.check === true;
   const saved = listSavedVariables([
-    ...(earlier === undefined || isCheck ? [] : recipe[earlier]),
-    ...steps.slice(0, Number(path.at(-2))),
+    ...(earlierPhase === undefined || isCheck ? [] : recipe[earlierPhase]),
+    ...steps.slice(0, stepIndex),
   ]);
   const settings = [...recipe.settings, ...(action?.settings ?? [])];
   const getsForce =
@@ -59,10 +63,12 @@ export function checkScriptVariables(
 ): void {
   const { all, texts } = listScriptVariables(script, recipe);
   const tainted = propagateTaint(texts, outline.uses);
+  // Code that the script loads may set any variable, so an unknown one is then only a warning.
   const sourcesOtherCode = outline.commands.some(([name]) => ['source', '.', 'eval'].includes(name?.text ?? ''));
   const reported = new Set<string>();
   for (const { text: name, at, guarded, arithmetic } of outline.uses) {
     if (arithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), at);
+    // `guarded` means that the use allows for an unset variable, as in `${name:-default}`.
     if (guarded || all.includes(name) || outline.sets.has(name) || reported.has(name)) continue;
     reported.add(name);
     if (/^[a-z]/.test(name)) {
@@ -79,11 +85,13 @@ export function checkScriptVariables(
 
 /** Returns these variables together with all that the script copies them to, directly or indirectly. */
 function propagateTaint(names: readonly string[], uses: readonly VariableUse[]): ReadonlySet<string> {
-  const copies = new Map<string, string[]>();
-  for (const { text, into } of uses) if (into !== null) copies.set(text, copies.get(text)?.concat(into) ?? [into]);
+  const targetsBySource = new Map<string, string[]>();
+  for (const { text: source, into: target } of uses) {
+    if (target !== null) targetsBySource.set(source, [...(targetsBySource.get(source) ?? []), target]);
+  }
   const tainted = new Set(names);
   // Iterating over a Set also visits the elements added during the loop.
-  for (const name of tainted) for (const copy of copies.get(name) ?? []) tainted.add(copy);
+  for (const name of tainted) for (const copy of targetsBySource.get(name) ?? []) tainted.add(copy);
   return tainted;
 }
 

@@ -40,7 +40,7 @@ const limitShape = { ...valueText, what: 'number', schema: { type: ['integer', '
 const choiceValue = wordShape('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
 const choiceCountLimits = { most: 20, least: 1 } as const;
 
-const keys = section(
+const settingKeys = section(
   'a setting',
   {
     type: required(
@@ -73,18 +73,19 @@ const keys = section(
 );
 
 function choicesShape(): YamlShape<readonly (readonly [string, string])[]> {
-  const plain = transformShape(listShape(choiceValue, 'a list', choiceCountLimits), (all) =>
+  const valueList = transformShape(listShape(choiceValue, 'a list', choiceCountLimits), (all) =>
     all.map((one) => [one, one] as const),
   );
-  const titled = mapShape(choiceValue, lineShape(60), 'a list or map', choiceCountLimits);
+  const titlesByValue = mapShape(choiceValue, lineShape(60), 'a list or map', choiceCountLimits);
   return {
-    ...shortOrLong(plain, titled),
+    ...shortOrLong(valueList, titlesByValue),
     what: 'list or map',
-    read: (tree, spot) => (tree.kind === 'list' ? plain : titled).read(tree, spot),
+    read: (tree, location) => (tree.kind === 'list' ? valueList : titlesByValue).read(tree, location),
   };
 }
 
-type WrittenSetting = Omit<typeof keys.blank, 'min' | 'max'> & {
+/** A setting as written in the file, except that its limits are numbers. `keys.blank` supplies the type of each key. */
+type WrittenSetting = Omit<typeof settingKeys.blank, 'min' | 'max'> & {
   readonly min: number | null;
   readonly max: number | null;
 };
@@ -104,8 +105,8 @@ function toParameter(key: string, written: WrittenSetting): Parameter {
   switch (type) {
     case 'integer': {
       const limits = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
-      const read = parseAmount(text, limits);
-      return { ...common, type, default: 'value' in read ? read.value : limits.min, ...limits };
+      const parsed = parseAmount(text, limits);
+      return { ...common, type, default: 'value' in parsed ? parsed.value : limits.min, ...limits };
     }
     case 'boolean':
       return { ...common, type, default: parseBooleanWord(text) === true };
@@ -135,25 +136,29 @@ function checkSetting(written: WrittenSetting, { path, found }: ValueLocation): 
   if (max !== null && max < (min ?? 0))
     return refuse('max', `\`max\` is below ${min ?? 0}.`, 'Raise it, or set `min`.');
   // Allow an empty default even for a required text, since the user then has to fill it in.
-  const read =
+  const parsed =
     type === 'text' && written.default === '' ? null : parseSettingValue(written.default, toParameter('', written));
-  if (read !== null && 'why' in read) refuse('default', `The default ${read.why}.`, read.fix);
+  if (parsed !== null && 'why' in parsed) refuse('default', `The default ${parsed.why}.`, parsed.fix);
 }
 
-const setting = refineShape<typeof keys.blank, WrittenSetting>(
-  keys,
-  { ...keys.blank, min: null, max: null },
-  (typed, spot) => {
+/**
+ * The shape of one setting. It parses `min` and `max` in the setting's unit, then checks the keys against each other.
+ */
+const setting = refineShape<typeof settingKeys.blank, WrittenSetting>(
+  settingKeys,
+  { ...settingKeys.blank, min: null, max: null },
+  (withTextLimits, location) => {
     const readLimit = (key: 'min' | 'max') => {
-      const [text, path] = [typed[key], [...spot.path, key]];
-      if (text === null || !spot.found.wasRead(path)) return null;
-      const read = parseAmount(text, { unit: typed.unit ?? '', min: -maxInteger, max: maxInteger });
-      if ('value' in read) return read.value;
-      refuseValue({ ...spot, path }, spot.found.getValuePosition(path), read.why, read.fix);
+      const text = withTextLimits[key];
+      const path = [...location.path, key];
+      if (text === null || !location.found.wasRead(path)) return null;
+      const parsed = parseAmount(text, { unit: withTextLimits.unit ?? '', min: -maxInteger, max: maxInteger });
+      if ('value' in parsed) return parsed.value;
+      refuseValue({ ...location, path }, location.found.getValuePosition(path), parsed.why, parsed.fix);
       return null;
     };
-    const written = { ...typed, min: readLimit('min'), max: readLimit('max') };
-    if (spot.found.wasFullyRead(spot.path)) checkSetting(written, spot);
+    const written = { ...withTextLimits, min: readLimit('min'), max: readLimit('max') };
+    if (location.found.wasFullyRead(location.path)) checkSetting(written, location);
     return written;
   },
 );
@@ -172,8 +177,8 @@ export function parseSettingValue(
   const mustBe = (what: string, fix: string) => ({ why: `must be ${what}, not "${sanitiseInput(text)}"`, fix });
   switch (parameter.type) {
     case 'integer': {
-      const read = parseAmount(text, parameter);
-      return 'value' in read ? read : { fix: 'Change it, or `min` and `max` of the setting.', ...read };
+      const parsed = parseAmount(text, parameter);
+      return 'value' in parsed ? parsed : { fix: 'Change it, or `min` and `max` of the setting.', ...parsed };
     }
     case 'boolean': {
       const value = parseBooleanWord(text);

@@ -19,25 +19,27 @@ export function validateTests(recipe: RecipeFile, findings: ValidationFindings):
       ['Tests check the verdict with writes, but the recipe has no test client.', 'Add `canary`.'],
     );
   return tests.map((test, index) => {
-    const at = (key: string) => ['tests', index, key];
-    if (tests.findIndex(({ title }) => title === test.title) < index)
-      findings.refuse(at('title'), [
+    const pathOf = (key: string) => ['tests', index, key];
+    const isDuplicateTitle = tests.findIndex(({ title }) => title === test.title) < index;
+    if (isDuplicateTitle)
+      findings.refuse(pathOf('title'), [
         'Another test has this title.',
         'Choose another one: results are listed by title.',
       ]);
-    checkTestLabSize(recipe, test, at, findings);
+    checkTestLabSize(recipe, test, pathOf, findings);
     if (test.do !== null && test.run !== null)
-      findings.refuse(at('run'), ['A test has `do` or `run`, not both.', 'Remove one of them.']);
-    if (test.do === null && findings.has(at('with')))
-      findings.refuse(at('with'), [
+      findings.refuse(pathOf('run'), ['A test has `do` or `run`, not both.', 'Remove one of them.']);
+    if (test.do === null && findings.has(pathOf('with')))
+      findings.refuse(pathOf('with'), [
         '`with` has the settings of an action, but there is no `do`.',
         'For settings of the lab, use `set`.',
       ]);
-    for (const key of ['do', 'repair'] as const) createReferenceChecker(recipe, findings)(at(key), test[key], 'action');
+    for (const key of ['do', 'repair'] as const)
+      createReferenceChecker(recipe, findings)(pathOf(key), test[key], 'action');
     return {
       ...test,
-      set: convertSettingValues(recipe, null, test.set, at('set'), findings),
-      with: test.do === null ? {} : convertSettingValues(recipe, test.do, test.with, at('with'), findings),
+      set: convertSettingValues(recipe, null, test.set, pathOf('set'), findings),
+      with: test.do === null ? {} : convertSettingValues(recipe, test.do, test.with, pathOf('with'), findings),
     };
   });
 }
@@ -49,17 +51,17 @@ export function validateTests(recipe: RecipeFile, findings: ValidationFindings):
 export function checkTestLabSize(
   { nodes }: RecipeFile,
   test: { readonly nodes: number | null; readonly expect: FileTest['expect'] | null },
-  at: (key: string) => YamlPath,
+  pathOf: (key: string) => YamlPath,
   findings: ValidationFindings,
 ): void {
   const size = test.nodes ?? nodes.default;
   if (test.nodes !== null && (size > nodes.max || size < nodes.min) && findings.wasRead(['nodes', 'max']))
-    findings.refuse(at('nodes'), [
+    findings.refuse(pathOf('nodes'), [
       `A lab has ${nodes.min} to ${nodes.max} nodes.`,
       'Change it, or `nodes` of the recipe.',
     ]);
-  if (typeof test.expect === 'number' && test.expect >= size && findings.wasRead(at('nodes')))
-    findings.refuse(at('expect'), [
+  if (typeof test.expect === 'number' && test.expect >= size && findings.wasRead(pathOf('nodes')))
+    findings.refuse(pathOf('expect'), [
       `A lab of ${size} cannot lose ${test.expect} nodes.`,
       'Expect fewer, or set `nodes`.',
     ]);
@@ -77,11 +79,16 @@ export function convertSettingValues(
   findings: ValidationFindings,
 ): FileTest['set'] {
   const parameters = actionId === null ? recipe.settings : recipe.actions.find(({ id }) => id === actionId)?.settings;
+  // The action is unknown, which the caller reports.
   if (parameters === undefined) return {};
   const declared = { path: actionId === null ? ['settings'] : ['actions', actionId, 'settings'], parameters };
   const keys = declared.parameters.map(({ key }) => key);
   const entries = Object.entries(values).flatMap(([key, text]): [string, Setting][] => {
-    if (!['type', 'min', 'max', 'choices'].every((part) => findings.wasRead([...declared.path, key, part]))) return [];
+    // A declaration that has errors of its own cannot validate a value.
+    const isDeclarationValid = ['type', 'min', 'max', 'choices'].every((part) =>
+      findings.wasRead([...declared.path, key, part]),
+    );
+    if (!isDeclarationValid) return [];
     const parameter = declared.parameters.find((one) => one.key === key);
     if (parameter === undefined) {
       const fix =

@@ -84,12 +84,14 @@ const writtenFaultStep = section(
   { synonyms: { command: 'run', script: 'run', action: 'do' } },
 );
 
+/** The shape of a fault step. The second argument is the placeholder for a step that cannot be read. */
 const faultStep = refineShape(
   writtenFaultStep,
   { on: 'leader', run: '' } as FaultStep,
   (written, { path, found }): FaultStep => {
     const { on, run, user: runAs, act } = written;
-    if ([run, written.do, act].filter((one) => one !== null).length !== 1 && found.wasRead(path))
+    const hasExactlyOneKind = [run, written.do, act].filter((value) => value !== null).length === 1;
+    if (!hasExactlyOneKind && found.wasRead(path))
       found.refuse(path, ['A fault step has exactly one of `run`, `do` and `act`.', 'Write a separate step for each.']);
     if (written.do !== null) return { on, do: written.do, with: written.with };
     return act === null ? { on, run: run ?? '', user: runAs } : { on, act };

@@ -20,7 +20,7 @@ import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 
 /**
  * What is known about one database on one node: the last output of its status script (`report`), and the state of its
- * service.
+ * service. `answers` is true if the last poll succeeded, and `asking` if the initial poll is still pending.
  */
 export interface NodeStatusReport extends NodePollResult<StatusLine> {
   readonly address: string;
@@ -29,6 +29,7 @@ export interface NodeStatusReport extends NodePollResult<StatusLine> {
   readonly logged: Quote | null;
   /** Whether the service exits after each start, whatever the status script reports in between. */
   readonly isCrashing: boolean;
+  /** Whether the node has the marker file of an established member. Null if that is not known yet. */
   readonly isMarked: boolean | null;
   /**
    * Whether the server has been seen as a leader or follower since its node started, and is not leaving the cluster.
@@ -61,9 +62,11 @@ export function buildFolderDatabaseView(
   );
   const withQuorumSize = needed === 0 || database.kind !== 'majority' ? view : { ...view, needed };
   const { leader, voting } = getTally(withQuorumSize);
+  // The servers that accept writes. The database has an outage only if all of them report one.
   const writers = statuses.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
   const outage = writers.every((one) => one.outage !== undefined) ? writers[0]?.outage : undefined;
   const followersNeeded = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
+  // How many promotable standbys the failover manager requires before it fails over.
   const successorsNeeded = promotedBy === null ? 1 : Math.max(1, ...statuses.map((one) => one.needsCandidates ?? 1));
   const complete = {
     ...withQuorumSize,
@@ -77,20 +80,21 @@ export function buildFolderDatabaseView(
 }
 
 /**
- * Returns the quorum size from the numbers that the servers report, or 0 if none reports one. If they differ, the
- * strictest counts, since that server may be the next to decide. A server that needs more votes than there are voters
- * can never decide but still votes, so the quorum must be large enough to include one of the others.
+ * Returns the quorum size from the sizes that the servers report, or 0 if none reports one.
+ * If the sizes differ, the largest counts, since its server may be the next to lead.
+ * A size above the number of voters is unattainable: its server can vote, but never lead. The quorum must then
+ * outnumber such servers, so that it includes a server that can lead.
  */
 function computeQuorumSize(reported: readonly number[], view: DatabaseView): number {
   const attainable = reported.filter((votes) => votes <= getTally(view).voters);
-  return attainable.length === 0
-    ? Math.max(0, ...reported)
-    : Math.max(...attainable, reported.length - attainable.length + 1);
+  if (attainable.length === 0) return Math.max(0, ...reported);
+  const unattainableCount = reported.length - attainable.length;
+  return Math.max(...attainable, unattainableCount + 1);
 }
 
 /**
- * Marks each standby that would refuse writes after a promotion, because it is configured to need more followers than
- * the current primary does, and more than it would have.
+ * Marks each standby that would refuse writes after a promotion. Such a standby is configured to need more followers
+ * than it would have, and more than the current primary needs.
  */
 function markStricterStandbys(view: DatabaseView, reports: readonly NodeStatusReport[]): DatabaseView {
   const followersAfterPromotion = listReplicatingBackups(view).length - 1;
@@ -112,17 +116,21 @@ function markStricterStandbys(view: DatabaseView, reports: readonly NodeStatusRe
  * their quorum. A joining member lacks a vote only while there is a group to join.
  */
 function treatJoiningAsCandidates(reports: readonly NodeStatusReport[]): readonly NodeStatusReport[] {
-  if (
-    reports.some(
-      ({ asking, answers, report }) => asking || (answers && ['leader', 'follower'].includes(report?.role ?? '')),
-    )
-  )
-    return reports;
+  const mayHaveGroup = reports.some(
+    ({ asking, answers, report }) => asking || (answers && ['leader', 'follower'].includes(report?.role ?? '')),
+  );
+  if (mayHaveGroup) return reports;
   return reports.map((one) =>
     one.isMarked === true && one.report?.role === 'joining'
       ? { ...one, report: { ...one.report, role: 'candidate', word: one.report.word ?? 'joining' } }
       : one,
   );
+}
+
+function getAbsentKind(nodeState: NodeStatusReport['state'], isServerStopped: boolean): ReplicaKind {
+  if (nodeState === 'paused') return 'frozen';
+  if (isServerStopped) return 'stopped';
+  return nodeState === 'running' || nodeState === 'unreachable' ? 'unknown' : 'gone';
 }
 
 function withoutRefusal(replica: Replica): Replica {
@@ -169,45 +177,40 @@ function buildReplica(
 }
 
 /**
- * Describes the replica of a server that is stopped or unresponsive. Its last role is not shown, but whether it was the
- * leader is retained, since that decides what its return would do.
+ * Describes the replica of a server that is stopped or unresponsive. Its last role is not shown. Whether it was the
+ * leader is retained, because a former leader may return as a second primary.
  */
 function describeAbsentReplica(
   database: FileDatabase,
   nodeReport: NodeStatusReport,
   reports: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
-  const { state, report: last, failure, logged } = nodeReport;
+  const { state, report: lastStatus, failure, logged } = nodeReport;
+  // A status script that responds for an absent server has reported it as stopped.
   const isStopped = nodeReport.answers || nodeReport.isCrashing;
-  const kind: ReplicaKind =
-    state === 'paused'
-      ? 'frozen'
-      : isStopped
-        ? 'stopped'
-        : state === 'running' || state === 'unreachable'
-          ? 'unknown'
-          : 'gone';
+  const kind = getAbsentKind(state, isStopped);
   const isFollowed = reports.some(
     ({ answers, report }) =>
       answers && report?.connected === true && findLeaderNode(report, reports) === nodeReport.name,
   );
-  const wasLeader = last === null || last.role === 'stopped' ? null : last.role === 'leader';
-  const line = logged === null ? '' : `. Its log: ${sanitiseScriptText(logged.text)}`;
-  const why =
-    failure === null ? null : `the status script ${failure.problem}${failure.error === '' ? '' : `: ${failure.error}`}`;
+  const wasLeader = lastStatus === null || lastStatus.role === 'stopped' ? null : lastStatus.role === 'leader';
+  const logSuffix = logged === null ? '' : `. Its log: ${sanitiseScriptText(logged.text)}`;
+  const errorSuffix = failure === null || failure.error === '' ? '' : `: ${failure.error}`;
+  const failureStatus = failure === null ? null : `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
+  const stoppedStatus = `${nodeReport.isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;
   return {
     kind,
-    status: isStopped ? `${nodeReport.isCrashing ? 'keeps crashing' : 'stopped'}${line}` : why && `${why}${line}`,
+    status: isStopped ? stoppedStatus : failureStatus,
     ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
     ...(failure?.isInvalid === true && !isStopped ? { hasInvalidStatus: true } : {}),
     // A stopped server that awaits manual recovery can still report its log position from its files.
-    ...(nodeReport.answers && last?.role === 'stopped' && database.kind === 'majority'
-      ? { index: last.index ?? null }
+    ...(nodeReport.answers && lastStatus?.role === 'stopped' && database.kind === 'majority'
+      ? { index: lastStatus.index ?? null }
       : {}),
-    serverId: last?.id ?? null,
+    serverId: lastStatus?.id ?? null,
     ...(database.kind === 'majority'
-      ? { votes: state !== 'created' && last?.role !== 'none' && last?.role !== 'learner' }
-      : { leads: kind === 'unknown' && isFollowed ? true : wasLeader, term: last?.term ?? null }),
+      ? { votes: state !== 'created' && lastStatus?.role !== 'none' && lastStatus?.role !== 'learner' }
+      : { leads: kind === 'unknown' && isFollowed ? true : wasLeader, term: lastStatus?.term ?? null }),
   };
 }
 
@@ -226,18 +229,16 @@ function describeVoter(
     const id = member.id ?? reports.find(({ name }) => name === memberNode)?.report?.id ?? memberNode ?? address;
     return { id, address, node: memberNode, role: member.votes === false ? 'learner' : 'voter' };
   });
-  const kind: ReplicaKind = !votes
-    ? 'joining'
-    : role === 'candidate'
-      ? role
-      : role === 'leader' && !leaderless
-        ? role
-        : 'voter';
+  let kind: ReplicaKind = 'voter';
+  if (!votes) kind = 'joining';
+  else if (role === 'candidate') kind = 'candidate';
+  else if (role === 'leader' && !leaderless) kind = 'leader';
+  const leader = role === 'leader' ? node : findLeaderNode(status, reports);
   return {
     kind,
     votes,
-    connected: role === 'candidate' || role === 'joining' ? false : true,
-    leader: leaderless ? null : role === 'leader' ? node : findLeaderNode(status, reports),
+    connected: role !== 'candidate' && role !== 'joining',
+    leader: leaderless ? null : leader,
     ...(status.passedOver === undefined || leaderless
       ? {}
       : { passedOver: `${node} is not elected: ${status.passedOver}` }),
@@ -292,9 +293,9 @@ function findLeaderNode({ leader, members = [] }: StatusLine, reports: readonly 
  * the node's container is gone, because the last byte of an address is 10 + the number of the node.
  */
 function findNodeByAddress(address: string, reports: readonly NodeStatusReport[]): string | null {
-  const [, subnet, last, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
+  const [, subnet, lastByte, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
   if (name !== undefined) return name;
-  const number = Number(last) - 10;
+  const number = Number(lastByte) - 10;
   const isInLabSubnet = reports.some((one) => one.address.startsWith(`${subnet}.`));
   return isInLabSubnet && number >= nodeLimits.min && number <= nodeLimits.max ? `node-${number}` : null;
 }

@@ -27,6 +27,7 @@ export interface NodeSymptom {
   readonly service: string | null;
   /** The error that a client or the status script received. */
   readonly error?: Quote | null;
+  /** The latest poll of the node's services, with the recent lines of its logs. */
   readonly look: ServiceReport | null;
   /** When the node was last seen without a problem, or null if it never was. */
   readonly lastHealthyAt: number | null;
@@ -53,8 +54,8 @@ export class CauseMatcher {
     const lines = listRecentLines(symptom).toReversed();
     const newest = lines.find((line) => this.findCause(quoteLogLine(line).text) !== undefined);
     if (newest === undefined) return null;
-    const report = lines.filter(({ file, at }) => file === newest.file && newest.at - at <= sameReportWindowMs);
-    return this.#adviseOnFirstMatch(report.map(quoteLogLine), node);
+    const linesOfReport = lines.filter(({ file, at }) => file === newest.file && newest.at - at <= sameReportWindowMs);
+    return this.#adviseOnFirstMatch(linesOfReport.map(quoteLogLine), node);
   }
 
   /**
@@ -100,10 +101,10 @@ export class CauseMatcher {
   }
 
   #buildAdvice({ sentence, repair, command }: FileCause, node: string): Advice {
-    const button =
+    const repairAdvice =
       command === null ? this.findRepairAdvice(repair, node) : advise(this.lab, 'Run', { do: 'type', node, command });
     const explanation = sanitiseScriptText(sentence).replace(/\.?$/, '.');
-    return { ...button, fix: button === null ? explanation : `${explanation} ${button.fix}` };
+    return { ...repairAdvice, fix: repairAdvice === null ? explanation : `${explanation} ${repairAdvice.fix}` };
   }
 }
 
@@ -112,9 +113,10 @@ const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one
 function listRecentLines({ look, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
   if (look === null) return [];
   const state = look.services.get(service ?? '');
-  const startedAt =
-    state === undefined || state.pid === null || state.isCrashing ? 0 : look.at - (state.seconds + 1) * 1000;
-  // Look back 5 s before the node was last fine, since a problem is logged a moment before a status shows it.
+  const isStable = state !== undefined && state.pid !== null && !state.isCrashing;
+  // `seconds` is the uptime of the service, rounded down.
+  const startedAt = isStable ? look.at - (state.seconds + 1) * 1000 : 0;
+  // Include the 5 s before the node was last healthy, since a problem is logged a moment before a status shows it.
   const since = Math.max(look.at - maxLogAgeMs, startedAt, (lastHealthyAt ?? 0) - 5000);
   return look.lines.filter(({ at }) => at >= since);
 }
@@ -129,15 +131,16 @@ export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
   const hasExited = state !== undefined && (state.pid === null || state.isCrashing);
   const serviceLines = look?.lines.filter(({ file }) => file === service) ?? [];
   const finalLines = serviceLines.filter(({ at }) => (serviceLines.at(-1)?.at ?? 0) - at <= exitReasonWindowMs);
-  const last = hasExited ? finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))] : undefined;
-  const line =
-    (hasExited ? finalLines : listRecentLines(symptom)).findLast(({ level }) => level === 'error') ??
-    (last === undefined || /\b(?:info|notice)\b/i.test(last.text) ? undefined : last);
+  const likelyExitReason = hasExited ? finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))] : undefined;
+  const lastError = (hasExited ? finalLines : listRecentLines(symptom)).findLast(({ level }) => level === 'error');
+  const isInformational = likelyExitReason !== undefined && /\b(?:info|notice)\b/i.test(likelyExitReason.text);
+  const line = lastError ?? (isInformational ? undefined : likelyExitReason);
   return line === undefined ? null : simplifyJsonQuote(quoteLogLine(line));
 }
 
 /** Reduces a JSON log line to its message and error, since the rest can be a whole stack trace. */
 function simplifyJsonQuote(quote: Quote): Quote {
+  // Captures the string values of the keys `msg`, `message` and `error`.
   const parts = [...quote.text.matchAll(/"(?:msg|message|error)": ?"((?:[^"\\]|\\.)*)"/g)].map(([, text]) => text);
   return quote.text.startsWith('{') && parts.length > 0 ? { ...quote, text: parts.join(': ') } : quote;
 }

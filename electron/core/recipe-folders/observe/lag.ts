@@ -14,8 +14,8 @@ interface Goal {
 
 /**
  * Detects the followers of one database that do not keep up. The nodes are polled at different times, so under load
- * every follower appears to be behind. A follower counts as lagging only if it fails to reach, within `maxLagMs`, an
- * index that its leader had.
+ * every follower appears to be behind. A follower that is behind therefore gets a goal: the index that its leader has
+ * now. The follower counts as lagging only if it fails to reach that goal within `maxLagMs`.
  */
 export class LagDetector {
   #leader: string | null = null;
@@ -43,24 +43,24 @@ export class LagDetector {
     const goals = new Map<string, Goal>();
     const replicas = database.replicas.map((replica): Replica => {
       const { node, index } = replica;
-      const follows = hasVotes(database)
+      const isFollowing = hasVotes(database)
         ? replica.kind === 'voter' && replica.answers && replica.cut !== true
         : getReplicationStatus(replica, database)?.state === 'follows';
-      if (!follows || index === null || index < 0 || leaderIndex === null || observedAt === null) return replica;
+      if (!isFollowing || index === null || index < 0 || leaderIndex === null || observedAt === null) return replica;
       const previousGoal = previousGoals.get(node);
       // Keep the previous goal until it is reached, unless the leader's index has fallen below it: a primary that
       // restarts without its data counts from the beginning.
-      const goal =
-        previousGoal !== undefined && index < previousGoal.index && previousGoal.index <= leaderIndex
-          ? previousGoal
-          : { index: leaderIndex, since: observedAt };
+      const keepsGoal = previousGoal !== undefined && index < previousGoal.index && previousGoal.index <= leaderIndex;
+      const goal = keepsGoal ? previousGoal : { index: leaderIndex, since: observedAt };
       const isLagging = index < goal.index && (replica.observedAt ?? 0) - goal.since >= maxLagMs;
       if (index < goal.index) goals.set(node, goal);
-      if (isLagging || index >= (previousGoal ?? goal).index) this.#decided.add(node);
+      const hasReachedGoal = index >= (previousGoal ?? goal).index;
+      if (isLagging || hasReachedGoal) this.#decided.add(node);
       const message = `${node} is more than ${maxLagMs / 1000} s behind ${leader}`;
       return isLagging ? { ...replica, impaired: { cause: 'behind', message } } : replica;
     });
-    [this.#leader, this.#goals] = [leader, goals];
+    this.#leader = leader;
+    this.#goals = goals;
     return { ...database, replicas };
   }
 }

@@ -9,8 +9,9 @@ interface ReportedDatabase {
 }
 
 /**
- * Adjusts the view of a database for its relation to a failover manager's coordination store (such as Patroni's etcd),
- * which is another database of the lab. The database may be that store, or may depend on it for promotions.
+ * Adjusts the view of a database for its relation to a coordination store: a database of the lab that a failover
+ * manager needs for promotions, such as Patroni's etcd. The given database is either such a store, or a managed
+ * database, which lists its store in `promotionNeeds`.
  */
 export function applyManagerDependencies(
   database: ReportedDatabase,
@@ -28,21 +29,24 @@ export function applyManagerDependencies(
   );
   if (failingStore === undefined || leader === null) return view;
   const fails = `${failingStore.view.short} refuses writes, so ${view.promotedBy} can promote nothing`;
+  // Predict that writes fail if the leader is lost.
   return { ...view, predictions: [...(view.predictions ?? []), { without: [leader], fails }] };
 }
 
 /**
- * Adjusts the view of a database for a primary that reports `failsafe`. In that mode, a lost quorum of the store
- * (`promotedBy.needs`) only stops promotions, and the primary needs to reach every node instead.
+ * Adjusts the view of a database if a managed primary reports `failsafe` while its store has no quorum.
+ * For the store, the lost quorum then only stops promotions, and not writes.
+ * For the managed database, the primary must reach every node, so the loss of any node stops writes.
  */
 function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly ReportedDatabase[]): DatabaseView {
-  const isLost = (id: string) => allDatabases.some((one) => one.view.id === id && getTally(one.view).state === 'lost');
-  const inFailsafe = allDatabases
-    .filter((one) => one.view.promotionNeeds?.some(isLost) === true && isInFailsafe(one))
+  const hasLostQuorum = (id: string) =>
+    allDatabases.some((one) => one.view.id === id && getTally(one.view).state === 'lost');
+  const viewsInFailsafe = allDatabases
+    .filter((one) => one.view.promotionNeeds?.some(hasLostQuorum) === true && isInFailsafe(one))
     .map((one) => one.view);
-  if (inFailsafe.some(({ promotionNeeds }) => promotionNeeds?.includes(view.id)))
-    return { ...view, withoutQuorum: 'freezes' };
-  if (!inFailsafe.includes(view)) return view;
+  const isTheirStore = viewsInFailsafe.some(({ promotionNeeds }) => promotionNeeds?.includes(view.id));
+  if (isTheirStore) return { ...view, withoutQuorum: 'freezes' };
+  if (!viewsInFailsafe.includes(view)) return view;
   const fails = `In failsafe mode, ${view.short} needs every node`;
   return { ...view, predictions: view.replicas.map(({ node }) => ({ without: [node], fails })) };
 }

@@ -4,14 +4,15 @@ import type { NodeStatusReport } from './database-view.ts';
 import { warningDelaysMs } from './server-warnings.ts';
 
 /**
- * Sets `mayVote` on the voters whose status script keeps failing, unless another server reports them as unreachable
- * too. The fault may be in the script alone, so the server may still be voting.
+ * Sets `mayVote` on the voters whose status script keeps failing. The fault may be in the script alone, so such a
+ * server may still be voting. The flag is not set if another server reports the voter as unreachable.
  */
 export function markMayVote(
   database: DatabaseView,
   reports: readonly NodeStatusReport[],
   hasPersisted: HasPersisted,
 ): DatabaseView {
+  // A replica's `servers` are the members that it knows, and its `peers` are the ids of those that it reaches.
   const unreachable = database.replicas.flatMap(({ servers, peers }) =>
     servers.filter(({ id }) => peers?.includes(id) === false).map(({ node }) => node),
   );

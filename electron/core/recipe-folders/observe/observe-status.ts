@@ -27,8 +27,8 @@ import { createCanaryProber } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 
 /**
- * How long a change of roles is held back until the other nodes have responded again. With their stale responses, a
- * switchover would look like a split brain.
+ * The longest time for which a change of roles is withheld while the other nodes are polled again. Combined with their
+ * stale responses, a switchover would look like a split brain.
  */
 const roleChangeRoundMs = 300;
 
@@ -41,13 +41,15 @@ export const createStatusObserver = (file: RecipeFile): ((context: ObserveContex
     probesPeers: file.needs.some(({ need }) => need === 'net-admin'),
   });
 
+/** Observes one lab. It has a source, which polls a status script, for each database on each node. */
 class StatusWatch implements ProductWatch {
   readonly #databases;
   readonly #applyProbes;
-  readonly #serviceInspections: ServicePoller;
-  readonly #diagnosis: CauseMatcher;
+  readonly #servicePoller: ServicePoller;
+  readonly #causeMatcher: CauseMatcher;
   #topologyJson: string | null = null;
-  #endRound: (() => void) | null = null;
+  /** Cancels the timer of the round of polls after a change of roles. Null while there is no such round. */
+  #cancelRoundTimer: (() => void) | null = null;
 
   constructor(
     private readonly file: RecipeFile,
@@ -59,16 +61,16 @@ class StatusWatch implements ProductWatch {
       leaderless: new LeaderlessTimer(),
       lag: new LagDetector(),
     }));
-    this.#serviceInspections = lab.add(new ServicePoller(lab, listRecipeLogs(file)));
-    this.#diagnosis = new CauseMatcher(lab.request.name, file);
+    this.#servicePoller = lab.add(new ServicePoller(lab, listRecipeLogs(file)));
+    this.#causeMatcher = new CauseMatcher(lab.request.name, file);
     this.#applyProbes = createCanaryProber(file, lab, ({ node, quote }) =>
-      this.#diagnosis.getAdvice({ ...this.#symptom(getMainDatabase(file), node), error: quote }),
+      this.#causeMatcher.getAdvice({ ...this.#symptom(getMainDatabase(file), node), error: quote }),
     );
   }
 
   /**
-   * False while it is undecided whether a standby lags in a database with manual failover. Plans depend on that, even
-   * in a process that has only just begun to observe.
+   * False while it is undecided whether a standby lags in a database with manual failover. A plan must know about
+   * lagging standbys, even in a process that has only just begun to observe.
    */
   get settled(): boolean {
     return !this.#databases.some(
@@ -80,18 +82,21 @@ class StatusWatch implements ProductWatch {
     return this.#databases.some(({ lag }) => lag.hasUndecided);
   }
 
+  /** Polls all sources at once if the nodes or the link faults have changed. */
   follow(nodes: readonly WatchedNode[]): void {
-    const before = this.#topologyJson;
+    const previousTopologyJson = this.#topologyJson;
     this.#topologyJson = JSON.stringify([nodes, this.lab.links.all]);
-    if (before !== null && before !== this.#topologyJson) for (const source of this.#sources()) source.wake();
+    if (previousTopologyJson !== null && previousTopologyJson !== this.#topologyJson)
+      for (const source of this.#sources()) source.wake();
   }
 
   close(): void {
-    this.#endRound?.();
+    this.#cancelRoundTimer?.();
   }
 
   current(hasPersisted: HasPersisted): Observations {
     const { file, lab } = this;
+    // First build each database's view from its own status lines.
     const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
       const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
       const reportedView = markMayVote(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
@@ -99,24 +104,26 @@ class StatusWatch implements ProductWatch {
       for (const node of lag.undecided) sources.of(node)?.pollOnceMore();
       return { database, leaderless, reports, view };
     });
-    const observed = reported.map((one) => {
-      const { database, leaderless, reports } = one;
-      const managedView = applyManagerDependencies(one, reported);
+    // Then add the effects of the databases on each other, the results of client probes, and the warnings.
+    const observed = reported.map((reportedDatabase) => {
+      const { database, leaderless, reports } = reportedDatabase;
+      const managedView = applyManagerDependencies(reportedDatabase, reported);
       leaderless.record(database.leaderless || getTally(managedView).leaders.length > 0, lab.now());
       const { since } = leaderless;
       const { database: view, warnings } = this.#applyProbes(
         since === null ? managedView : { ...managedView, leaderlessSince: since },
       );
       const symptom = (node: string) => this.#symptom(database, node);
-      const facts = { lab: lab.request.name, file, view, reports, diagnosis: this.#diagnosis, symptom };
+      const facts = { lab: lab.request.name, file, view, reports, diagnosis: this.#causeMatcher, symptom };
       return { database, view, reports, warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...warnings] };
     });
-    const names = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
+    const nodeNames = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
     const listNodeReports = (node: string) =>
       observed.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
+    // A node gets a marker file once it has run all its setup steps.
     const isUnmarked = (node: string) =>
       listNodeReports(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
-    const unfinished = new Set(shouldFormCluster(lab.request) ? names.filter(isUnmarked) : []);
+    const unfinished = new Set(shouldFormCluster(lab.request) ? nodeNames.filter(isUnmarked) : []);
     const listServices = (node: string) =>
       observed.flatMap(({ database, view }) =>
         view.replicas.some((one) => one.node === node && one.answers && one.kind !== 'none')
@@ -128,9 +135,9 @@ class StatusWatch implements ProductWatch {
     const versioned = observed.filter(({ database }) => file.upgrade !== null || database === getMainDatabase(file));
     return {
       databases: observed.map(({ view }) => view),
-      services: new Map(names.map((node) => [node, [...new Set(listServices(node))]])),
+      services: new Map(nodeNames.map((node) => [node, [...new Set(listServices(node))]])),
       versions: new Map(
-        names.map((node) => [
+        nodeNames.map((node) => [
           node,
           Object.fromEntries(
             versioned.map(({ database, reports }) => [
@@ -140,7 +147,7 @@ class StatusWatch implements ProductWatch {
           ),
         ]),
       ),
-      answers: new Map(names.map((node) => [node, combineResponses(listNodeReports(node))])),
+      answers: new Map(nodeNames.map((node) => [node, combineResponses(listNodeReports(node))])),
       otherMembers: observed.flatMap(({ view }) => listUnlistedMembers(view)),
       unfinished,
       warnings: [
@@ -154,7 +161,7 @@ class StatusWatch implements ProductWatch {
     const { name } = node;
     const source = sources.of(name);
     const isRunning = node.state === 'running';
-    const look = this.#serviceInspections.getLatest(name);
+    const look = this.#servicePoller.getLatest(name);
     const { service } = database;
     return {
       ...node,
@@ -171,8 +178,12 @@ class StatusWatch implements ProductWatch {
     };
   }
 
+  /**
+   * Marks a failure as a refusal if its error is one of the recipe's known causes, which shows that the server has
+   * responded.
+   */
   #markRefusal(failure: StatusFailure | null): StatusFailure | null {
-    const isKnown = this.#diagnosis.findCause(failure?.error ?? '') !== undefined;
+    const isKnown = this.#causeMatcher.findCause(failure?.error ?? '') !== undefined;
     return failure !== null && failure.hasTimedOut !== true && isKnown ? { ...failure, isRefusal: true } : failure;
   }
 
@@ -181,7 +192,7 @@ class StatusWatch implements ProductWatch {
     return {
       node,
       service,
-      look: this.#serviceInspections.request(node),
+      look: this.#servicePoller.request(node),
       lastHealthyAt: source?.lastHealthyAt ?? null,
     };
   }
@@ -204,18 +215,22 @@ class StatusWatch implements ProductWatch {
     return source;
   }
 
-  /** Publishes a response. After a change of roles, it first polls all other sources, for at most one round. */
+  /**
+   * Handles the response of a source. `news` says what has changed: the roles, only details, or nothing (null). A
+   * change of roles starts a round, in which all other sources are polled again. Nothing is published until they have
+   * all responded, or the round times out.
+   */
   #onResponse(source: StatusSource, news: 'roles' | 'details' | null): void {
     const publish = () => {
-      this.#endRound?.();
-      this.#endRound = null;
+      this.#cancelRoundTimer?.();
+      this.#cancelRoundTimer = null;
       this.lab.changed();
     };
-    if (news === 'roles' && this.#endRound === null) {
-      this.#endRound = nodeTimers.after(roleChangeRoundMs, publish);
+    if (news === 'roles' && this.#cancelRoundTimer === null) {
+      this.#cancelRoundTimer = nodeTimers.after(roleChangeRoundMs, publish);
       for (const other of this.#sources()) if (other !== source) other.wake();
     }
-    if (this.#endRound !== null) {
+    if (this.#cancelRoundTimer !== null) {
       if (!this.#sources().some(({ isBusy }) => isBusy)) publish();
     } else if (news === null) this.lab.confirmed();
     else publish();
@@ -224,12 +239,13 @@ class StatusWatch implements ProductWatch {
 
 /** Lists the nodes that may be members although the list of voters does not name them. */
 function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
-  // A leaderless group may list only its current members, and an unresponsive node may be a server that is known only
-  // by its id.
-  const hasNameless = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
+  // A leaderless group may list only its current members. Also, if a listed server cannot be matched to a node, it may
+  // be any of the unresponsive nodes.
+  const hasUnmatchedServer = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
   return replicas
     .filter(
-      ({ kind, answers }) => kind === 'joining' || (kind !== 'none' && traits.leaderless) || (hasNameless && !answers),
+      ({ kind, answers }) =>
+        kind === 'joining' || (kind !== 'none' && traits.leaderless) || (hasUnmatchedServer && !answers),
     )
     .map(({ node }) => node);
 }

@@ -18,15 +18,18 @@ export function createCanaryProber(
   lab: ObservedLab,
   explain: ClientProbe['explain'],
 ): (database: DatabaseView) => ProbedDatabase {
-  const unprobed = (database: DatabaseView): ProbedDatabase => ({
+  const applyLinksOnly = (database: DatabaseView): ProbedDatabase => ({
     database: markLinks(database, lab.links),
     warnings: [],
   });
-  const probed = databases.find(({ id }) => id === canary?.database);
-  if (canary === null || probed === undefined || (canary.probe ?? canary.probeFollower) === null) return unprobed;
+  const canaryDatabase = databases.find(({ id }) => id === canary?.database);
+  if (canary === null || canaryDatabase === undefined) return applyLinksOnly;
+  if (canary.probe === null && canary.probeFollower === null) return applyLinksOnly;
+  // `writes` is true for a server that should accept writes. In some kinds of database, every server does.
   const chooseScript = (writes: boolean) =>
-    writes || probed.forwardsWrites || probed.leaderless ? canary.probe : canary.probeFollower;
+    writes || canaryDatabase.forwardsWrites || canaryDatabase.leaderless ? canary.probe : canary.probeFollower;
   const getAddress = (node: string) => findNodeAddress(lab.nodes.findByName(node), folderLabNetwork.role) ?? '';
+  // The nodes from which probes may run. The returned function updates this list with each view.
   let clients: readonly string[] = [];
   const applyProbeResults = probeClients(lab, {
     getAddress: ({ node }, writes) => (chooseScript(writes) === null ? null : getAddress(node)),
@@ -50,7 +53,7 @@ export function createCanaryProber(
     },
   });
   return (database) => {
-    if (database.id !== probed.id) return unprobed(database);
+    if (database.id !== canaryDatabase.id) return applyLinksOnly(database);
     // Do not probe from a node that is still joining: it may lack what a client needs, e.g. a password.
     clients = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'joining').map(({ node }) => node);
     return applyProbeResults(database);

@@ -39,6 +39,7 @@ export async function queryStatus(shell: StatusShell, timeoutFactor: number): Pr
   const timeoutMs = statusTimeoutMs * timeoutFactor;
   const { end, stdout, stderr, isMarked } = await shell.run(timeoutMs);
   const failure = (problem: string) => ({ problem, error: sanitiseScriptText(findCauseLine(stderr)) });
+  // `end` is the script's exit code, or the reason why it was killed.
   if (end === 'flood') return { failure: { problem: 'printed more than 64 KiB', error: '' }, isMarked };
   if (end === 'late')
     return { failure: { ...failure(`did not end within ${timeoutMs / 1000} s`), hasTimedOut: true }, isMarked };

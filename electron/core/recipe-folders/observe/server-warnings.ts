@@ -33,6 +33,7 @@ export interface DatabaseWarningFacts {
   symptom(node: string): NodeSymptom;
 }
 
+/** A warning without its node, which {@link listServerWarnings} adds. */
 type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
 
 /** Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem. */
@@ -44,8 +45,10 @@ export function listServerWarnings(
   const { name: node } = report;
   const replica = findReplica(facts.view, node);
   if (replica === undefined || report.state !== 'running' || report.asking) return [];
+  // Start polling the node's logs now, so that they are available when the warning is due.
   if (!replica.answers) facts.symptom(node);
-  // A server that keeps crashing alternates between its down states, so they share one delay.
+  // A server that keeps crashing alternates between stopped and unresponsive, so both states share the key `down` and
+  // its delay.
   if (!replica.answers && !hasPersisted(`down ${node}`, warningDelaysMs.server)) return [];
   const draft =
     diagnoseMembership(facts, report, replica, hasPersisted) ??
@@ -53,6 +56,7 @@ export function listServerWarnings(
       ? diagnoseReplication(facts, report, replica, hasPersisted)
       : diagnoseUnresponsive(facts, report, replica));
   if (draft === null) return [];
+  // `isMarked` says whether the node has the marker file that it gets after its last setup step.
   const isStillBeingSetUp = !report.hasWorked && report.isMarked !== true;
   const mayBeTransient = isStillBeingSetUp && draft.code !== 'status/failed' && draft.code !== 'replica/crashing';
   return [{ ...draft, node, ...(mayBeTransient ? { unfinished: true } : {}) }];
@@ -71,20 +75,21 @@ function diagnoseMembership(
   const { lab, file, view, diagnosis } = facts;
   const { node } = replica;
   const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
-  const replace = diagnosis.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
+  const replaceAdvice = diagnosis.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
   if (replica.foreign === true) {
     const { code, message, ...advice } = foreignWarning(lab, view, replica);
     return { code, message, ...(file.join.length === 0 ? manualAdvice : advice) };
   }
   if (isMarked !== false && isRemoved(view, replica) && hasPersisted(`removed ${node}`, warningDelaysMs.server))
-    return { code: 'node/removed', message: `${view.short} no longer counts ${node} as a member.`, ...replace };
-  if (isMarked !== true || replica.kind !== 'none') return null;
+    return { code: 'node/removed', message: `${view.short} no longer counts ${node} as a member.`, ...replaceAdvice };
+  const hasLostReplica = isMarked === true && replica.kind === 'none';
+  if (!hasLostReplica) return null;
   const knownAdvice = diagnosis.findKnownAdvice(facts.symptom(node));
   if (!hasPersisted(`none ${node}`, warningDelaysMs.server)) return null;
   return {
     code: 'replica/lost',
     message: `${view.short} is no longer set up on ${node}.`,
-    ...(knownAdvice ?? replace),
+    ...(knownAdvice ?? replaceAdvice),
   };
 }
 
@@ -106,11 +111,16 @@ function diagnoseUnresponsive(
   if (replica.kind !== 'stopped') return null;
   const message = `${view.short} is stopped on ${node}.`;
   // If the service is running, it is already trying to start the server, so look for a known cause of its failure.
-  const isServiceRunning = (symptom.look?.services.get(symptom.service ?? '')?.pid ?? null) !== null;
+  const servicePid = symptom.look?.services.get(symptom.service ?? '')?.pid ?? null;
+  const isServiceRunning = servicePid !== null;
   const knownAdvice = isServiceRunning ? diagnosis.findKnownAdvice(symptom) : null;
   const quote = findRelevantLogLine(symptom);
-  const start = file.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(file, node));
-  return { code: 'replica/stopped', message, ...(knownAdvice ?? { ...start, ...(quote === null ? {} : { quote }) }) };
+  const startAdvice = file.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(file, node));
+  return {
+    code: 'replica/stopped',
+    message,
+    ...(knownAdvice ?? { ...startAdvice, ...(quote === null ? {} : { quote }) }),
+  };
 }
 
 /** Diagnoses a failing status script. */
@@ -132,7 +142,7 @@ function diagnoseScriptFailure(
       : `its status script ${failure.problem}`;
   const message = `The state of ${view.short} on ${node} is unknown: ${why}.`;
   if (knownAdvice !== null) return { code: 'status/failed', message, ...knownAdvice };
-  const run = { do: 'type', node, command: `node-status ${view.id}` } as const;
+  const runStatusScript = { do: 'type', node, command: `node-status ${view.id}` } as const;
   const mayHang = file.services.length > 0 && (failure.hasTimedOut === true || worksElsewhere);
   const restart = startRemedy(file, node);
   const quote = error ?? findRelevantLogLine(symptom);
@@ -140,9 +150,9 @@ function diagnoseScriptFailure(
     code: 'status/failed',
     message,
     fix: mayHang
-      ? `If the server hangs, restart it: ${quoteRemedy(lab, restart)}. To see what the script says: ${quoteRemedy(lab, run)}`
-      : `Either the server does not respond, or the script has a mistake. To run it: ${quoteRemedy(lab, run)}`,
-    remedies: mayHang ? [restart, run] : [run],
+      ? `If the server hangs, restart it: ${quoteRemedy(lab, restart)}. To see what the script says: ${quoteRemedy(lab, runStatusScript)}`
+      : `Either the server does not respond, or the script has a mistake. To run it: ${quoteRemedy(lab, runStatusScript)}`,
+    remedies: mayHang ? [restart, runStatusScript] : [runStatusScript],
     ...(quote === null ? {} : { quote }),
   };
 }
@@ -187,15 +197,16 @@ function diagnoseReplication(
       leader === null ? `is outside the group of ${view.short}` : `does not follow ${leader} in ${view.short}`;
     return warnIfPersistent('replica/outside', `${node} ${group}: it is ${replica.status ?? replica.role}.`, delayMs);
   }
-  const following = getReplicationStatus(replica, view);
-  if (following?.state !== 'outOfSync') return null;
-  const message = `The ${getRolePhrases(view).backup} on ${node} does not replicate: ${following.why}.`;
+  const replication = getReplicationStatus(replica, view);
+  if (replication?.state !== 'outOfSync') return null;
+  const message = `The ${getRolePhrases(view).backup} on ${node} does not replicate: ${replication.why}.`;
   return warnIfPersistent('replica/not-in-sync', message, warningDelaysMs.connection);
 }
 
 /** Whether the node has a replica that the leader does not list as a member. */
 function isRemoved(view: DatabaseView, { node, kind }: Replica): boolean {
   const servers = findReplica(view, getQuorum(view).leader ?? '')?.servers ?? [];
+  // A listed server that cannot be matched to a node (`server.node` is null) might be this node.
   return (
     kind !== 'none' &&
     kind !== 'joining' &&

@@ -81,6 +81,7 @@ export function parseStatusLine(
   output: string,
 ): { readonly status: StatusLine } | { readonly problem: string; readonly isInvalid?: true } {
   if (output.length > maxStatusChars) return { problem: 'printed more than 64 KiB' };
+  // The object begins at the first line that starts with `{`.
   const start = output.search(/^[ \t]*\{/m);
   if (start < 0)
     return {
@@ -117,6 +118,7 @@ function describeIssue(issue: v.BaseIssue<unknown>): string {
   const path = `"${sanitiseScriptText(v.getDotPath(issue) ?? '', 60)}"`;
   if (issue.type === 'record') return `${path} must be an object`;
   if (issue.type !== 'strict_object') return `${path} ${issue.message}`;
+  // A strict object reports an unknown key as a value of the type `never`.
   if (issue.expected === 'never') return `there is no field ${path}`;
   return `${path} ${issue.expected === 'Object' ? 'must be an object' : 'is missing'}`;
 }

@@ -24,8 +24,8 @@ export const statusRunEndMarker = '\0quorate-status\0';
 const endFormat = statusRunEndMarker.replaceAll('\0', '\\000');
 
 /**
- * Shell code that reads the script's exit code, `stays` or `runs` into `_code`. At the timeout it sets `late`, and
- * kills the script.
+ * Shell code that waits for the result of a run, and reads it into `_code`: an exit code, or `stays` or `runs` from a
+ * resident program (see {@link buildLoop}). At the timeout it sets `_code` to `late`, and kills the script.
  */
 const awaitResult = [
   'read -r -t "$_limit" -u 5 _code ||',
@@ -33,19 +33,23 @@ const awaitResult = [
 ].join(' ');
 
 /**
- * Returns the program of a script that consists only of `exec PROGRAM…`. Only such a program may stay running between
- * polls; any other script is run again for each status.
+ * Returns the program of a script that consists only of `exec PROGRAM…`. Only such a program may become resident, i.e.
+ * stay running between polls. Any other script is started again for each poll.
  */
 const findSoleProgram = (script: string): string | undefined =>
   /^exec +([\w./-]+)(?: +[\w./=:-]+)*$/.exec(script.trim())?.[1];
 
 /**
- * Builds the shell loop that runs the status script once for each line of stdin. The line holds the timeout in seconds.
- * The loop is a single line, so that errors report the script's own line numbers.
+ * Builds the shell loop that runs the status script once for each line of stdin. That line holds the timeout in
+ * seconds. The loop is a single line, so that errors report the script's own line numbers.
  *
- * To save the cost of starting it again, the process whose id and name are in `QUORATE_MAY_STAY` can write `stays` to
- * descriptor 5 instead of exiting with 0. For the next run it receives a line on descriptor 6, and either writes `runs`
- * or exits. `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` does that.
+ * Descriptors: 3 and 4 are the real stdout and stderr. 5 carries the script's process id, and then its result, to the
+ * loop. 7 and 6 are the write and read ends of a pipe from the loop to the script.
+ *
+ * To save the cost of starting again, a program can become resident if its process id and name are in
+ * `QUORATE_MAY_STAY`. It then writes `stays` to descriptor 5 instead of exiting with 0. For the next run it receives a
+ * line on descriptor 6, and either writes `runs` or exits. `serve_status` in
+ * `resources/images/node/root/usr/local/lib/status.pl` is an example.
  */
 const buildLoop = (mayStay: boolean): string =>
   [
@@ -54,7 +58,7 @@ const buildLoop = (mayStay: boolean): string =>
     'while read -r _limit; do',
     `_mark=unmarked; [ ! -e ${memberMarkerFile} ] || _mark=marked;`,
     `if [ "$_code" = stays ]; then echo >&7; ${awaitResult} fi;`,
-    // Drain the line that a killed program left in the pipe, or the next one would take it for a request.
+    // Drain any line that a killed program left in the pipe, or the next program would take that line for a request.
     'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
     // With -m, the script and its children form a process group, which can be killed as a whole.
     'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
@@ -93,7 +97,7 @@ export class StatusShell {
   #shell: AttachedProcess | null = null;
   #output = { stdout: '', stderr: '' };
   /** Resolves the current run. It gets null if the node has stopped. */
-  #onRun: (run: StatusScriptRun | null) => void = () => {};
+  #resolveRun: (run: StatusScriptRun | null) => void = () => {};
   #isClosed = false;
 
   constructor(
@@ -107,14 +111,15 @@ export class StatusShell {
    * @throws LabError 'node/not-running' | 'engine/*'
    */
   async run(timeoutMs: number): Promise<StatusScriptRun> {
-    const ended = new Promise<StatusScriptRun | null>((resolve) => (this.#onRun = resolve));
+    const ended = new Promise<StatusScriptRun | null>((resolve) => (this.#resolveRun = resolve));
     this.#output = { stdout: '', stderr: '' };
     const shell = this.#shell ?? (await this.#start());
     shell.write(Buffer.from(`${timeoutMs / 1000}\n`));
+    // `close` may have been called while the shell was starting.
     if (this.#isClosed) this.close();
     // The shell enforces the timeout, but may itself have been paused, so keep a timer here too.
-    const stop = nodeTimers.after(timeoutMs + (killGraceSeconds + 1) * 1000, () => this.#kill('late'));
-    const run = await ended.finally(stop);
+    const cancelTimer = nodeTimers.after(timeoutMs + (killGraceSeconds + 1) * 1000, () => this.#kill('late'));
+    const run = await ended.finally(cancelTimer);
     if (run === null) throw new LabError('node/not-running', 'The node has stopped.');
     return run;
   }
@@ -129,7 +134,8 @@ export class StatusShell {
   async #start(): Promise<AttachedProcess> {
     const { status, user } = this.database;
     const program = findSoleProgram(status);
-    // With -p the shell itself does not read BASH_ENV. Each run does, because its result can change.
+    // With -p the shell itself does not read the file in BASH_ENV. Each run reads it instead, because what it sets can
+    // change.
     const argv = [
       ...keepInput,
       ...(user === null ? [] : ['as-user', user]),
@@ -142,16 +148,17 @@ export class StatusShell {
       [statusScriptVariable]: status,
       ...(program && { QUORATE_MAY_STAY: posix.basename(program) }),
     };
-    const shell = (this.#shell = await this.engine.attach(this.nodeId, argv, { tty: false, environment }));
-    const reader =
+    const shell = await this.engine.attach(this.nodeId, argv, { tty: false, environment });
+    this.#shell = shell;
+    const createReader =
       (stream: 'stdout' | 'stderr', decoder = new TextDecoder()) =>
       (bytes: Uint8Array) => {
         if (this.#shell !== shell) return;
         this.#output[stream] += decoder.decode(bytes, { stream: true });
         this.#parseOutput();
       };
-    shell.onData(reader('stdout'));
-    shell.onError(reader('stderr'));
+    shell.onData(createReader('stdout'));
+    shell.onError(createReader('stderr'));
     shell.onEnd((code) => this.#shell === shell && this.#releaseShell(code));
     return shell;
   }
@@ -160,9 +167,10 @@ export class StatusShell {
     if (this.#output.stdout.length + this.#output.stderr.length > 4 * maxStatusChars) return this.#kill('flood');
     const [stdout = '', trailer = ''] = this.#output.stdout.split(statusRunEndMarker);
     const [stderr = '', afterMarker] = this.#output.stderr.split(statusRunEndMarker);
+    // The trailer is e.g. `0 marked` or `late unmarked`. The run is complete once both streams have their end marker.
     const [, code, mark] = /^(\d+|late) (\w+)\n/.exec(trailer) ?? [];
     if (code === undefined || afterMarker === undefined) return;
-    this.#onRun({ end: code === 'late' ? code : Number(code), stdout, stderr, isMarked: mark === 'marked' });
+    this.#resolveRun({ end: code === 'late' ? code : Number(code), stdout, stderr, isMarked: mark === 'marked' });
   }
 
   #kill(why: 'late' | 'flood'): void {
@@ -176,6 +184,6 @@ export class StatusShell {
   /** Forgets the shell and resolves the current run. The next run starts a new shell. */
   #releaseShell(end: StatusScriptRun['end'] | null): void {
     this.#shell = null;
-    this.#onRun(end === null ? null : { ...this.#output, end, isMarked: null });
+    this.#resolveRun(end === null ? null : { ...this.#output, end, isMarked: null });
   }
 }

@@ -11,10 +11,10 @@ import type { StatusLine } from './status-line.ts';
 const pollIntervalsMs = { quick: 200, usual: 1000, calm: 2000 } as const;
 
 /**
- * How long after a change each interval applies. Polling is `quick` at first, stays quick until `open` while the server
- * neither leads nor follows, and becomes calm after `calm`.
+ * How long after a change the faster intervals apply. Polling is quick until `quick`, or until `whileNotWorking` if the
+ * server neither leads nor follows. It then has the usual interval until `calm`.
  */
-const afterChangeMs = { quick: 3000, open: 20_000, calm: 15_000 } as const;
+const afterChangeMs = { quick: 3000, whileNotWorking: 20_000, calm: 15_000 } as const;
 
 /** The clock, the query and the callbacks of a `StatusSource`. */
 export interface StatusSourceOptions {
@@ -43,6 +43,7 @@ export class StatusSource extends PolledSource {
   status: StatusLine | null = null;
   /** Why the script fails, or null while it does not. */
   failure: StatusFailure | null = null;
+  /** Whether the node has the marker file that shows that it was set up as a member. Null while that is unknown. */
   isMarked: boolean | null = null;
   /** Whether the server has ever been seen as a leader or a connected follower. */
   hasWorked = false;
@@ -50,7 +51,7 @@ export class StatusSource extends PolledSource {
   lastHealthyAt: Millis | null = null;
   #rolesJson: string | null = null;
   #changedAt: Millis;
-  #isHurried = false;
+  #hasSeenChange = false;
   #hasPolledOnceMore = false;
   #lastDurationMs = 0;
 
@@ -71,7 +72,7 @@ export class StatusSource extends PolledSource {
 
   /** Polls at once, and more often for a while, because something has changed elsewhere in the lab. */
   wake(): void {
-    this.#hurry();
+    this.#recordChange();
     void this.poll();
   }
 
@@ -119,11 +120,12 @@ export class StatusSource extends PolledSource {
   protected afterPoll(): void {
     const { answers, status, isMarked } = this;
     const roles = JSON.stringify([answers, isMarked, status?.role, status?.leader, status?.connected, status?.members]);
-    const haveChanged = this.#rolesJson !== null && this.#rolesJson !== roles;
+    const haveRolesChanged = this.#rolesJson !== null && this.#rolesJson !== roles;
     this.#rolesJson = roles;
-    if (haveChanged) this.#hurry();
-    const isNews = this.hasResultChanged(roles, status, this.failure);
-    this.options.onResponse(haveChanged ? 'roles' : isNews ? 'details' : null);
+    if (haveRolesChanged) this.#recordChange();
+    const hasAnythingChanged = this.hasResultChanged(roles, status, this.failure);
+    if (haveRolesChanged) this.options.onResponse('roles');
+    else this.options.onResponse(hasAnythingChanged ? 'details' : null);
   }
 
   protected getPollIntervalMs(): number {
@@ -131,19 +133,19 @@ export class StatusSource extends PolledSource {
     const sinceChangeMs = now() - this.#changedAt;
     const isNotWorking = !this.answers || !isWorking(this.status);
     const isQuick =
-      (this.#isHurried && sinceChangeMs < afterChangeMs.quick) || (isNotWorking && sinceChangeMs < afterChangeMs.open);
+      (this.#hasSeenChange && sinceChangeMs < afterChangeMs.quick) ||
+      (isNotWorking && sinceChangeMs < afterChangeMs.whileNotWorking);
     // Scale with the script's duration: on a busy machine, quick polls would slow down the server that they observe.
     if (isQuick) return Math.min(pollIntervalsMs.usual, Math.max(pollIntervalsMs.quick, 4 * this.#lastDurationMs));
-    if (isNotWorking || (this.#isHurried && sinceChangeMs < afterChangeMs.calm)) return pollIntervalsMs.usual;
+    if (isNotWorking || (this.#hasSeenChange && sinceChangeMs < afterChangeMs.calm)) return pollIntervalsMs.usual;
     // Stagger the nodes. The first one that reports a new leader wakes the others.
-    return Math.max(
-      pollIntervalsMs.usual,
-      pollIntervalsMs.calm - ((now() + Math.round(getRoundOffset() * pollIntervalsMs.calm)) % pollIntervalsMs.calm),
-    );
+    const offsetMs = Math.round(getRoundOffset() * pollIntervalsMs.calm);
+    const untilNextTurnMs = pollIntervalsMs.calm - ((now() + offsetMs) % pollIntervalsMs.calm);
+    return Math.max(pollIntervalsMs.usual, untilNextTurnMs);
   }
 
-  #hurry(): void {
-    this.#isHurried = true;
+  #recordChange(): void {
+    this.#hasSeenChange = true;
     this.#changedAt = this.options.now();
   }
 }

@@ -9,6 +9,7 @@ import { warningDelaysMs } from './server-warnings.ts';
  */
 export function markUnreachableVoters(database: DatabaseView, hasPersisted: HasPersisted): DatabaseView {
   const { leader } = getTally(database);
+  // `servers` are the members that the leader knows, and `peers` are the ids of those that it reaches.
   const { peers, servers = [] } = database.replicas.find(({ node }) => node === leader) ?? {};
   if (peers === undefined) return database;
   const unreachable = servers.filter(({ id }) => !peers.includes(id)).map(({ node }) => node);

@@ -86,20 +86,25 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
         node,
         unfinished: true,
       });
+  // A node that is still being set up (`isMarked` is false) need not be a member yet.
   const areAllNodesMembers = reports.every(({ name, isMarked }) => isMarked === false || members.includes(name));
-  if (state !== 'unknown' && areAllNodesMembers && voters > 0 && voters % 2 === 0 && needed === voters / 2 + 1)
+  const hasEvenVoters = voters > 0 && voters % 2 === 0;
+  const needsPlainMajority = needed === voters / 2 + 1;
+  if (state !== 'unknown' && areAllNodesMembers && hasEvenVoters && needsPlainMajority)
     warnings.push({
       code: 'database/even-voters',
       message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
     });
-  const strict = reports.filter(({ answers, report }) => answers && report?.needed === voters).map(({ name }) => name);
-  if (areAllNodesMembers && voters > 2 && strict[0] !== undefined)
+  const nodesNeedingAllVotes = reports
+    .filter(({ answers, report }) => answers && report?.needed === voters)
+    .map(({ name }) => name);
+  if (areAllNodesMembers && voters > 2 && nodesNeedingAllVotes[0] !== undefined)
     warnings.push({
       code: 'lab/at-risk',
-      message: `${short} on ${formatList(strict)} needs all ${voters} votes.`,
+      message: `${short} on ${formatList(nodesNeedingAllVotes)} needs all ${voters} votes.`,
       fix: 'Lower the quorum there, or add a node.',
-      ...(strict.length === 1 ? { node: strict[0] } : {}),
+      ...(nodesNeedingAllVotes.length === 1 ? { node: nodesNeedingAllVotes[0] } : {}),
     });
   return warnings;
 }
@@ -116,10 +121,12 @@ function quorumAdvice({ lab, file, view }: DatabaseWarningFacts, returnAdvice: s
   const [newest] = running.toSorted((a, b) => (b.index ?? -1) - (a.index ?? -1));
   if (action === undefined || newest === undefined) return returnAdvice === '' ? {} : { fix: returnAdvice };
   const remedy = { do: 'action', action: action.id, node: newest.node } as const;
-  const unknown = replicas.filter(({ index }) => index === null).map(({ node }) => node);
-  if (unknown.length === 0) return advise(lab, `No copy is newer than that on ${newest.node}. ${action.title}`, remedy);
-  const caution = `The position of ${formatList(unknown)} is not known. Writes that ${newest.node} lacks would be lost.`;
-  return advise(lab, `${returnAdvice === '' ? '' : `${returnAdvice}. Otherwise: `}${action.title}`, {
+  const nodesWithoutIndex = replicas.filter(({ index }) => index === null).map(({ node }) => node);
+  if (nodesWithoutIndex.length === 0)
+    return advise(lab, `No copy is newer than that on ${newest.node}. ${action.title}`, remedy);
+  const caution = `The position of ${formatList(nodesWithoutIndex)} is not known. Writes that ${newest.node} lacks would be lost.`;
+  const prefix = returnAdvice === '' ? '' : `${returnAdvice}. Otherwise: `;
+  return advise(lab, `${prefix}${action.title}`, {
     ...remedy,
     caution,
   });
@@ -146,16 +153,16 @@ function listPrimaryWarnings(
   const { short, promotedBy, replicas } = view;
   const words = getRolePhrases(view);
   if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) {
-    const follow = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
-    // A failover manager may already have chosen a side. The losing primary then names the repair in its status, and
-    // only that node is offered.
+    const demoteActionId = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
+    // A failover manager may already have chosen a side. The losing primary then names the demoting action in its
+    // status line, and the action is offered only for that node.
     const losers = leaders.filter((node) =>
-      reports.some(({ name, report }) => name === node && report?.repair === follow),
+      reports.some(({ name, report }) => name === node && report?.repair === demoteActionId),
     );
     const commands =
-      follow === undefined
+      demoteActionId === undefined
         ? []
-        : (losers.length > 0 ? losers : leaders).map((node) => quoteRemedy(lab, actionRemedy(follow, node)));
+        : (losers.length > 0 ? losers : leaders).map((node) => quoteRemedy(lab, actionRemedy(demoteActionId, node)));
     return [
       {
         code: 'database/split',
@@ -168,16 +175,14 @@ function listPrimaryWarnings(
   const promote = file.databases.find(({ id }) => id === view.id)?.promote ?? null;
   const standbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
   const [candidate] = standbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
-  const advice: Advice =
-    promote !== null && candidate !== undefined
-      ? advise(
-          lab,
-          `Bring ${words.theActive} back, or promote a ${words.backup}`,
-          actionRemedy(promote, candidate.node),
-        )
-      : promotedBy === undefined
-        ? {}
-        : { fix: `${promotedBy} has not promoted a ${words.backup} yet.` };
+  let advice: Advice = {};
+  if (promote !== null && candidate !== undefined)
+    advice = advise(
+      lab,
+      `Bring ${words.theActive} back, or promote a ${words.backup}`,
+      actionRemedy(promote, candidate.node),
+    );
+  else if (promotedBy !== undefined) advice = { fix: `${promotedBy} has not promoted a ${words.backup} yet.` };
   const message =
     leaders[0] === undefined
       ? `${short} has no ${words.missing}, so writes fail.`
@@ -201,18 +206,20 @@ function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
   return (['outage', 'warning'] as const).flatMap((field) => {
     const reporting = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
     return [...new Set(reporting.map(({ report }) => report?.[field]))].map((sentence): Warning => {
-      const same = reporting.filter(({ report }) => report?.[field] === sentence);
-      const node = same[0]?.name ?? '';
+      const withSameSentence = reporting.filter(({ report }) => report?.[field] === sentence);
+      const node = withSameSentence[0]?.name ?? '';
       const fromLog = diagnosis.findKnownAdvice(facts.symptom(node));
       const fromSentence = diagnosis.findAdviceForText(sentence ?? '', node);
-      // Quote a log line only if it has the same cause as the reported sentence.
+      // Prefer the advice from the log, which includes a quote, unless the reported sentence points to a different
+      // cause.
       const knownAdvice = fromSentence === null || fromSentence.fix === fromLog?.fix ? fromLog : fromSentence;
-      const repair = diagnosis.findRepairAdvice(same[0]?.report?.repair, node);
+      const repair = diagnosis.findRepairAdvice(withSameSentence[0]?.report?.repair, node);
+      // A cause that matches the sentence takes priority over the repair that the status line names.
       return {
         code: `status/${field}`,
-        message: `${formatList(same.map(({ name }) => name))}: ${sentence}.`,
+        message: `${formatList(withSameSentence.map(({ name }) => name))}: ${sentence}.`,
         ...(fromSentence === null ? (repair ?? knownAdvice) : knownAdvice),
-        ...(same.length === 1 ? { node } : {}),
+        ...(withSameSentence.length === 1 ? { node } : {}),
       };
     });
   });

@@ -74,19 +74,25 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
  */
 function planFileAction(file: RecipeFile, action: FileAction, request: ActionRequest): readonly Step[] {
   const node = request.node ?? '';
-  const promoted = file.databases.find(({ promote }) => promote === action.id);
+  const promotedDatabase = file.databases.find(({ promote }) => promote === action.id);
   const guard = buildActionGuard(file, action, request);
-  if (promoted !== undefined)
-    return [...guard, ...promotionSteps(file, action, request, promoted), waitForRoleStep(promoted, node, 'leader')];
+  if (promotedDatabase !== undefined)
+    return [
+      ...guard,
+      ...promotionSteps(file, action, request, promotedDatabase),
+      waitForRoleStep(promotedDatabase, node, 'leader'),
+    ];
   if (action.repairs === 'quorum') refuseStaleBootstrap(action, request);
-  const start = action.repairs === 'server' ? buildStartGuard(file, action.id, request) : [];
-  if (action.repairs !== 'old primary') return [...guard, ...start, ...planDeclaredSteps(file, action, request)];
-  // An old primary that is down can be compared only once it has been started, and only with a digest. Without one, run
-  // the guard first, so that the node is not started only to be refused.
+  const startGuard = action.repairs === 'server' ? buildStartGuard(file, action.id, request) : [];
+  if (action.repairs !== 'old primary') return [...guard, ...startGuard, ...planDeclaredSteps(file, action, request)];
+  // An old primary that is down is started first, so that the guard can compare its data with that of the new primary.
+  // This needs the recipe's `digest` script. Without that script, the guard runs before the start, so that the node is
+  // not started only to be refused.
   const isComparable = getCanaryDigest(file) !== undefined;
-  const steps = planOldPrimaryRejoin(file, request, (awake) => ({
-    guard: isComparable ? buildActionGuard(file, action, awake) : [],
-    steps: planDeclaredSteps(file, action, awake),
+  // The callback gets the request with the view that is predicted once the node runs.
+  const steps = planOldPrimaryRejoin(file, request, (runningRequest) => ({
+    guard: isComparable ? buildActionGuard(file, action, runningRequest) : [],
+    steps: planDeclaredSteps(file, action, runningRequest),
   }));
   return [...(isComparable ? [] : guard), ...steps, waitForRoleStep(getMainDatabase(file), node, 'follower')];
 }
@@ -102,9 +108,10 @@ function promotionSteps(
   const node = request.node ?? '';
   const unreachable = listNodesBeyondCut(view, node);
   const database = view.databases.find((one) => one.id === id);
-  const active = database === undefined ? [] : getTally(database).leaders.filter((one) => unreachable.includes(one));
+  const unreachablePrimaries =
+    database === undefined ? [] : getTally(database).leaders.filter((one) => unreachable.includes(one));
   return [
-    ...unreachableNodesSteps(node, unreachable, active),
+    ...unreachableNodesSteps(node, unreachable, unreachablePrimaries),
     ...planDeclaredSteps(file, action, request, { without: unreachable }),
   ];
 }
@@ -133,7 +140,7 @@ export function planDeclaredSteps(
     leader: leader ?? (action.repairs === 'old primary' ? getOtherPrimary(file, view, node) : reachableMembers.leader),
   };
   const { id, steps } = action;
-  const handsOver = getActionEffect(file, action).startsWith('promotes');
+  const isPromotion = getActionEffect(file, action).startsWith('promotes');
   return new FileStepPlanner(request).plan({
     id,
     steps,
@@ -141,7 +148,7 @@ export function planDeclaredSteps(
     members,
     settings: request.settings,
     isNodeDown: isDown,
-    isSwitchover: handsOver,
+    isSwitchover: isPromotion,
   });
 }
 
@@ -191,10 +198,8 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       const { node } = request;
       const view = requireView(request);
       if (view.nodes.every(({ name, state }) => name !== node || state !== 'running')) refuseNotRunning(view, node);
-      const [stopped, unresponsive] = [
-        listDatabasesInState(view, node, 'stopped'),
-        listDatabasesInState(view, node, 'unknown'),
-      ];
+      const stopped = listDatabasesInState(view, node, 'stopped');
+      const unresponsive = listDatabasesInState(view, node, 'unknown');
       const commands = [
         ...unresponsive.flatMap(({ service }) => (service === null ? [] : [on(node, 'systemctl', 'restart', service)])),
         ...stopped.flatMap(({ service }) =>
@@ -202,11 +207,14 @@ function startServicesAction(file: RecipeFile): RecipeAction {
         ),
         on(node, 'systemctl', 'default'),
       ];
-      const ids = [...stopped, ...unresponsive].map(({ id }) => id);
+      const startedDatabaseIds = [...stopped, ...unresponsive].map(({ id }) => id);
+      // Ends the wait early if the server keeps crashing, or if the node gets one of these warnings.
       const refuseCrashing = createCrashCheck([node], ['node/removed', 'replica/lost']);
       const unmet = (current: LabView) => {
         refuseCrashing(current);
-        const down = current.databases.find((one) => ids.includes(one.id) && findReplica(one, node)?.answers !== true);
+        const down = current.databases.find(
+          (one) => startedDatabaseIds.includes(one.id) && findReplica(one, node)?.answers !== true,
+        );
         return down === undefined ? null : `${down.short}: ${findReplica(down, node)?.status ?? 'no response yet'}`;
       };
       return [

@@ -9,18 +9,24 @@ import { getStepMembers } from './members.ts';
 /** Implements saving and loading data (`quorate data`) for a recipe folder, with the scripts under its key `data`. */
 export function buildFolderRecipeData(
   file: RecipeFile,
-  { switch: steps, user, programs, ...scripts }: FileData,
+  { switch: switchSteps, user, programs, ...scripts }: FileData,
 ): RecipeData {
+  // Plans the recipe's `switch` steps, which make all members use the loaded data. They run for one working member.
   const switchOver = (lab: LabContext) => {
     const members = getStepMembers(file, lab.view);
-    return new FileStepPlanner(lab).plan({ id: 'data', steps, nodes: members.usable.slice(0, 1), members });
+    return new FileStepPlanner(lab).plan({
+      id: 'data',
+      steps: switchSteps,
+      nodes: members.usable.slice(0, 1),
+      members,
+    });
   };
   return scriptedData({
     ...scripts,
     ...(programs && { programs: () => programs }),
     database: getMainDatabase(file).id,
     ...(user === null ? {} : { asUser: ['as-user', user] }),
-    ...(steps.length === 0 ? {} : { switchOver }),
+    ...(switchSteps.length === 0 ? {} : { switchOver }),
     variables: ({ view, subnets }) => buildNodeListVariables(getStepMembers(file, view).all, subnets),
   });
 }

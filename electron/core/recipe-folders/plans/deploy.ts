@@ -21,10 +21,12 @@ import { planDiscardPartialMembers, getLeaveSettings } from './remove.ts';
 import { waitForMembersStep } from './waits.ts';
 
 /**
- * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted one. A node gets a marker file
- * once it has run all its steps. If no node has the marker, the founders resume where they stopped: they remember which
- * steps have succeeded, and nothing is erased. Otherwise the cluster exists, and each node without the marker leaves
- * it, is recreated, and joins again.
+ * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted one. The founders are the nodes
+ * that form the cluster with the recipe's `bootstrap` steps; the others run its `join` steps. A node gets a marker file
+ * once it has run all its steps.
+ * If no node has the marker, the founders resume where they stopped: they remember which steps have succeeded, and
+ * nothing is erased.
+ * Otherwise the cluster exists, and each node without the marker leaves it, is recreated, and joins again.
  * @param image see `Recipe.image`
  * @throws LabError 'input/invalid' if that could lose data, or cannot make a node a member
  */
@@ -36,34 +38,38 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
   const unfinishedNodes = nodes.filter(
     (node) => !hasRun(node) || view?.nodes.some((one) => one.name === node && one.unfinished),
   );
-  const start = imageAndNetworkSteps(request, subnets, image, buildFolderNodeKind(file, lab));
-  const plan = new NodeSetupPlanner(file, lab);
+  const setUpSteps = imageAndNetworkSteps(request, subnets, image, buildFolderNodeKind(file, lab));
+  const planner = new NodeSetupPlanner(file, lab);
   if (!shouldFormCluster(request))
-    return [...start, plan.start(nodes), ...plan.prepare(nodes, getFoundingMembers(nodes))];
-  // Without `join`, every node is a founder, so unmarked nodes resume `bootstrap`. If others are marked, they have run
-  // all steps, or are about to.
-  if (unfinishedNodes.length === nodes.length || (unfinishedNodes.length > 0 && file.join.length === 0)) {
+    return [...setUpSteps, planner.start(nodes), ...planner.prepare(nodes, getFoundingMembers(nodes))];
+  // Without `join`, every node is a founder, so unmarked nodes resume `bootstrap` even if other nodes are marked.
+  const resumesBootstrap = unfinishedNodes.length > 0 && file.join.length === 0;
+  const isNoNodeMarked = unfinishedNodes.length === nodes.length;
+  if (isNoNodeMarked || resumesBootstrap) {
     const founders = file.founders === 'all' ? nodes : nodes.slice(0, 1);
     return [
-      ...start,
-      plan.start(nodes),
-      ...plan.prepare(nodes, getFoundingMembers(nodes)),
-      ...plan.bootstrap(founders),
-      ...plan.join(nodes.slice(founders.length), getFoundingMembers(founders)),
+      ...setUpSteps,
+      planner.start(nodes),
+      ...planner.prepare(nodes, getFoundingMembers(nodes)),
+      ...planner.bootstrap(founders),
+      ...planner.join(nodes.slice(founders.length), getFoundingMembers(founders)),
     ];
   }
   refuseRemoved(lab, unfinishedNodes);
-  // Nodes join one after the other, so only the first unfinished one can have begun without leaving a trace.
-  const partlyJoined = unfinishedNodes.filter((node, index) => hasRun(node) && (index === 0 || hasTrace(view, node)));
+  // Nodes join one after the other. The first unfinished node may have begun to join without any sign of it. A later
+  // one has begun only if it shows such a sign.
+  const partlyJoined = unfinishedNodes.filter(
+    (node, index) => hasRun(node) && (index === 0 || hasSignOfJoining(view, node)),
+  );
   const members = getStepMembers(file, view);
   const { before, after } = planDiscardPartialMembers(file, lab, partlyJoined);
   return [
-    ...start,
+    ...setUpSteps,
     ...before,
-    { ...plan.start(nodes), replaces: partlyJoined },
+    { ...planner.start(nodes), replaces: partlyJoined },
     ...after,
-    ...plan.prepare(unfinishedNodes, { ...members, all: nodes }),
-    ...plan.join(unfinishedNodes, members),
+    ...planner.prepare(unfinishedNodes, { ...members, all: nodes }),
+    ...planner.join(unfinishedNodes, members),
     waitForMembersStep('healthy', nodes, {
       before: null,
       size: nodes.length,
@@ -78,10 +84,10 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
  */
 export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readonly node: string }): readonly Step[] {
   const { node, found, view } = lab;
-  const plan = new NodeSetupPlanner(file, lab);
+  const planner = new NodeSetupPlanner(file, lab);
   if (!shouldFormCluster(lab.request)) {
     const all = [...new Set([...found.nodes.map((one) => one.node), node])].toSorted();
-    return [plan.start([node]), ...plan.prepare([node], getFoundingMembers(all))];
+    return [planner.start([node]), ...planner.prepare([node], getFoundingMembers(all))];
   }
   // If this is a retry, the node already exists.
   const hasRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
@@ -93,18 +99,19 @@ export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readon
   const replaces = existingNode === undefined ? [] : [node];
   const { before, after } = planDiscardPartialMembers(file, lab, replaces);
   const checks = file.join.filter(({ check }) => check);
+  const leavesOnUndo = true;
   return [
     ...new FileStepPlanner(lab).plan({ id: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
     ...before,
-    { ...plan.start([node]), replaces, afterUndo: plan.commands('forget', node, members) },
+    { ...planner.start([node]), replaces, afterUndo: planner.commands('forget', node, members) },
     ...after,
-    ...plan.prepare([node], withMember(members, node)),
-    ...plan.join([node], members, true),
+    ...planner.prepare([node], withMember(members, node)),
+    ...planner.join([node], members, leavesOnUndo),
   ];
 }
 
 /** Whether a node shows any sign of having joined: it may have a replica, or another node lists it. */
-const hasTrace = (view: LabView | null, node: string): boolean =>
+const hasSignOfJoining = (view: LabView | null, node: string): boolean =>
   (view?.databases ?? [])
     .flatMap(({ replicas }) => replicas)
     .some((one) => (one.node === node && one.kind !== 'none') || one.servers.some((server) => server.node === node));
@@ -164,10 +171,10 @@ class NodeSetupPlanner {
    * @param leavesOnUndo whether an undo runs the recipe's `leave` steps, which is needed if the other members remain
    *   after a cancellation
    */
-  join(nodes: readonly string[], before: StepMembers, leavesOnUndo = false): readonly Step[] {
+  join(nodes: readonly string[], membersBefore: StepMembers, leavesOnUndo = false): readonly Step[] {
     return nodes.flatMap((node, index) => {
       const joined = nodes.slice(0, index + 1);
-      const members = joined.reduce(withMember, before);
+      const members = joined.reduce(withMember, membersBefore);
       const id = `join:${node}`;
       const [first, ...laterSteps] = this.#steps
         .branch()
@@ -176,6 +183,7 @@ class NodeSetupPlanner {
       // In an existing lab, wait for the new nodes only. Earlier members are waited for only if they were working
       // before.
       const waitedFor = this.lab.view === null ? members.all : joined;
+      // The first step carries the undo of the whole join.
       return [
         ...(first === undefined ? [] : [leavesOnUndo ? { ...first, undo, nothingToUndo: () => false } : first]),
         ...laterSteps,

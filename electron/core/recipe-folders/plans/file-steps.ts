@@ -37,8 +37,8 @@ export interface StepListRequest {
    */
   readonly isSwitchover?: boolean;
   /**
-   * Set if the leader is known only while the plan runs. It is then read from the captured values in
-   * {@link leaderCaptureNames}.
+   * Set if the leader is not known at planning time. The steps then read it from values that an earlier step captures
+   * while the plan runs; see {@link leaderCaptureNames}.
    */
   readonly isLeaderLater?: boolean;
 }
@@ -47,8 +47,9 @@ export interface StepListRequest {
 export const leaderCaptureNames = { leader: 'new-leader', leaderAddress: 'new-leader-address' } as const;
 
 /**
- * Converts the steps of a `recipe.yaml` to plan steps that run their scripts in nodes. It tracks the values that
- * earlier steps save, so each plan needs its own instance.
+ * Converts the steps of a `recipe.yaml` to plan steps that run their scripts in nodes. A step with `save` captures its
+ * output under a name, and later steps get that value as a variable. The planner tracks these names, so each plan needs
+ * its own instance.
  */
 export class FileStepPlanner {
   /** For each saved variable, a function that returns the name of its captured value for a given node. */
@@ -71,10 +72,11 @@ export class FileStepPlanner {
    */
   plan(request: StepListRequest): readonly StepOf<'commands'>[] {
     return request.steps.flatMap((step, index) => {
-      const [first = ''] = request.nodes;
+      const [firstNode = ''] = request.nodes;
+      // A shared step runs once for all founders, rather than once for each.
       const isShared = request.once === 'bootstrap' && step.on !== 'node';
-      const nodes = isShared ? [first] : request.nodes;
-      const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? first : node}`;
+      const nodes = isShared ? [firstNode] : request.nodes;
+      const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? firstNode : node}`;
       const chains = nodes.map((node) =>
         listTargetNodes(step, node, request).map((target): NodeCommand => {
           const isOnce = request.once === 'bootstrap' || (request.once === 'prepare' && target === node);
@@ -96,9 +98,10 @@ export class FileStepPlanner {
       return commandsStep(`${request.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
         ...(step.check && { isCheck: true }),
-        // If the step fails, its own script is responsible for rolling back.
+        // A switchover has no undo: if the step fails, its own script must roll back. `hadNoEffect` is therefore a
+        // command that always succeeds.
         ...(request.isSwitchover === true && !step.check
-          ? { noWayBack: { mustFinish: true, hadNoEffect: on(first, 'true') } }
+          ? { noWayBack: { mustFinish: true, hadNoEffect: on(firstNode, 'true') } }
           : {}),
         explain: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
       });
@@ -106,8 +109,10 @@ export class FileStepPlanner {
   }
 
   /**
-   * Returns the environment of a step. It has only the variables that the script mentions, so that the history is short
-   * and still shows everything that the script got.
+   * Returns the environment of a step. It has only the variables that the script mentions, which keeps the command
+   * history short.
+   * @param node the node that the step is about
+   * @param target the node in which the script runs
    */
   #buildEnvironment(
     { run }: FileStep,
@@ -115,10 +120,10 @@ export class FileStepPlanner {
     node: string,
     target: string,
   ): Record<string, CommandArgument> {
-    const later = Object.entries(request.isLeaderLater === true ? leaderCaptureNames : {});
+    const leaderCaptures = Object.entries(request.isLeaderLater === true ? leaderCaptureNames : {});
     const values: readonly (readonly [string, CommandArgument])[] = [
       ...Object.entries(buildStepVariables(request.members, this.lab)),
-      ...later.map(([name, captured]) => [name, { captured }] as const),
+      ...leaderCaptures.map(([name, captured]) => [name, { captured }] as const),
       ...Object.entries(request.settings ?? {}).map(([name, value]) => [name, String(value)] as const),
       ...[...this.#saved].map(([name, getCaptureName]) => [name, { captured: getCaptureName(node) }] as const),
     ];
@@ -128,7 +133,10 @@ export class FileStepPlanner {
     };
   }
 
-  /** Builds the argv of `run-script`; see `resources/images/node/root/usr/local/bin/run-script`. */
+  /**
+   * Builds the argv of `run-script`, the program in a node that runs a script from its stdin.
+   * @param once the name under which the node remembers that the step has succeeded, or null to run it every time
+   */
   #buildArgv({ user, retry, timeout, save }: FileStep, once: string | null): readonly string[] {
     // Emulated virtual machines are slow. Their engine gives a step more time, so extend the retries as well.
     const seconds = usesVirtualMachines(this.lab.request) ? timeout * 10 : timeout;
@@ -153,6 +161,7 @@ function listTargetNodes(
   if (on === 'node') return self;
   if (on === 'others' || on === 'all') return [...others, ...(on === 'all' ? self : [])].toSorted();
   const peer = once === 'bootstrap' ? node : (others[0] ?? self[0]);
+  // If the leader is not known yet, the peer is a placeholder that the command's `nodeFrom` replaces.
   const target = on === 'peer' || isLeaderLater === true ? peer : members.leader;
   if (typeof target === 'string') return [target];
   const missing = on === 'peer' ? 'a running member' : 'a leader';

@@ -15,7 +15,7 @@ import { isOnlyPrimary, type MemberRemoval } from './refusals.ts';
 
 /** Builds the steps that check an action of a recipe folder for data loss before it runs. */
 export function buildActionGuard(file: RecipeFile, action: FileAction, request: ActionRequest): readonly GuardStep[] {
-  const isUnknown = getActionEffect(file, action) === 'unknown';
+  const isEffectUnknown = getActionEffect(file, action) === 'unknown';
   const changes = requireView(request).databases.flatMap((database) => listChanges(file, action, request, database));
   const changedSettings = action.settings.filter(
     ({ key, default: defaultValue }) => (request.settings[key] ?? defaultValue) !== defaultValue,
@@ -26,9 +26,10 @@ export function buildActionGuard(file: RecipeFile, action: FileAction, request: 
   const unknownEffectAdvice = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
   return guardSteps('guard', {
     changes,
-    copies: new FolderReplicaComparer(file, request, isUnknown),
+    copies: new FolderReplicaComparer(file, request, isEffectUnknown),
+    // A refusal quotes this action, with these settings, as the command to repeat with `force`.
     consent: getActionConsent(action.id, request, settings),
-    ...(isUnknown ? { instead: unknownEffectAdvice } : {}),
+    ...(isEffectUnknown ? { instead: unknownEffectAdvice } : {}),
   });
 }
 
@@ -41,8 +42,8 @@ function listChanges(
 ): readonly GuardedChange[] {
   const { node, view } = request;
   const effect = getActionEffect(file, action);
-  const erasing = node === null ? [] : [{ does: 'erase', database, node } as const];
-  if (effect === 'replaces node') return erasing;
+  const eraseThisNode = node === null ? [] : [{ does: 'erase', database, node } as const];
+  if (effect === 'replaces node') return eraseThisNode;
   if (effect === 'none' || hasVotes(database)) return [];
   if (effect === 'promotes any') return [{ does: 'promote', database }];
   const promoteThisNode =
@@ -50,11 +51,12 @@ function listChanges(
       ? []
       : [{ does: 'promote', database, candidate: node, except: listNodesBeyondCut(view, node) } as const];
   if (effect === 'promotes node') {
+    // If some databases name this action as their `promote`, it affects only those. Otherwise it affects all.
     const promoted = file.databases.filter(({ promote }) => promote === action.id);
     return promoted.length === 0 || promoted.some(({ id }) => id === database.id) ? promoteThisNode : [];
   }
   const { leaders } = getTally(database);
-  // The failover manager chooses which side of a split brain is erased, so check both.
+  // The failover manager chooses which side of a split brain is erased, so check both sides.
   const eraseEitherSide = (leaders.length > 1 ? leaders : []).map(
     (one) => ({ does: 'erase', database, node: one }) as const,
   );

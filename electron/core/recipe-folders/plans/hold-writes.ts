@@ -22,8 +22,8 @@ export function getWriteHold(file: RecipeFile): ManualFailover['holdWrites'] {
 }
 
 /**
- * Whether the recipe has manual failover but cannot stop the old primary from accepting writes. With a failover manager
- * that is not needed, since the manager demotes it.
+ * Whether the recipe has manual failover but cannot stop the old primary from accepting writes. A recipe with a
+ * failover manager needs no such hold, since the manager demotes the old primary.
  */
 export const isWriteHoldMissing = (file: RecipeFile): boolean =>
   getMainDatabase(file).promote !== null && getWriteHold(file) === undefined;

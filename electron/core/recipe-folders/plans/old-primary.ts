@@ -27,6 +27,8 @@ export function planOldPrimaryRejoin(
   const node = request.node ?? '';
   const { promote, service } = getMainDatabase(file);
   const isStopped = service !== null && findReplica(findMainDatabaseView(file, view), node)?.kind === 'stopped';
+  // The steps that start the node while it is disconnected (`wake`), and that reconnect it. Null if the node is
+  // running, or if a failover manager promotes (`promote` is null).
   const isolatedStart =
     promote === null
       ? null
@@ -48,7 +50,8 @@ export function planOldPrimaryRejoin(
   // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
   // primary, it has no writes of its own, so the guard is skipped.
   let isFollower = false;
-  const tells = (current: LabView) => {
+  // Called when the wait for the server ends. Sets `isFollower`, and returns the role as the result of that step.
+  const recordRole = (current: LabView) => {
     const main = findMainDatabaseView(file, current);
     const replica = findReplica(main, node);
     isFollower =
@@ -73,7 +76,7 @@ export function planOldPrimaryRejoin(
       ...waitUntil('awake', `Wait until the server of ${node} responds`, (current) =>
         respondsWithRole(findMainDatabaseView(file, current), node),
       ),
-      tells,
+      tells: recordRole,
     },
     ...withWritesHeld(file, runningRequest, [...guard.map(unlessFollower), ...steps]),
     waitUntil(

@@ -11,9 +11,10 @@ export const canStartLoseWrites = (file: RecipeFile): boolean =>
   canStartEmpty(file) || file.databases.some(({ givenUp }) => givenUp !== null);
 
 /**
- * Checks the files in the recipe's `onDisk`, and returns why a node's server would start without its data, or null if
- * it would not. Not every engine can read the files of a stopped node, so the first other replica whose files can be
- * read stands in for it: a recipe configures them all alike.
+ * Returns why a node's server would start without its data, or null if persistence is on. `onDisk` lists configuration
+ * files, each with the line that turns persistence on.
+ * Not every engine can read the files of a stopped node. If a file is unreadable, that of another replica is checked
+ * instead, because a recipe configures all nodes alike.
  */
 export async function explainMissingPersistence(
   operator: Operator,
@@ -25,8 +26,8 @@ export async function explainMissingPersistence(
   for (const [path, line] of onDisk ?? [])
     for (const sourceNode of [node, ...others.map((other) => other.node)]) {
       const text = await tryReadNodeFile(operator, sourceNode, path);
-      if (text === undefined) continue;
-      if (text !== null && hasSetting(text, line)) break;
+      if (text === undefined) continue; // Unreadable: try the next node. Null means that the file is missing.
+      if (text !== null && hasSetting(text, line)) break; // This file is fine: check the next path.
       const file = sourceNode === node ? path : `${path} on ${sourceNode}`;
       return `${short} on ${node} does not have its writes on disk (${file} ${text === null ? 'is missing' : `does not say "${line}"`})`;
     }

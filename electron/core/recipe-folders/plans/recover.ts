@@ -17,7 +17,7 @@ import { FileStepPlanner } from './file-steps.ts';
 export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: FileRecovery): RecipeAction {
   const main = getMainDatabase(file);
   return recoverQuorumAction({
-    byFiles: [],
+    byFiles: [], // No database is compared by its files alone; `copies` compares the replicas.
     // A failover manager's store describes the old members, so it is recreated instead of recovered.
     madeAgain: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
     copies: (request) =>
@@ -35,8 +35,10 @@ export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: File
 }
 
 /**
- * Creates a comparer that checks a lost node's log for writes beyond the survivor's index. Only what the survivor has
- * applied counts as preserved, since a product may discard the rest of its log.
+ * Creates a comparer that checks a lost node's log for writes beyond the survivor's index. It copies the log to the
+ * survivor, where the recipe's `lastWrite` script reads it. It returns a description of the missing writes, or null if
+ * there are none. Only what the survivor has applied counts as preserved, since a product may discard the rest of its
+ * log.
  */
 const createLogComparer = (id: string, log: FileRecovery['log']): ReplicaComparer => ({
   findMissingWrites: async (operator, { database, source, survivor }) => {
@@ -45,7 +47,7 @@ const createLogComparer = (id: string, log: FileRecovery['log']): ReplicaCompare
     if (log === null || database.id !== id) return unknownText;
     if (survivorIndex === null) return `${unknownText}, since ${survivor} does not report its position`;
     const files = await tryRead(operator.folder(source, log.folder));
-    if (files === null) return null;
+    if (files === null) return null; // The lost node has no log folder, and so no writes.
     if (files === undefined) return `${unknownText}, since its log cannot be read`;
     const archive = gzipSync(await packTar([...files].map(([path, content]) => ({ path, content, mode: 0o600 }))), {
       level: 1,

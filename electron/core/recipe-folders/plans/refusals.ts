@@ -50,10 +50,11 @@ export function refuseWhileNodeUnfinished(lab: LabContext, node: string): void {
 export function refuseUnsafeRemoval(file: RecipeFile, lab: MemberRemoval): void {
   const { node, request } = lab;
   const view = requireView(lab);
-  const { all } = getStepMembers(file, view);
-  if (all.every((one) => one === node))
+  const { all: members } = getStepMembers(file, view);
+  if (members.every((one) => one === node))
     throw refusal(`${node} is the only member.`, `Destroy ${request.name} instead.`);
-  if (all.includes(node) && all.length <= file.nodes.min && shouldFormCluster(request) && lab.isReplaced !== true)
+  const fallsBelowMinimum = members.includes(node) && members.length <= file.nodes.min && lab.isReplaced !== true;
+  if (fallsBelowMinimum && shouldFormCluster(request))
     throw refusal(`${file.title} needs at least ${file.nodes.min} nodes.`, 'Add a node first.');
   refuseQuorumLoss(
     view,
@@ -79,7 +80,9 @@ function refuseEndOfWrites(
   const [candidate] = listFollowersByIndex(database);
   if (isPrimary && candidate === undefined)
     throw refusal(`${node} is ${theActive} of ${short}, and no ${backup} can take over.`, `Repair a ${backup} first.`);
-  if (isPrimary && (file.leave.length === 0 || database.promotedBy === undefined)) {
+  // Only the recipe's `leave` steps can make a failover manager switch over before the removal.
+  const canSwitchOver = file.leave.length > 0 && database.promotedBy !== undefined;
+  if (isPrimary && !canSwitchOver) {
     const promote = file.databases.find(({ id }) => id === database.id)?.promote ?? null;
     const how = promote === null ? '.' : `: ${quoteRemedy(request.name, actionRemedy(promote, candidate))}`;
     throw refusal(`${node} is ${theActive} of ${short}.`, `Promote a ${backup} first${how}`);
@@ -87,7 +90,9 @@ function refuseEndOfWrites(
   // A replaced standby does not reduce the count, since its successor will acknowledge writes again.
   if (isReplaced && !isPrimary) return;
   const acknowledging = listReplicatingBackups(database).map((one) => one.node);
-  if ((isPrimary || acknowledging.includes(node)) && acknowledging.length <= (needsFollowers?.count ?? 0))
+  // Removing the primary also costs a standby, because one is promoted.
+  const losesStandby = isPrimary || acknowledging.includes(node);
+  if (losesStandby && acknowledging.length <= (needsFollowers?.count ?? 0))
     throw refusal(
       `Without ${node}, ${short} would have too few ${backup}s, so clients could no longer write.`,
       'Add a node first.',
@@ -111,8 +116,8 @@ export function refuseStaleBootstrap({ id }: FileAction, request: ActionRequest)
         ];
       const nodeIndex = findReplica(database, node)?.index ?? null;
       return replicas.flatMap(({ node: other, kind, index }) => {
-        if (other === node || kind === 'none' || (nodeIndex !== null && index !== null && index <= nodeIndex))
-          return [];
+        const isKnownNotNewer = nodeIndex !== null && index !== null && index <= nodeIndex;
+        if (other === node || kind === 'none' || isKnownNotNewer) return [];
         return nodeIndex === null || index === null
           ? {
               what: `It is not known whether ${other} has writes that ${node} lacks`,

@@ -32,7 +32,7 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
     });
   if (isUntouched(lab, node)) return [removeContainerStep(node)];
   refuseUnsafeRemoval(file, lab);
-  const plan = new LeavePlanner(file, lab, [node]);
+  const planner = new LeavePlanner(file, lab, [node]);
   // Remove the member marker first, so that `quorate finish` replaces the node if its removal is interrupted.
   const unmarking = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmarkMemberCommand(node)]], {
     undo: [markMemberCommand(node)],
@@ -48,10 +48,10 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
       lab,
       requireView(lab).databases.filter((one) => !hasVotes(one)),
     ),
-    ...(isMarked && !plan.skipsNode(node) ? [unmarking] : []),
-    ...plan.before(),
+    ...(isMarked && !planner.skipsNode(node) ? [unmarking] : []),
+    ...planner.before(),
     removeContainerStep(node),
-    ...plan.after(),
+    ...planner.after(),
   ];
 }
 
@@ -69,8 +69,8 @@ export function planDiscardPartialMembers(
   const removals = nodes.map((node) => ({ ...lab, node, force: false }));
   for (const one of removals) refuseUnsafeRemoval(file, one);
   const guards = removals.flatMap((one) => buildRemovalGuard(file, one, requireView(lab).databases));
-  const plan = new LeavePlanner(file, { ...lab, force: false }, nodes);
-  return { before: [...guards, ...plan.before()], after: plan.after() };
+  const planner = new LeavePlanner(file, { ...lab, force: false }, nodes);
+  return { before: [...guards, ...planner.before()], after: planner.after() };
 }
 
 /** Plans only the recipe's `leave` steps for a node, without removing its container. */
@@ -124,6 +124,7 @@ class LeavePlanner {
     return this.nodes.flatMap((node) => [...this.leave(node), ...this.#waitForSwitchover(node)]);
   }
 
+  /** Returns the steps that run once the nodes' containers are gone. */
   after(): readonly Step[] {
     const { nodes } = this;
     return [
@@ -133,12 +134,14 @@ class LeavePlanner {
   }
 
   /**
-   * Whether the steps on this node are skipped: it is down or disconnected, or it is being removed by force and is not
-   * a primary that must switch over first.
+   * Whether the `leave` steps that would run on this node are skipped. They are skipped if the node is down or
+   * disconnected. They are also skipped in a removal by force, unless the node is a primary that must switch over
+   * first.
    */
   skipsNode(node: string): boolean {
     const nodeView = this.#view.nodes.find(({ name }) => name === node);
     if (nodeView?.state !== 'running' || nodeView.cut) return true;
+    // A primary that is cut from other nodes (`cutFrom`) cannot switch over.
     const needsSwitchover = (one: DatabaseView) =>
       isOnlyPrimary(one, node) && findReplica(one, node)?.cutFrom === undefined;
     return needsForcedRemoval({ ...this.lab, node }) && !this.#view.databases.some(needsSwitchover);
@@ -172,6 +175,10 @@ class LeavePlanner {
       );
   }
 
+  /**
+   * Plans the recipe's `forget` steps. If they need a leader and a removed node was the leader, they first wait for a
+   * new one.
+   */
   #planForget(): readonly Step[] {
     const { file, nodes, lab } = this;
     const members = nodes.reduce(withoutMember, getStepMembers(file, this.#view));
@@ -179,7 +186,7 @@ class LeavePlanner {
       ({ on, run }) => on === 'leader' || mentionsVariable(run, 'leader') || mentionsVariable(run, 'leaderAddress'),
     );
     const isLeaderLater = needsLeader && members.leader === null;
-    const elected: Step = {
+    const waitForLeader: Step = {
       ...waitStep('new-leader', 'Wait for a leader', (view) =>
         findMainLeader(file, view) === null ? 'there is none' : null,
       ),
@@ -193,7 +200,7 @@ class LeavePlanner {
     };
     const request = { steps: file.forget, members, isLeaderLater };
     return [
-      ...(isLeaderLater ? [elected] : []),
+      ...(isLeaderLater ? [waitForLeader] : []),
       ...nodes.flatMap((node) =>
         this.#steps.plan({ ...request, id: `forget:${node}`, nodes: [node], label: node, isNodeDown: true }),
       ),
@@ -205,8 +212,8 @@ class LeavePlanner {
    * not waited for.
    */
   #describeUnmet({ databases }: LabView): string | null {
-    const worked = this.#view.databases.filter((one) => getTally(one).state === 'quorum');
-    for (const { id } of worked) {
+    const workedBefore = this.#view.databases.filter((one) => getTally(one).state === 'quorum');
+    for (const { id } of workedBefore) {
       const current = databases.find((one) => one.id === id);
       if (current === undefined) return 'no response yet';
       const staying = listAwaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));

@@ -38,8 +38,9 @@ export function getCanaryDigest({ canary }: RecipeFile): ReplicaDigester | undef
 }
 
 /**
- * Lets the data-loss guard compare the replicas of a recipe folder's databases, using what the recipe's scripts offer:
- * the `index` of the status line, a digest, or a test write with the canary.
+ * Lets the guard compare the replicas of a recipe folder's databases, using what the recipe's scripts offer: the
+ * `index` of the status line, a digest, or a test write with the canary. In a pair of replicas, `source` is the one
+ * whose writes are at risk, and `survivor` is the one that must have them all.
  */
 export class FolderReplicaComparer implements ReplicaComparer {
   readonly explainEmptyStart?: NonNullable<ReplicaComparer['explainEmptyStart']>;
@@ -55,15 +56,18 @@ export class FolderReplicaComparer implements ReplicaComparer {
     private readonly lab: LabContext,
     private readonly trustsConnected = false,
   ) {
+    // Emulated virtual machines are slow.
     this.#catchUpSeconds = catchUpSeconds * (usesVirtualMachines(lab.request) ? 10 : 1);
+    // Without the key `onDisk`, the recipe does not say whether its servers store their writes on disk.
     if (canStartEmpty(file))
       this.explainEmptyStart = (operator, database, node) =>
         explainMissingPersistence(operator, this.#getDeclaration(database), database, node);
     else this.isDiskUnknown = true;
-    if (file.databases.some(({ givenUp }) => givenUp !== null)) this.explainPendingFailover = this.#givenUp;
+    if (file.databases.some(({ givenUp }) => givenUp !== null)) this.explainPendingFailover = this.#runGivenUpScript;
   }
 
-  async #givenUp(operator: Operator, database: DatabaseView, node: string): Promise<string | null> {
+  /** Runs the recipe's `givenUp` script, which prints why the failover manager intends to replace this primary. */
+  async #runGivenUpScript(operator: Operator, database: DatabaseView, node: string): Promise<string | null> {
     const { givenUp: script, user } = this.#getDeclaration(database);
     if (script === null) return null;
     const { exitCode, stdout, stderr } = await operator.attempt(scriptCommand(node, script, user));
@@ -99,28 +103,35 @@ export class FolderReplicaComparer implements ReplicaComparer {
   async findUnsavedData(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null> {
     const users = [null, this.#getDeclaration(database).user, ...this.file.services.map(({ user }) => user)];
     const isSaved = await this.#createTestWrite(database)?.changesFile(operator, node, users);
-    if (isSaved !== false) return null;
+    if (isSaved !== false) return null; // Either the write has changed a file, or no test write was possible.
     return {
       what: `${database.short} on ${node} keeps its writes only in memory, so it would start again without any of them`,
       instead: 'Let it store them on disk first.',
     };
   }
 
-  /** Describes the writes of `source` that the surviving follower may lack, or returns null if it has them all. */
+  /**
+   * Describes the writes of `source` that the surviving follower may lack, or returns null if it has them all. It
+   * compares the indexes if there are any. Otherwise it tries a test write, and then the digests.
+   */
   async #findMissingOnFollower(operator: Operator, pair: ReplicaPair): Promise<string | null> {
     const { database, source, survivor } = pair;
-    const follows = listReplicatingBackups(database).some(({ node }) => node === survivor);
+    const isReplicating = listReplicatingBackups(database).some(({ node }) => node === survivor);
     const sourceIndex = await this.#queryIndex(operator, database, source);
-    if (sourceIndex !== null && follows) await this.#awaitIndex(operator, pair, sourceIndex);
+    if (sourceIndex !== null && isReplicating) await this.#awaitIndex(operator, pair, sourceIndex);
     const survivorIndex = sourceIndex === null ? null : await this.#queryIndex(operator, database, survivor);
     if (sourceIndex !== null && survivorIndex !== null)
       return survivorIndex >= sourceIndex ? null : this.#describeGap(pair, Math.max(0, survivorIndex), sourceIndex);
-    const arrives = follows
+    const hasTestWriteArrived = isReplicating
       ? await this.#createTestWrite(database)?.isReplicated(operator, source, survivor, this.#catchUpSeconds)
       : null;
-    if (arrives === false)
+    if (hasTestWriteArrived === false)
       return `${survivor} has not got a new write of ${source} within ${this.#catchUpSeconds} s, and may lack any number of earlier ones`;
-    if (arrives === true || (follows && this.trustsConnected) || (await this.#haveSameDigest(operator, pair)))
+    if (
+      hasTestWriteArrived === true ||
+      (isReplicating && this.trustsConnected) ||
+      (await this.#haveSameDigest(operator, pair))
+    )
       return null;
     return `It is unknown which writes of ${source} are missing on ${survivor}, because the status of ${database.short} has no \`index\``;
   }
@@ -134,6 +145,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
     const [sourceReplica, primary] = [findReplica(database, source), findReplica(database, survivor)];
     const isSameTerm =
       sourceReplica?.leads === false && sourceReplica.term !== null && sourceReplica.term === primary?.term;
+    // An unknown index on either side makes this comparison false.
     if (isSameTerm && (sourceReplica.index ?? Infinity) <= (primary.index ?? -1)) return null;
     if (await this.#haveSameDigest(operator, pair)) return null;
     const why =
@@ -160,6 +172,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
   }
 
   async #awaitIndex(operator: Operator, { database, survivor }: ReplicaPair, index: number): Promise<void> {
+    // `sed` drops whatever the status script prints before its JSON object.
     const hasReachedIndex = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
     await operator.attempt(
       on(survivor, 'timeout', String(this.#catchUpSeconds), 'sh', '-c', `until ${hasReachedIndex}; do sleep 0.2; done`),

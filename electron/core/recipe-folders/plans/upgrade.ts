@@ -31,8 +31,8 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
     other: { is: 'previous', image },
     help: `Installs ${to} in the running node, and restarts its servers.`,
     install,
-    caution: ({ view, node }, older) => {
-      const others = older.filter((one) => one !== node);
+    caution: ({ view, node }, nodesWithOldVersion) => {
+      const others = nodesWithOldVersion.filter((one) => one !== node);
       if (leaderLast === null || others.length === 0 || findMainLeader(file, view) !== node) return null;
       return `${node} leads, and ${formatList(others)} still ${plural(others.length, 'has', 'have')} ${from}. ${sanitiseScriptText(leaderLast)}`;
     },
@@ -41,6 +41,8 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
       const { node, settings } = request;
       const view = requireView(request);
       const ledDatabases = view.databases.filter((database) => !hasVotes(database) && isOnlyPrimary(database, node));
+      // Upgrading a primary promotes a follower. If none can be promoted, the guard also checks the stop of the
+      // primary.
       const changes = ledDatabases.flatMap((database): readonly GuardedChange[] => [
         { does: 'promote', database },
         ...(listFollowersByIndex(database).length === 0 ? [{ does: 'stop', database, nodes: [node] } as const] : []),

@@ -28,7 +28,7 @@ const reconnectTimeoutMs = 30_000;
 /**
  * Describes what keeps a database from being fully formed, or returns null if nothing does. It is formed when it
  * accepts writes, each of these nodes leads or follows in it, and their member lists agree.
- * @param gone the removed nodes, which none of them may still list
+ * @param gone the removed nodes, which must no longer be in any member list
  */
 export function describeUnformedDatabase(
   database: DatabaseView,
@@ -46,9 +46,11 @@ export function describeUnformedDatabase(
   if (!hasVotes(database)) return null;
   for (const node of nodes) {
     const servers = findReplica(database, node)?.servers ?? [];
-    const lacking = nodes.filter((one) => !servers.some((server) => server.node === one && server.role === 'voter'));
-    if (servers.length > 0 && lacking.length > 0)
-      return `${short} on ${node} does not list ${formatList(lacking)} as a voter`;
+    const unlistedNodes = nodes.filter(
+      (one) => !servers.some((server) => server.node === one && server.role === 'voter'),
+    );
+    if (servers.length > 0 && unlistedNodes.length > 0)
+      return `${short} on ${node} does not list ${formatList(unlistedNodes)} as a voter`;
     const stillListed = gone.filter((one) => servers.some((server) => server.node === one));
     if (stillListed.length > 0) return `${short} on ${node} still lists ${formatList(stillListed)}`;
   }
@@ -59,10 +61,11 @@ function explainNotWorking(database: DatabaseView, node: string): string | null 
   const replica = findReplica(database, node);
   if (replica?.answers !== true) return replica?.status ?? 'no response yet';
   if (replica.kind === 'none') return 'not set up';
-  const following = getReplicationStatus(replica, database);
-  if (following === null) return isReplicaWorking(replica) ? null : (replica.role ?? replica.kind);
+  const replication = getReplicationStatus(replica, database);
+  // Only a standby has a replication status.
+  if (replication === null) return isReplicaWorking(replica) ? null : (replica.role ?? replica.kind);
   if (replica.connected === null) return 'its status does not say whether it is `connected`';
-  return following.state === 'follows' ? null : following.why;
+  return replication.state === 'follows' ? null : replication.why;
 }
 
 /**
@@ -125,12 +128,12 @@ export function createCrashCheck(
   otherCodes: readonly WarningCode[] = [],
 ): (view: LabView) => void {
   const codes = ['replica/crashing', ...otherCodes];
-  const refuse = createPersistenceCheck(crashToleranceMs);
+  const throwIfPersistent = createPersistenceCheck(crashToleranceMs);
   return ({ at, warnings }) => {
     const warning = warnings.find(({ code, node = '' }) => codes.includes(code) && nodes.includes(node));
     const logged = warning?.quote === undefined ? '' : ` Its log: ${warning.quote.text}`;
     const advice = warning?.fix === undefined || warning.isCauseUnknown === true ? {} : { fix: warning.fix };
-    refuse(at, warning === undefined ? null : { message: `${warning.message}${logged}`, ...advice });
+    throwIfPersistent(at, warning === undefined ? null : { message: `${warning.message}${logged}`, ...advice });
   };
 }
 
@@ -151,11 +154,11 @@ function findNonReplicatingFollower({ databases }: LabView, nodes: readonly stri
     .filter((database) => getTally(database).leader !== null)
     .flatMap((database) =>
       database.replicas.flatMap((replica) => {
-        const following =
+        const replication =
           nodes.includes(replica.node) && replica.answers ? getReplicationStatus(replica, database) : null;
-        if (following?.state !== 'outOfSync') return [];
+        if (replication?.state !== 'outOfSync') return [];
         return {
-          message: `${database.short} on ${replica.node} does not replicate: ${following.why}.`,
+          message: `${database.short} on ${replica.node} does not replicate: ${replication.why}.`,
           fix: `${replica.node} is set up, so it was left as it is. Repair its replication, or remove it.`,
         };
       }),
@@ -165,9 +168,9 @@ function findNonReplicatingFollower({ databases }: LabView, nodes: readonly stri
 
 /**
  * The step that waits until these nodes work in every database.
- * @param before the view before the change. The members that worked in it are waited for too
- * @param size the size of the cluster, for an exported script
- * @param old those of the nodes that this plan has not set up. They have their data, and only need to reconnect
+ * @param before the view before the change. The members that worked in that view are waited for too
+ * @param size the size of the cluster, for the shell commands that stand for this wait in an exported script
+ * @param old those of `nodes` that were set up before this plan. They have their data, and only need to reconnect
  */
 export function waitForMembersStep(
   id: string,
@@ -178,16 +181,13 @@ export function waitForMembersStep(
     old = [],
   }: { readonly before: LabView | null; readonly size: number; readonly old?: readonly string[] },
 ): StepOf<'wait'> {
-  const [one, other] = nodes;
-  const [refuseInvalid, refuseBroken] = [
-    createPersistenceCheck(invalidStatusToleranceMs),
-    createPersistenceCheck(reconnectTimeoutMs),
-  ];
+  const refuseInvalid = createPersistenceCheck(invalidStatusToleranceMs);
+  const refuseBroken = createPersistenceCheck(reconnectTimeoutMs);
   const refuseCrashing = createCrashCheck(nodes);
   return {
     kind: 'wait',
     id,
-    title: other === undefined ? `Wait until ${one} is a working member` : 'Wait until all members work',
+    title: nodes.length <= 1 ? `Wait until ${nodes[0]} is a working member` : 'Wait until all members work',
     timeout: clusterFormTimeoutMs,
     unmet: (view) => {
       if (view.databases.length === 0) return 'no response yet';

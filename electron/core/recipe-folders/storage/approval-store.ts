@@ -12,7 +12,7 @@ import { recipeFileNames } from '../format/recipe-file.ts';
 import { readRecipeFolder } from './folder-files.ts';
 import { buildRecipeManifest, folderDigestsSchema, computeVersionHash, type RecipeManifest } from './version.ts';
 
-const approval = v.looseObject({
+const approvalSchema = v.looseObject({
   hash: recipeHash,
   name: v.string(),
   ...folderDigestsSchema.entries,
@@ -28,28 +28,30 @@ const approval = v.looseObject({
   partial: v.optional(v.literal(true)),
 });
 /** The user's approval of one version of a recipe folder. */
-export type StoredApproval = v.InferOutput<typeof approval>;
+export type StoredApproval = v.InferOutput<typeof approvalSchema>;
 
-const trust = v.looseObject({
+const trustedFolderSchema = v.looseObject({
   folder: v.string(),
   name: v.string(),
   needs: v.array(v.string()),
   allowed: v.array(v.string()),
 });
 /** A trusted folder: new versions in it need no approval as long as they keep the name and add no needs. */
-export type TrustedFolder = v.InferOutput<typeof trust>;
+export type TrustedFolder = v.InferOutput<typeof trustedFolderSchema>;
 
-const test = v.object({ hash: recipeHash, result: recipeTestResult });
+const storedTestSchema = v.object({ hash: recipeHash, result: recipeTestResult });
 
 /** The content of `recipes.json`. Each list has its oldest entry first. */
 export interface ApprovalRecords {
   readonly approvals: readonly StoredApproval[];
   readonly trusted: readonly TrustedFolder[];
   /** The results of `quorate recipe test` that earlier releases stored here. */
-  readonly tests: readonly v.InferOutput<typeof test>[];
+  readonly tests: readonly v.InferOutput<typeof storedTestSchema>[];
 }
 
-const format = 1;
+/** The folder in which a copy is written before it is moved to its final place. */
+const stagingFolderName = 'next';
+const currentFormat = 1;
 /** How long to wait for the lock of another process, which may be writing a recipe of the maximum size. */
 const lockTimeoutMs = 60_000;
 
@@ -59,7 +61,7 @@ const lockTimeoutMs = 60_000;
  */
 export class ApprovalStore {
   readonly #file: StateFile;
-  #last: { readonly text: string | null; readonly records: ApprovalRecords } | undefined;
+  #cached: { readonly text: string | null; readonly records: ApprovalRecords } | undefined;
 
   constructor(private readonly folder: string) {
     this.#file = new StateFile(join(folder, 'recipes.json'));
@@ -68,8 +70,8 @@ export class ApprovalStore {
   /** Returns the current records, whichever process has written them. An entry that cannot be read approves nothing. */
   records(): ApprovalRecords {
     const text = tryReadTextSync(this.#file.path);
-    if (this.#last?.text !== text) this.#last = { text, records: readRecords(text).records };
-    return this.#last.records;
+    if (this.#cached?.text !== text) this.#cached = { text, records: readRecords(text).records };
+    return this.#cached.records;
   }
 
   /** Calls `onChange` after each change by any process. @returns a function that unsubscribes */
@@ -95,9 +97,9 @@ export class ApprovalStore {
   }
 
   /**
-   * Updates the records, and removes the copies that they no longer refer to. Even if the process is killed, no record
-   * is left without its copy.
-   * @param copy the files of a version, which are stored before the records change
+   * Updates the records, and removes the copies that they no longer refer to. A new copy is stored before the records
+   * change, so that no record lacks its copy even if the process is killed.
+   * @param copy the files of a version to store
    * @throws LabError 'input/invalid' if the state folder cannot be written, or the error of `change`
    */
   async change(
@@ -106,16 +108,19 @@ export class ApprovalStore {
   ): Promise<void> {
     const work = async () => {
       if (copy !== undefined && this.files(copy.hash) === null)
-        await writeFolder(join(this.folder, copy.hash), join(this.folder, 'next'), copy.files);
+        await writeFolder(join(this.folder, copy.hash), join(this.folder, stagingFolderName), copy.files);
       let referencedHashes: readonly string[] | null = null;
       await this.#file.change((text) => {
         const { records, state } = readRecords(text);
         if (state === 'newer') throw new Error('a newer version of Quorate has written recipes.json');
-        const next = change(records);
-        referencedHashes = next.approvals.map(({ hash }) => hash);
-        return { text: `${JSON.stringify({ format, ...next }, null, 2)}\n`, isDamaged: state === 'damaged' };
+        const updatedRecords = change(records);
+        referencedHashes = updatedRecords.approvals.map(({ hash }) => hash);
+        return {
+          text: `${JSON.stringify({ format: currentFormat, ...updatedRecords }, null, 2)}\n`,
+          isDamaged: state === 'damaged',
+        };
       });
-      await this.#removeOthers(referencedHashes ?? []);
+      await this.#removeCopiesExcept(referencedHashes ?? []);
     };
     const tooLong = () => new Error(`another process has been writing there for ${lockTimeoutMs / 1000} s`);
     await withProcessLock(this.folder, work, { limit: lockTimeoutMs, tooLong }).catch((cause: Error) => {
@@ -124,9 +129,9 @@ export class ApprovalStore {
     });
   }
 
-  async #removeOthers(hashes: readonly string[]): Promise<void> {
+  async #removeCopiesExcept(hashes: readonly string[]): Promise<void> {
     for (const name of await readdir(this.folder))
-      if (name === 'next' || (v.is(recipeHash, name) && !hashes.includes(name)))
+      if (name === stagingFolderName || (v.is(recipeHash, name) && !hashes.includes(name)))
         await rm(join(this.folder, name), { recursive: true, force: true });
   }
 }
@@ -142,15 +147,15 @@ function readRecords(text: string | null): {
   const none = { approvals: [], trusted: [], tests: [] };
   if (text === null) return { records: none, state: 'good' };
   const value = tryParseJson(text.replace(/^\ufeff/, ''));
-  if (v.is(v.object({ format: v.pipe(v.number(), v.gtValue(format)) }), value))
-    return { records: none, state: 'newer' };
+  const hasNewerFormat = v.is(v.object({ format: v.pipe(v.number(), v.gtValue(currentFormat)) }), value);
+  if (hasNewerFormat) return { records: none, state: 'newer' };
   const list = v.array(v.unknown());
   if (!v.is(v.object({ approvals: list, trusted: list, tests: list }), value))
     return { records: none, state: 'damaged' };
   const records = {
-    approvals: value.approvals.filter((one) => v.is(approval, one)),
-    trusted: value.trusted.filter((one) => v.is(trust, one)),
-    tests: value.tests.filter((one) => v.is(test, one)),
+    approvals: value.approvals.filter((one) => v.is(approvalSchema, one)),
+    trusted: value.trusted.filter((one) => v.is(trustedFolderSchema, one)),
+    tests: value.tests.filter((one) => v.is(storedTestSchema, one)),
   };
   const isIntact = (['approvals', 'trusted', 'tests'] as const).every(
     (key) => records[key].length === value[key].length,

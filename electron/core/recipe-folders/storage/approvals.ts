@@ -16,16 +16,16 @@ import type { RecipeFolderVersions } from './versions.ts';
 /** What the user's approvals allow a version of a recipe folder to do. */
 export interface RecipePermissions {
   /**
-   * The extent of the approval. `nodes` allows only creating nodes from an existing image, since the user has not seen
-   * the Dockerfile.
+   * The extent of the approval. `nodes` allows only creating nodes from an existing image. It applies if the user has
+   * seen only the recipe.yaml from a lab's labels, and not the Dockerfile.
    */
   readonly may: 'nothing' | 'nodes' | 'all';
-  /** The needs that weaken host isolation and that the user has explicitly allowed. */
-  readonly allowed: readonly string[];
   /**
-   * Whether the stored record does not name the version's current folder, because it is new in a trusted folder or was
-   * moved.
+   * The needs (privileges that the recipe requests for its nodes) that weaken host isolation and that the user has
+   * explicitly allowed.
    */
+  readonly allowed: readonly string[];
+  /** Whether the version must be stored again: it is new in a trusted folder, or its folder has moved. */
   readonly isUnrecorded?: boolean;
 }
 
@@ -50,9 +50,11 @@ export class RecipeApprovals {
         needs.every((need) => one.needs.includes(need)),
     );
     const allowed = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
-    const isMoved = (this.versions.findFolder(version) ?? approval?.folder) !== approval?.folder;
+    const currentFolder = this.versions.findFolder(version);
+    const isMoved = currentFolder !== undefined && currentFolder !== approval?.folder;
     if (approval !== undefined && approval.partial !== true) return { may: 'all', allowed, isUnrecorded: isMoved };
     if (trust !== undefined) return { may: 'all', allowed, isUnrecorded: true };
+    // A partial approval covers only recipe.yaml. Once all files are available, the user has to review them.
     return { may: approval === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
   }
 
@@ -132,8 +134,8 @@ export class RecipeApprovals {
   }
 
   /**
-   * Refuses to create these nodes unless their recipe version and its privileges are approved; see
-   * `RecipeFolders.refuseUnapproved`.
+   * Refuses to create these nodes unless their recipe version and its privileges are approved.
+   * @param carriers the lab's networks, whose labels hold the recipe's manifest and the lab's owner
    */
   async refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: RecipeNetworks): Promise<void> {
     const hash = request.recipeVersion ?? '';
@@ -148,21 +150,22 @@ export class RecipeApprovals {
     const version = this.versions.getLabVersion(request.recipe, hash, carriers);
     const { may, allowed, isUnrecorded } = this.getPermissions(version);
     if (may === 'nothing') throw unapprovedError(version);
+    // A virtual machine has its own kernel, so its privileges cannot affect the host.
     const isVirtual = (node: NodeSpec) => usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);
     const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
-    const missing = [...new Set(needs)].filter((need) => weakensHostIsolation(need) && !allowed.includes(need));
-    if (missing.length > 0)
+    const unallowedNeeds = [...new Set(needs)].filter((need) => weakensHostIsolation(need) && !allowed.includes(need));
+    if (unallowedNeeds.length > 0)
       throw new LabError(
         'input/unapproved',
-        `${version.file.name} needs ${formatList(missing)}, which weakens the isolation of its nodes from this machine.`,
+        `${version.file.name} needs ${formatList(unallowedNeeds)}, which weakens the isolation of its nodes from this machine.`,
         {
           field: 'recipe',
-          fix: `Deploy it on virtual machines (\`--on vm\`), or allow it: \`${missing.map((need) => `--allow ${need}`).join(' ')}\``,
+          fix: `Deploy it on virtual machines (\`--on vm\`), or allow it: \`${unallowedNeeds.map((need) => `--allow ${need}`).join(' ')}\``,
           recipeVersion: hash,
         },
       );
-    // Record it now. The build needs a copy, since the folder can change before it begins, and the lab needs the
-    // folder's path to report later changes.
+    // Record the approval now. The build needs a stored copy, since the folder can change before the build begins. The
+    // lab needs the folder's path to report later changes.
     if (isUnrecorded) await this.approve(version, {});
   }
 

@@ -12,8 +12,8 @@ import { getRecipeImageName } from './recipe-images.ts';
 import { buildRecipeManifest, computeVersionHash, type RecipeManifest } from './version.ts';
 
 /**
- * One valid version of a recipe folder: its hash, the manifest that labs store, the parsed file, and the `Recipe` made
- * from it.
+ * One valid version of a recipe folder: its hash, its manifest, the parsed file, and the `Recipe` made from that file.
+ * The manifest is what a lab stores in a label: the text of recipe.yaml, and the digests of the other files.
  */
 export interface CompiledVersion {
   readonly hash: string;
@@ -38,41 +38,43 @@ export type RecipeTextReader = (text: string) => Omit<RecipeFileResult, 'locateS
 
 /** Compiles the text of a recipe.yaml into a recipe whose deploy stores the manifest in the lab's labels. */
 export function compileRecipe(
-  carried: RecipeManifest,
+  manifest: RecipeManifest,
   readText: RecipeTextReader = readRecipeCached,
   fileName = 'recipe.yaml',
 ): CompileResult {
-  const read = readText(carried.text);
-  const [problems = [], warnings = []] = [read.problems, read.warnings].map((all) =>
-    all.map((one) => ({ ...one, file: fileName })),
-  );
-  if (read.recipe === null) return { version: null, problems, warnings };
-  const hash = computeVersionHash(carried);
-  const baseRecipe = toRecipe(read.recipe, { image: getRecipeImageName(read.recipe.name, carried.build) });
-  const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withLabel(step, carried));
+  const parsed = readText(manifest.text);
+  const problems = parsed.problems.map((problem) => ({ ...problem, file: fileName }));
+  const warnings = parsed.warnings.map((warning) => ({ ...warning, file: fileName }));
+  if (parsed.recipe === null) return { version: null, problems, warnings };
+  const hash = computeVersionHash(manifest);
+  const baseRecipe = toRecipe(parsed.recipe, { image: getRecipeImageName(parsed.recipe.name, manifest.build) });
+  const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withLabel(step, manifest));
   const recipe = { ...baseRecipe, version: hash, deploy };
-  return { version: { hash, carried, file: read.recipe, recipe }, problems, warnings };
+  return { version: { hash, carried: manifest, file: parsed.recipe, recipe }, problems, warnings };
 }
 
 /** Compiles a whole recipe folder, and reports all problems of its recipe.yaml, Dockerfile and other files. */
 export function compileFolder({ files, problems }: FolderFiles, readText?: RecipeTextReader): CompileResult {
   const [recipeFile, duplicate] = files.filter(({ path }) => isRecipeYamlPath(path));
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');
-  // A file that was rejected is missing here too, so report a missing file only if there are no other problems.
-  const missing = (file: string, fix?: string) =>
+  // A file that was rejected while the folder was read is absent from `files` too, so report a missing file only if
+  // there are no other problems.
+  const reportMissing = (file: string, fix?: string) =>
     problems.length > 0 ? [] : [createFileProblem(file, 'It is missing.', fix)];
-  const read = recipeFile === undefined ? null : compileRecipe(buildRecipeManifest(files), readText, recipeFile.path);
+  const compiled =
+    recipeFile === undefined ? null : compileRecipe(buildRecipeManifest(files), readText, recipeFile.path);
+  const dockerfileText = dockerfile === undefined ? null : (decodeUtf8Text(dockerfile.content) ?? '');
+  const hasUpgrade = compiled?.version?.file.upgrade != null;
+  const lacksVersionLine = hasUpgrade && dockerfileText !== null && !hasVersionLine(dockerfileText);
   const allProblems = [
-    ...(read?.problems ?? missing('recipe.yaml')),
+    ...(compiled?.problems ?? reportMissing('recipe.yaml')),
     ...(duplicate === undefined
       ? []
       : [createFileProblem(duplicate.path, `The folder also has ${recipeFile?.path}.`, 'Remove one.')]),
-    ...(dockerfile === undefined
-      ? missing('Dockerfile', 'The smallest has one line: `FROM quorate/node`.')
-      : checkDockerfile(decodeUtf8Text(dockerfile.content) ?? '')),
-    ...(read?.version?.file.upgrade != null &&
-    dockerfile !== undefined &&
-    !hasVersionLine(decodeUtf8Text(dockerfile.content) ?? '')
+    ...(dockerfileText === null
+      ? reportMissing('Dockerfile', 'The smallest has one line: `FROM quorate/node`.')
+      : checkDockerfile(dockerfileText)),
+    ...(lacksVersionLine
       ? [
           createFileProblem(
             'Dockerfile',
@@ -84,9 +86,9 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: Recip
     ...problems,
   ];
   return {
-    version: allProblems.length > 0 ? null : (read?.version ?? null),
+    version: allProblems.length > 0 ? null : (compiled?.version ?? null),
     problems: allProblems,
-    warnings: read?.warnings ?? [],
+    warnings: compiled?.warnings ?? [],
   };
 }
 
@@ -94,8 +96,8 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: Recip
  * Adds the manifest as a label to the networks that a step creates. Only networks store it: they are created first, and
  * stay while nodes come and go.
  */
-function withLabel(step: Step, carried: RecipeManifest): Step {
+function withLabel(step: Step, manifest: RecipeManifest): Step {
   if (step.kind !== 'networks') return step;
-  const manifestLabel = { [labelKeys.recipeFile]: JSON.stringify(carried) };
+  const manifestLabel = { [labelKeys.recipeFile]: JSON.stringify(manifest) };
   return { ...step, networks: step.networks.map((one) => ({ ...one, labels: { ...one.labels, ...manifestLabel } })) };
 }

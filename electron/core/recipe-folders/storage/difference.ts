@@ -7,8 +7,8 @@ const contextLines = 2;
 const maxLinePairs = 4_000_000;
 
 /**
- * Computes a line diff of two texts with context, in the form of `ReviewedFile.difference`, for the review of a changed
- * recipe.
+ * Computes a line diff of two texts, for the review of a changed recipe. Each line is prefixed with `-`, `+` or a
+ * space. Each run of shown lines begins with a header such as `@ line 12`, which counts the lines of the new text.
  */
 export function diffLines(before: string, after: string): readonly string[] {
   const marked = markLines(before.split('\n'), after.split('\n'));
@@ -17,7 +17,11 @@ export function diffLines(before: string, after: string): readonly string[] {
   const shown: string[] = [];
   let lineNumber = 1;
   for (const [index, line] of marked.entries()) {
-    if (isShown(index)) shown.push(...(index > 0 && isShown(index - 1) ? [] : [`@ line ${lineNumber}`]), line);
+    if (isShown(index)) {
+      const continuesRun = index > 0 && isShown(index - 1);
+      if (!continuesRun) shown.push(`@ line ${lineNumber}`);
+      shown.push(line);
+    }
     if (!line.startsWith('-')) lineNumber++;
   }
   return shown;
@@ -27,17 +31,21 @@ export function diffLines(before: string, after: string): readonly string[] {
  * Returns all lines of both texts, prefixed with `-` if removed, `+` if added, and a space if they are in the longest
  * common subsequence.
  */
-function markLines(old: readonly string[], next: readonly string[]): readonly string[] {
-  const shorter = Math.min(old.length, next.length);
+function markLines(oldLines: readonly string[], newLines: readonly string[]): readonly string[] {
+  const shorter = Math.min(oldLines.length, newLines.length);
+  // Count the identical lines at the start and at the end. Only the lines between them need to be aligned.
   let [head, tail] = [0, 0];
-  while (head < shorter && old[head] === next[head]) head++;
-  while (head + tail < shorter && old.at(-1 - tail) === next.at(-1 - tail)) tail++;
-  const [a, b] = [old.slice(head, old.length - tail), next.slice(head, next.length - tail)];
+  while (head < shorter && oldLines[head] === newLines[head]) head++;
+  while (head + tail < shorter && oldLines.at(-1 - tail) === newLines.at(-1 - tail)) tail++;
+  const [a, b] = [oldLines.slice(head, oldLines.length - tail), newLines.slice(head, newLines.length - tail)];
   const mark = (sign: string, lines: readonly string[]) => lines.map((line) => sign + line);
   const middle = a.length * b.length > maxLinePairs ? [...mark('-', a), ...mark('+', b)] : align(a, b);
-  return [...mark(' ', old.slice(0, head)), ...middle, ...mark(' ', old.slice(old.length - tail))];
+  return [...mark(' ', oldLines.slice(0, head)), ...middle, ...mark(' ', oldLines.slice(oldLines.length - tail))];
 }
 
+/**
+ * Marks the lines of the old text `a` and the new text `b`, with the usual table for the longest common subsequence.
+ */
 function align(a: readonly string[], b: readonly string[]): readonly string[] {
   const table = new Uint16Array((a.length + 1) * (b.length + 1));
   /** The length of the longest common subsequence of `a` from line `i` and `b` from line `j`. */
@@ -49,10 +57,16 @@ function align(a: readonly string[], b: readonly string[]): readonly string[] {
   const lines: string[] = [];
   for (let [i, j] = [0, 0]; i < a.length || j < b.length;) {
     if (i < a.length && a[i] === b[j]) {
-      lines.push(` ${a[i++]}`);
+      lines.push(` ${a[i]}`);
+      i++;
       j++;
-    } else if (j === b.length || (i < a.length && common(i + 1, j) >= common(i, j + 1))) lines.push(`-${a[i++]}`);
-    else lines.push(`+${b[j++]}`);
+    } else if (j === b.length || (i < a.length && common(i + 1, j) >= common(i, j + 1))) {
+      lines.push(`-${a[i]}`);
+      i++;
+    } else {
+      lines.push(`+${b[j]}`);
+      j++;
+    }
   }
   return lines;
 }

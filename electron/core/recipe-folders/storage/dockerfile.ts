@@ -6,6 +6,7 @@ import { createFileProblem } from './folder-files.ts';
 export const parentImage = 'node';
 
 const parentName = `quorate/${parentImage}`;
+/** Matches `FROM quorate/node`, optionally followed by `AS name`. It captures the text before the image's name. */
 const fromParent = new RegExp(`^([ \\t]*FROM[ \\t]+)${parentName}(?=[ \\t]+AS[ \\t]+[\\w.-]+[ \\t]*$|[ \\t]*$)`, 'gim');
 
 interface Instruction {
@@ -58,6 +59,7 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
   ];
   if (from === undefined || lines[from.line - 1]?.match(fromParent) === null)
     refusals.push([from?.line ?? 1, [`The image must be based on ${parentName}.`, `Write \`FROM ${parentName}\`.`]]);
+  // Root can be written as `root`, `0`, `root:root` or `0:0`.
   if (user !== undefined && !/^(root|0)(:(root|0))?$/.test(user.rest))
     refusals.push([user.line, ['A node has to start as root.', 'Give the service a `user` in recipe.yaml instead.']]);
   return refusals
@@ -71,7 +73,10 @@ function parseInstructions(lines: readonly string[]): readonly Instruction[] {
   let current: { text: string; line: number } | undefined;
   for (const [index, text] of lines.entries()) {
     if (/^\s*(#|$)/.test(text)) continue;
-    if (current === undefined) joined.push((current = { text: '', line: index + 1 }));
+    if (current === undefined) {
+      current = { text: '', line: index + 1 };
+      joined.push(current);
+    }
     const continues = /\\[ \t]*$/.test(text);
     current.text += continues ? text.trimEnd().slice(0, -1) : text;
     if (!continues) current = undefined;
@@ -83,6 +88,7 @@ function parseInstructions(lines: readonly string[]): readonly Instruction[] {
 }
 
 function refuseComment(line: string): Refusal | null {
+  // In Quorate's own Dockerfiles, a line `# with ../PATH` adds files from another folder to the build.
   if (/^# with \.\./.test(line)) return ['A recipe cannot use files outside its folder.', 'Copy them into it.'];
   if (/^\s*#\s*escape\s*=/i.test(line)) return ['Lines can only be continued with `\\`.', 'Remove this line.'];
   // Builders treat these characters as spaces or line ends, but the review would not show them as such.
@@ -97,6 +103,7 @@ function refuseAnywhere({ word, rest }: Instruction): Refusal | null {
   if (word === 'ONBUILD') return ['ONBUILD is not supported.', 'Write the instruction in the stage that needs it.'];
   if (word === 'RUN' && rest.startsWith('--'))
     return ['The classic builder has no options for RUN.', 'Remove the option, and COPY the files that it needs.'];
+  // Matches the start of a here-document, e.g. `<<EOF` or `3<<-"EOF"`.
   if (['RUN', 'COPY', 'ADD'].includes(word) && /(^|\s)\d*<<-?\s*["']?[a-z_]/i.test(rest))
     return ['The classic builder has no here-documents.', 'Put the text in a file of the folder, and COPY it.'];
   return null;
@@ -108,6 +115,8 @@ function refuseInLastStage({ word, rest }: Instruction): Refusal | null {
   if (word === 'CMD' || word === 'ENTRYPOINT')
     return [`${word} would replace the supervisor of the node.`, 'List the program under `services` in recipe.yaml.'];
   if (word !== 'LABEL') return null;
+  // Remove the values, so that `a="x y" "b"=z` becomes `a= "b"=`. The first three alternatives match escapes and quoted
+  // parts of a key, which are kept, so that an `=` inside them is not taken for the start of a value.
   const keys = rest.replaceAll(/\\.|"(?:\\.|[^"\\])*"|'[^']*'|=(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'\\])*/g, (part) =>
     part.startsWith('=') ? '=' : part,
   );

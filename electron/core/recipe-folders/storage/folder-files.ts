@@ -69,9 +69,9 @@ export function resolveRecipeFolder(path: string): string {
  */
 export function readRecipeFolder(folder: string): FolderFiles {
   const collector = new FileCollector();
-  const walk = (below: readonly string[]) => {
-    for (const entry of readdirSync(join(folder, ...below), { withFileTypes: true })) {
-      const parts = [...below, entry.name];
+  const walk = (parentParts: readonly string[]) => {
+    for (const entry of readdirSync(join(folder, ...parentParts), { withFileTypes: true })) {
+      const parts = [...parentParts, entry.name];
       if (isIgnoredRecipeFile(entry.name) || !collector.takes(parts)) continue;
       try {
         if (entry.isDirectory()) walk(parts);
@@ -98,10 +98,10 @@ export function fingerprintFolder(folder: string): string | null {
   const walk = (path: string) => {
     for (const entry of readdirSync(path, { withFileTypes: true })) {
       if (isIgnoredRecipeFile(entry.name) || stamps.length > folderLimits.files) continue;
-      const below = join(path, entry.name);
-      const stats = lstatSync(below, { bigint: true });
-      stamps.push(`${below} ${stats.size} ${stats.ctimeNs}`);
-      if (entry.isDirectory()) walk(below);
+      const entryPath = join(path, entry.name);
+      const stats = lstatSync(entryPath, { bigint: true });
+      stamps.push(`${entryPath} ${stats.size} ${stats.ctimeNs}`);
+      if (entry.isDirectory()) walk(entryPath);
     }
   };
   try {
@@ -138,20 +138,21 @@ export function decodeUtf8Text(content: Uint8Array): string | null {
  */
 function readWithin(folder: string, parts: readonly string[], maxBytes: number): Buffer | null {
   const real = realpathSync.native(join(folder, ...parts));
-  const within = relative(folder, real);
-  if (isAbsolute(within) || within.split(sep)[0] === '..') throw new Error('it is a link that leaves the folder');
-  if (within.split(sep).some(isIgnoredRecipeFile)) throw new Error('it is a link to a hidden file');
-  const refuseOthers = (stats: { isFile(): boolean; isDirectory(): boolean }) => {
+  const relativePath = relative(folder, real);
+  if (isAbsolute(relativePath) || relativePath.split(sep)[0] === '..')
+    throw new Error('it is a link that leaves the folder');
+  if (relativePath.split(sep).some(isIgnoredRecipeFile)) throw new Error('it is a link to a hidden file');
+  const requireRegularFile = (stats: { isFile(): boolean; isDirectory(): boolean }) => {
     if (stats.isDirectory()) throw new Error('it is a link to a folder');
     if (!stats.isFile()) throw new Error('it is a pipe, a socket or a device');
   };
-  refuseOthers(statSync(real));
+  requireRegularFile(statSync(real));
   // The file could be replaced after the checks, and opening a pipe would block forever, so open it non-blocking and
   // check again.
   const file = openSync(real, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     const stats = fstatSync(file);
-    refuseOthers(stats);
+    requireRegularFile(stats);
     if (stats.size > maxBytes) return null;
     const content = Buffer.alloc(stats.size);
     for (let filled = 0; filled < content.length;) {
@@ -177,7 +178,7 @@ class FileCollector {
   bytesLeft: number = folderLimits.bytes;
   readonly #files: TarFile[] = [];
   readonly #problems: FolderProblem[] = [];
-  #entries = 0;
+  #entryCount = 0;
   #isFull = false;
 
   refuse(path: string, message: string, fix?: string): void {
@@ -188,7 +189,8 @@ class FileCollector {
   takes(parts: readonly string[]): boolean {
     if (this.#isFull) return false;
     const path = parts.join('/');
-    if (++this.#entries > folderLimits.files) this.#refuseOverLimit(path, `${folderLimits.files} files and folders`);
+    this.#entryCount++;
+    if (this.#entryCount > folderLimits.files) this.#refuseOverLimit(path, `${folderLimits.files} files and folders`);
     else if (parts.length > maxDepth) this.refuse(path, `A recipe can have at most ${maxDepth} levels of folders.`);
     // Quorate's copy must have the same names on every system, so refuse the characters that Windows forbids.
     else if (/[\p{Cc}\p{Cf}\\:*?"<>|]/u.test(path))
@@ -197,6 +199,7 @@ class FileCollector {
     return false;
   }
 
+  /** @param bytes the file's content, or null if the file was too large to be read */
   add(path: string, bytes: Uint8Array | null): void {
     if (bytes === null || bytes.length > this.bytesLeft)
       return this.#refuseOverLimit(path, `${folderLimits.bytes / 2 ** 20} MiB`);
@@ -214,6 +217,7 @@ class FileCollector {
   all(): FolderFiles {
     const files = this.#files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
     const paths = files.map(({ path }) => path.toLowerCase());
+    // Ignoring case, a file clashes if another file has the same path, or the path of one of its parent folders.
     const clashes = files.filter((_, index) =>
       paths.some((other, at) => at !== index && `${paths[index]}/`.startsWith(`${other}/`)),
     );
@@ -229,8 +233,8 @@ class FileCollector {
 }
 
 /**
- * Normalises a text file: no byte order mark, and LF line endings, since a script does not run with others. Binary
- * files are unchanged.
+ * Normalises a text file by removing any byte order mark and converting CRLF to LF, since a script with CRLF does not
+ * run. Binary files are unchanged.
  */
 function normaliseText(path: string, bytes: Uint8Array): Uint8Array {
   if (isRecipeYamlPath(path) || path === 'Dockerfile') return Buffer.from(decodeText(bytes).text);

@@ -11,9 +11,9 @@ type CachedResult = Omit<RecipeFileResult, 'locateScriptLine'>;
 
 /**
  * Like `readRecipeFile`, but with a cache on disk. Every command needs the recipes of all labs, and parsing them would
- * take a new process longer than the rest of its start.
- * @param build identifies the build of Quorate, and invalidates the cache. Null when running from source, in which case
- *   nothing is cached
+ * more than double its start-up time.
+ * @param build identifies the build of Quorate; a new build invalidates the cache. Null when running from source, in
+ *   which case nothing is cached
  */
 export function readRecipeCached(text: string, build = getBuildId()): CachedResult {
   const file = build === null ? null : getCacheFilePath(`recipe-${text.length % cacheSlots}`);

@@ -25,6 +25,11 @@ export function findRecipeImageSource(
 ): BuildSource | undefined {
   const [, recipe, build, previous = ''] = /^own-([a-z0-9-]+)@([0-9a-f]{64})(@previous)?$/.exec(name) ?? [];
   if (recipe === undefined || build === undefined) return undefined;
+  const isPrevious = previous !== '';
+  const prepareDockerfile = (file: TarFile, parentTag: string): TarFile => {
+    const text = selectDockerfileVersion(Buffer.from(file.content).toString(), isPrevious);
+    return { ...file, content: Buffer.from(setParentImageTag(text, parentTag)) };
+  };
   return {
     parent: parentImage,
     // Use 32 hex digits: with 8, anybody could craft a recipe whose image is mistaken for that of another one.
@@ -34,19 +39,7 @@ export function findRecipeImageSource(
       packTar(
         getFiles(recipe, build)
           .filter(isBuildFile)
-          .map((file) =>
-            file.path === 'Dockerfile'
-              ? {
-                  ...file,
-                  content: Buffer.from(
-                    setParentImageTag(
-                      selectDockerfileVersion(Buffer.from(file.content).toString(), previous !== ''),
-                      parent,
-                    ),
-                  ),
-                }
-              : convertWindowsScript(file),
-          ),
+          .map((file) => (file.path === 'Dockerfile' ? prepareDockerfile(file, parent) : convertWindowsScript(file))),
       ),
   };
 }

@@ -1,8 +1,8 @@
 import type { StoredApproval, ApprovalRecords, TrustedFolder } from './approval-store.ts';
 
 /**
- * How many approved versions of one recipe are retained, apart from the added one. An author produces many while
- * working.
+ * How many approved versions of one recipe are retained. An author produces many while working. The version that the
+ * user has added to the catalogue (`added`) does not count, and is never dropped.
  */
 const maxVersionsPerRecipe = 20;
 
@@ -15,23 +15,25 @@ export function addApprovalRecord(
   approval: StoredApproval,
   trust?: TrustedFolder,
 ): ApprovalRecords {
-  const before = records.approvals.find(({ hash }) => hash === approval.hash);
-  const { partial, ...merged } = { ...before, ...approval };
-  const isPartial = approval.partial === true && (before === undefined || before.partial === true);
-  const next: StoredApproval = {
+  const earlierRecord = records.approvals.find(({ hash }) => hash === approval.hash);
+  const { partial, ...merged } = { ...earlierRecord, ...approval };
+  // A partial approval covers only recipe.yaml. It must not downgrade an earlier full approval.
+  const isPartial = approval.partial === true && (earlierRecord === undefined || earlierRecord.partial === true);
+  const newRecord: StoredApproval = {
     ...merged,
-    allowed: [...new Set([...(before?.allowed ?? []), ...approval.allowed])],
+    allowed: [...new Set([...(earlierRecord?.allowed ?? []), ...approval.allowed])],
     ...(isPartial ? { partial } : {}),
   };
+  // Only one version of a recipe can be the added one.
   const others = records.approvals
-    .filter((one) => one !== before)
+    .filter((one) => one !== earlierRecord)
     .map((one): StoredApproval => (approval.added && one.name === approval.name ? { ...one, added: undefined } : one));
-  const overLimit = others
-    .filter(({ name, added }) => name === approval.name && !added)
-    .slice(0, 1 - maxVersionsPerRecipe);
+  // The list has its oldest entry first, and the new approval takes one of the places.
+  const retainedCount = maxVersionsPerRecipe - 1;
+  const overLimit = others.filter(({ name, added }) => name === approval.name && !added).slice(0, -retainedCount);
   return {
     ...records,
-    approvals: [...others.filter((one) => !overLimit.includes(one)), next],
+    approvals: [...others.filter((one) => !overLimit.includes(one)), newRecord],
     trusted: trust ? [...records.trusted.filter(({ folder }) => folder !== trust.folder), trust] : records.trusted,
   };
 }

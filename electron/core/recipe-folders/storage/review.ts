@@ -35,6 +35,7 @@ export function buildRecipeReview(
   const earlierFiles = files === null || earlier === undefined ? null : getFiles(earlier);
   const replaces = otherApprovals.find(({ added }) => added)?.hash;
   const removedFiles = earlierFiles?.map(({ path }) => path).filter((path) => !files?.some((one) => one.path === path));
+  // Without an earlier version, no need is marked as new.
   const hadNeed = (need: string) => earlier?.file.needs.some((one) => one.need === need) !== false;
   return {
     ...versions.describe(version),
@@ -46,6 +47,7 @@ export function buildRecipeReview(
       files ?? [{ path: 'recipe.yaml', content: Buffer.from(carried.text), mode: 0o644 }],
       earlierFiles,
     ),
+    // Without the files, only the recipe.yaml from a lab's labels can be shown.
     ...(files === null ? { partial: true } : {}),
     privileges: explainNeeds(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))).map((one) => ({
       ...one,
@@ -60,8 +62,12 @@ export function buildRecipeReview(
 /**
  * Ranks a file for the review. Files that run come first, so that a long README cannot push them beyond the size limit.
  */
-const getRank = (file: TarFile) =>
-  [file.path === 'Dockerfile', isRecipeYamlPath(file.path), file.mode === 0o755, isBuildFile(file), true].indexOf(true);
+function getRank(file: TarFile): number {
+  if (file.path === 'Dockerfile') return 0;
+  if (isRecipeYamlPath(file.path)) return 1;
+  if (file.mode === 0o755) return 2;
+  return isBuildFile(file) ? 3 : 4;
+}
 
 function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | null): readonly ReviewedFile[] {
   let remainingBytes: number = maxShownBytes.all;
@@ -69,10 +75,9 @@ function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | nul
     .toSorted((a, b) => getRank(a) - getRank(b))
     .map((file): ReviewedFile => {
       const { path, content } = file;
-      const text =
-        getRank(file) < 2 || content.length <= Math.min(remainingBytes, maxShownBytes.file)
-          ? toDisplayText(content)
-          : null;
+      const isAlwaysShown = path === 'Dockerfile' || isRecipeYamlPath(path);
+      const fits = content.length <= Math.min(remainingBytes, maxShownBytes.file);
+      const text = isAlwaysShown || fits ? toDisplayText(content) : null;
       if (text !== null) remainingBytes -= content.length;
       const shown = { path, bytes: content.length, text };
       if (before === null) return shown;
@@ -91,7 +96,7 @@ function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | nul
  */
 function toDisplayText(content: Uint8Array): string | null {
   // Show a script even if it contains binary data, since a shell would run it all the same.
-  const isScript = content[0] === 0x23 && content[1] === 0x21;
+  const isScript = content[0] === 0x23 && content[1] === 0x21; // `#!`
   const text = isScript ? Buffer.from(content).toString() : decodeUtf8Text(content);
   const escape = (letter: string) => `\\u${(letter.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
   return text?.replaceAll(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escape) ?? null;

@@ -11,10 +11,10 @@ import { isBuildFile } from './version.ts';
  * versions run the current, fixed scripts instead of their own.
  */
 export const supersededVersionHashes: readonly string[] = [
-  // valkey and patroni of 19e4a0b2
+  // valkey and patroni as of commit 19e4a0b2
   'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
   'd194320ff274c0f51890b85e0c5aa0a56202c099e5d5be46196bc0b58bf42fb2',
-  // etcd, patroni and valkey of ea21df4a
+  // etcd, patroni and valkey as of commit ea21df4a
   '05beed44abbd662a244a443721d97b4aedd148a642a7789c9afc1b4919f20365',
   '287d488f5f0bb180a7ab03a42b72bb08afd2922154a52d95c8d4422487979315',
   '239f687cfdf5d1c74ae646848dcc02e55325c8f1dad11f443f1501b9afd93680',
@@ -51,7 +51,8 @@ export function adaptRecipeToOldImage(
 ): RecipeFile {
   const services = current.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
   const databases = current.databases.map((database) => {
-    const [before, latest] = [old.services, services].map((all) => all.find(({ name }) => name === database.service));
+    const before = old.services.find(({ name }) => name === database.service);
+    const latest = services.find(({ name }) => name === database.service);
     const update =
       before && latest && before.run !== latest.run ? [buildServiceUpdate(latest.name, before.run, latest.run)] : [];
     return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
@@ -77,6 +78,7 @@ function buildServiceUpdate(name: string, before: BashScript, latest: BashScript
 function findMentionedPrograms(script: BashScript, programs: HelperPrograms): HelperPrograms {
   const found = new Map<string, string>();
   const texts = [script];
+  // The loop also visits the programs that it appends to `texts`.
   for (const text of texts)
     for (const word of text.split(/[^\w.-]+/)) {
       const program = found.has(word) ? undefined : programs.get(word);
@@ -92,12 +94,16 @@ function findMentionedPrograms(script: BashScript, programs: HelperPrograms): He
  * scripts of several users to run at once.
  */
 function withPrograms(script: BashScript, programs: HelperPrograms): BashScript {
+  // One here-document for each program. The image's library folder is removed from quoted paths, so that Perl finds the
+  // unpacked libraries through `PERL5LIB`.
   const writes = [...findMentionedPrograms(script, programs)].map(
     ([name, text]) =>
       `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${perlLibraryFolder}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
   );
   if (writes.length === 0) return script;
   const hash = createHash('sha256').update(writes.join()).digest('hex').slice(0, 12);
+  // Unpack into a temporary folder, and rename that. If another run wins the race, use its folder (`-O`: owned by this
+  // user).
   return [
     `programs=\${TMPDIR:-/tmp}/quorate-programs-$UID-${hash}`,
     'if [ ! -O "$programs" ]; then new=$(mktemp -d); trap \'rm -rf "$new"\' EXIT',

@@ -99,30 +99,31 @@ export class RecipeFolderVersions {
     const known = this.#known.get(hash);
     if (known !== undefined) return known;
     const approval = this.approvalStore.records().approvals.find((one) => one.hash === hash);
-    const carried = approval === undefined ? null : this.approvalStore.readManifest(approval);
-    if (approval === undefined || carried === null) return undefined;
-    return this.#remember(compileRecipe(carried, this.#chooseReader(approval.name, carried))).version ?? undefined;
+    const manifest = approval === undefined ? null : this.approvalStore.readManifest(approval);
+    if (approval === undefined || manifest === null) return undefined;
+    return this.#remember(compileRecipe(manifest, this.#chooseReader(approval.name, manifest))).version ?? undefined;
   }
 
   /**
    * Returns the version that a lab was deployed with, from its labels or from another source with the same hash.
+   * @param networks the lab's networks, whose labels hold the manifest: recipe.yaml and the digests of the other files
    * @throws LabError 'source/unreadable'
    */
-  getLabVersion(name: string, hash: string, carriers: RecipeNetworks): CompiledVersion {
+  getLabVersion(name: string, hash: string, networks: RecipeNetworks): CompiledVersion {
     const refuse = (why: string, fix: string) =>
       new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${why}`, {
         fix: `${fix} Terminals, faults and destroy still work.`,
       });
     let version = this.#known.get(hash);
     if (version === undefined) {
-      const carried = carriers
+      const manifest = networks
         .map(({ labels }) => parseRecipeManifest(labels[labelKeys.recipeFile], hash))
         .find(Boolean);
-      const read = carried ? this.#remember(compileRecipe(carried, this.#chooseReader(name, carried))) : null;
-      const [problem] = read?.problems ?? [];
+      const compiled = manifest ? this.#remember(compileRecipe(manifest, this.#chooseReader(name, manifest))) : null;
+      const [problem] = compiled?.problems ?? [];
       if (problem !== undefined)
         throw refuse(formatProblem(problem), 'Another version of Quorate may have deployed it.');
-      version = read?.version ?? this.findByHash(hash) ?? this.shipped(name);
+      version = compiled?.version ?? this.findByHash(hash) ?? this.shipped(name);
     }
     if (version?.hash === hash && version.file.name === name) return version;
     throw refuse(
@@ -138,9 +139,9 @@ export class RecipeFolderVersions {
    */
   loadFolder(path: string): CompileResult {
     const folder = resolveRecipeFolder(path);
-    const read = this.#compileWithAllChecks(readRecipeFolder(folder));
-    if (read.version !== null) this.#folders.set(read.version.hash, folder);
-    return read;
+    const compiled = this.#compileWithAllChecks(readRecipeFolder(folder));
+    if (compiled.version !== null) this.#folders.set(compiled.version.hash, folder);
+    return compiled;
   }
 
   /**
@@ -159,13 +160,14 @@ export class RecipeFolderVersions {
   }
 
   loadUpload(files: Parameters<typeof readUpload>[0]): CompileResult {
-    const found = readUpload(files);
-    const read = this.#compileWithAllChecks(found);
-    if (read.version === null) return read;
-    this.#uploads.delete(read.version.hash);
-    this.#uploads.set(read.version.hash, found.files);
+    const upload = readUpload(files);
+    const compiled = this.#compileWithAllChecks(upload);
+    if (compiled.version === null) return compiled;
+    // Delete first, so that a repeated upload moves to the end of the map, where the newest are.
+    this.#uploads.delete(compiled.version.hash);
+    this.#uploads.set(compiled.version.hash, upload.files);
     for (const old of [...this.#uploads.keys()].slice(0, -maxPendingUploads)) this.#uploads.delete(old);
-    return read;
+    return compiled;
   }
 
   /** Returns the folder in which this process has seen a version, if any. */
@@ -212,7 +214,8 @@ export class RecipeFolderVersions {
     if (this.isShipped(version)) return { hash, origin: 'shipped', ...tested };
     const folder = this.findFolder(version) ?? approval?.folder;
     const hasFiles = this.wasRead(version) || (approval !== undefined && approval.partial !== true);
-    const origin = approval?.added ? 'added' : hasFiles ? 'folder' : 'lab';
+    const originIfNotAdded = hasFiles ? 'folder' : 'lab';
+    const origin = approval?.added ? 'added' : originIfNotAdded;
     return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
   }
 
@@ -220,9 +223,9 @@ export class RecipeFolderVersions {
    * Chooses how to read a version's recipe.yaml. A lab of a superseded version (see `superseded-versions.ts`) gets the
    * current scripts.
    */
-  #chooseReader(name: string, carried: RecipeManifest): RecipeTextReader {
+  #chooseReader(name: string, manifest: RecipeManifest): RecipeTextReader {
     const { resources } = this;
-    const current = supersededVersionHashes.includes(computeVersionHash(carried)) ? this.shipped(name) : undefined;
+    const current = supersededVersionHashes.includes(computeVersionHash(manifest)) ? this.shipped(name) : undefined;
     if (current === undefined || resources === null) return readRecipeCached;
     return (text) => {
       const old = readRecipeCached(text);
@@ -235,11 +238,11 @@ export class RecipeFolderVersions {
     return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reserved: this.reserved })));
   }
 
-  #remember(read: CompileResult): CompileResult {
-    if (read.version === null) return read;
-    const version = this.#known.get(read.version.hash) ?? read.version;
+  #remember(compiled: CompileResult): CompileResult {
+    if (compiled.version === null) return compiled;
+    const version = this.#known.get(compiled.version.hash) ?? compiled.version;
     this.#known.set(version.hash, version);
-    return { ...read, version };
+    return { ...compiled, version };
   }
 }
 

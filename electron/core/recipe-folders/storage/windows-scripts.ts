@@ -10,14 +10,20 @@ import { decodeUtf8Text } from './folder-files.ts';
 export function convertWindowsScript(file: TarFile): TarFile {
   const { path, content } = file;
   const start = Buffer.from(content.subarray(0, 512)).toString('latin1');
+  // UTF-16 begins with a byte order mark, or with a `#` beside a zero byte.
   const isUtf16 = /^(?:\xff\xfe|\xfe\xff|#\0|\0#)/.test(start);
-  const isProgram = (isUtf16 ? start.replace(/^\xff\xfe|^\xfe\xff/, '').replaceAll('\0', '') : start).startsWith('#!');
-  if ((!isProgram && !/\.(?:ba)?sh$/.test(path)) || decodeUtf8Text(content) !== null) return file;
-  if (!isUtf16 && (content.includes(0) || !/^[^\n]*\r\n/.test(start))) return file;
+  const asciiStart = isUtf16 ? start.replace(/^\xff\xfe|^\xfe\xff/, '').replaceAll('\0', '') : start;
+  const isProgram = asciiStart.startsWith('#!');
+  const isScript = isProgram || /\.(?:ba)?sh$/.test(path);
+  if (!isScript || decodeUtf8Text(content) !== null) return file;
+  const isTextWithCrlf = !content.includes(0) && /^[^\n]*\r\n/.test(start);
+  if (!isUtf16 && !isTextWithCrlf) return file;
   // Keep the encoding of a script that declares it in its first two lines, as Python scripts can (PEP 263).
-  const text = /^(?:.*\r\n)?#.*coding[:=]/.test(start) ? null : toUtf8(content);
-  if (text === null && isUtf16) return file;
-  const converted = text ?? Buffer.from(Buffer.from(content).toString('latin1').replaceAll('\r\n', '\n'), 'latin1');
+  const utf8Content = /^(?:.*\r\n)?#.*coding[:=]/.test(start) ? null : toUtf8(content);
+  if (utf8Content === null && isUtf16) return file;
+  // If the encoding stays, convert only the line endings. Latin-1 preserves every other byte.
+  const converted =
+    utf8Content ?? Buffer.from(Buffer.from(content).toString('latin1').replaceAll('\r\n', '\n'), 'latin1');
   return { path, content: converted, mode: isProgram ? 0o755 : file.mode };
 }
 

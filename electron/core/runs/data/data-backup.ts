@@ -62,6 +62,8 @@ export async function removeDataBackups(stateFolder: string, lab: string, except
   });
   for (const name of names) {
     const path = join(folder, name);
-    if (/^(.+)-\d+\.db(?:\.next)?$/.exec(name)?.[1] === lab && path !== except) await rm(path, { force: true });
+    // Matches `LAB-MILLISECONDS.db`, and the same with `.next`, which an interrupted write leaves behind.
+    const labOfBackup = /^(.+)-\d+\.db(?:\.next)?$/.exec(name)?.[1];
+    if (labOfBackup === lab && path !== except) await rm(path, { force: true });
   }
 }

@@ -21,6 +21,7 @@ export async function readDisks(
   operator: Pick<Operator, 'run'>,
   nodes: readonly string[],
 ): Promise<readonly SharedDisk[]> {
+  // Prints the number of free blocks, the block size, and an id of the disk: `TOTAL_BLOCKS-BOOT_ID`.
   const script = 'stat --file-system --format "%a %S %b-$(cat /proc/sys/kernel/random/boot_id)" /var/tmp';
   const lines = await Promise.all(nodes.map((node) => operator.run(on(node, 'sh', '-c', script))));
   const disks = new Map<string, SharedDisk>();

@@ -21,30 +21,32 @@ const maxRollbackAttempts = 3;
  * rolled back to its earlier contents.
  * @param database the id of the database
  * @param before the view of the lab before the load
- * @param earlier the backup of the earlier contents. It is retained after a successful load, after a failed rollback,
+ * @param backup the backup of the earlier contents. It is retained after a successful load, after a failed rollback,
  *   and if this process is killed
  */
-export function loadOrRollBack(load: DataLoad, database: string, before: LabView, earlier: DataBackup): ConductedRun {
+export function loadOrRollBack(load: DataLoad, database: string, before: LabView, backup: DataBackup): ConductedRun {
   let isRestored = true;
   return {
     isRestored: () => isRestored,
-    recoveryAdvice: `Repair the lab, then load its earlier data from \`${earlier.path}\`.`,
+    recoveryAdvice: `Repair the lab, then load its earlier data from \`${backup.path}\`.`,
     conduct: async (conductor) => {
       try {
+        // A cancellation stops the steps of `run`, but those of `finish` always run to their end.
         await conductor.run(load.prepare);
         await conductor.finish(load.replace);
         await conductor.run([...load.confirm, settleStep(before, database)]);
       } catch (cause) {
-        if (!earlier.isWritten) throw cause;
+        // The data is not replaced before the backup is written, so there is nothing to roll back.
+        if (!backup.isWritten) throw cause;
         await rollBack(conductor, load, database).catch((error: unknown) => {
           isRestored = false;
           const message = `${toWireError(cause).message} The earlier data could not be restored: ${toWireError(error).message}`;
           throw new LabError('command/failed', message, { cause });
         });
-        await earlier.remove();
+        await backup.remove();
         throw cause;
       }
-      await earlier.removeOlder();
+      await backup.removeOlder();
     },
   };
 }
@@ -54,8 +56,10 @@ export function loadOrRollBack(load: DataLoad, database: string, before: LabView
  * first finds the node that currently accepts writes.
  */
 async function rollBack(conductor: StepConductor, load: DataLoad, database: string, attempt = 1): Promise<void> {
+  // Whether there is anything to roll back does not depend on the node.
   if (load.rollBack('').length === 0) return;
   const startedAt = Date.now();
+  // The wait below sets `writer`. It ends once that node has responded to a poll made after this attempt began.
   let writer = '';
   const unmet = (view: LabView) => {
     const databaseView = view.databases.find(({ id }) => id === database);
