@@ -55,15 +55,20 @@
   /** The heading that the manual opens at, or `''`. */
   let anchor = $state('');
   let options = $state.raw<OptionsDialogContent | null>(null);
+  /** The lab whose script dialog is open, or null. */
   let scriptLab = $state<string | null>(null);
   let documents = $state.raw<{ readonly lab: string; readonly recipe: RecipeCard; readonly file?: string } | null>(
     null,
   );
+  /** The lab of the run that the run page shows. The route has only the id of the run. */
   let runLab = $state<string | null>(null);
   let home = $state<ReturnType<typeof Home> | null>(null);
 
   const route = $derived(shell.router.route);
-  const lab = $derived(route.page === 'lab' ? route.lab : route.page === 'run' ? runLab : null);
+  const lab = $derived.by(() => {
+    if (route.page === 'lab') return route.lab;
+    return route.page === 'run' ? runLab : null;
+  });
   const summary = $derived(lab === null ? undefined : shell.stores.lab(lab));
   const chip = $derived(
     summary === undefined ? null : words.top.chip(summary.recipeTitle, summary.nodes.length, summary.place),
@@ -90,6 +95,7 @@
     ),
   );
 
+  // Runs a palette action that was requested by its id, as soon as a page offers that action.
   $effect(() => {
     const action = shell.actions.requested;
     if (action === undefined) return;
@@ -160,12 +166,16 @@
     documents = { lab: labName, recipe, ...(file === undefined ? {} : { file }) };
   }
 
+  /**
+   * Handles the global shortcuts. Only the palette's works in a terminal. The last branch is the shortcut for the list
+   * of keys.
+   */
   function onkeydown(event: KeyboardEvent): void {
-    const key = findShortcut('page', event);
-    if (key === 'palette') isPaletteOpen = true;
-    else if (key === null || event.defaultPrevented || isInsideTerminal(event.target)) return;
-    else if (key === 'region') focusNextRegion(document, event.shiftKey);
-    else if (key === 'manual') manualPage ??= firstManualPage;
+    const shortcut = findShortcut('page', event);
+    if (shortcut === 'palette') isPaletteOpen = true;
+    else if (shortcut === null || event.defaultPrevented || isInsideTerminal(event.target)) return;
+    else if (shortcut === 'region') focusNextRegion(document, event.shiftKey);
+    else if (shortcut === 'manual') manualPage ??= firstManualPage;
     else if (handlesPlainKeys(event.target)) return;
     else isKeyListOpen = true;
     event.preventDefault();

@@ -10,8 +10,11 @@
 
   const text = words.challenge;
   const marks = { met: 'ok', unmet: 'danger', unknown: 'warn', unchecked: 'todo' } as const;
-  const getGoalState = ({ isMet }: ChallengeGoalView) =>
-    checkedAt === null ? 'unchecked' : isMet === null ? 'unknown' : isMet ? 'met' : 'unmet';
+  function getGoalState({ isMet }: ChallengeGoalView): keyof typeof marks {
+    if (checkedAt === null) return 'unchecked';
+    if (isMet === null) return 'unknown';
+    return isMet ? 'met' : 'unmet';
+  }
 </script>
 
 <Part title={text.goals} note={checkedAt === null ? '' : text.checkedAt(formatTimeOfDay(checkedAt))}>

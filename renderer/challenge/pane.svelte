@@ -38,9 +38,10 @@
   };
   let body = $state<HTMLElement | null>(null);
   const isBusy = $derived(challenge.busy !== null);
-  const progressText = $derived(
-    view.state === 'starting' ? text.staging : challenge.busy === 'challenge.check' ? text.checking : null,
-  );
+  const progressText = $derived.by(() => {
+    if (view.state === 'starting') return text.staging;
+    return challenge.busy === 'challenge.check' ? text.checking : null;
+  });
   /** The hints to show. The repair hint is omitted once the debriefing (`view.ending`) shows the repair. */
   const hints = $derived(
     view.state === 'solved' ? [] : view.hints.filter(({ kind }) => view.ending === null || kind !== 'repair'),

@@ -17,13 +17,14 @@
   const offers = trackLatestResponse(() => shell.client.call('challenge.list', {}));
   let level = $state<ChallengeLevel>('easy');
   let seed = $state('');
-  let starting = $state<string | null>(null);
+  let startingRecipe = $state<string | null>(null);
   let error = $state.raw<WireError | null>(null);
+  /** The error to show below the form. An error about the seed appears at the seed's field instead. */
   const failure = $derived(error?.field === 'seed' ? null : (error ?? offers.error));
   const onClose = () => (shell.asksForChallenge = false);
 
   async function start(recipe: string): Promise<void> {
-    [starting, error] = [recipe, null];
+    [startingRecipe, error] = [recipe, null];
     try {
       const seedOption = seed.trim() === '' ? {} : { seed: parseOptionAmount('seed', seed.trim(), seedLimits) };
       const { lab, runId } = await shell.callApproved('challenge.start', { recipe, level, ...seedOption });
@@ -33,7 +34,7 @@
     } catch (thrown) {
       if (toWireError(thrown).code !== 'cancelled') error = toWireError(thrown);
     } finally {
-      starting = null;
+      startingRecipe = null;
     }
   }
 </script>
@@ -74,7 +75,7 @@
           small
           aria-label={text.startIn(title)}
           disabled={counts[level] === 0 || !shell.canDeploy}
-          busy={starting === recipe}
+          busy={startingRecipe === recipe}
           onclick={() => void start(recipe)}
         >
           {text.start}

@@ -34,7 +34,8 @@ export class PendingLoad {
   /** Starts checking the files, and cancels any earlier check. */
   check(sources: readonly DataSource[], add: boolean): void {
     this.cancel();
-    const { signal } = (this.#checkAborter = new AbortController());
+    this.#checkAborter = new AbortController();
+    const { signal } = this.#checkAborter;
     [this.sources, this.add, this.progress, this.preview, this.error] = [sources, add, '', null, null];
     this.#previousCheck = this.#previousCheck.then(() => (signal.aborted ? undefined : this.#run(signal)));
   }
@@ -63,12 +64,14 @@ export class PendingLoad {
       await withCheckedFiles(context, { lab, add, sources }, async (preview, id) => {
         if (signal.aborted) return;
         this.preview = preview;
-        if (!(await new Promise<boolean>((decide) => (this.#resolveConfirmation = decide)))) return;
+        const isConfirmed = await new Promise<boolean>((resolve) => (this.#resolveConfirmation = resolve));
+        if (!isConfirmed) return;
         const { runId } = await shell.client.call('data.load', { id, ignoreErrors: this.losses.length > 0 });
         shell.followRun(lab, runId, 'load-data');
         this.onStarted();
       });
     } catch (thrown) {
+      // After an abort the dialog cannot show the error, so a load that failed to start is reported by the shell.
       if (!signal.aborted) [this.preview, this.error] = [null, toWireError(thrown)];
       else if (this.isStarting) shell.showError(toWireError(thrown));
       this.isStarting = false;

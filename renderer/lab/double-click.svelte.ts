@@ -26,6 +26,7 @@ export class DoubleClick {
 
   /** The click handler, to be attached to the whole lab screen in the capture phase. */
   readonly onclick = (event: MouseEvent): void => {
+    // `event.detail` counts the clicks: 1 for the first click, 2 for the second.
     if (event.detail === 2 && this.#node !== null) return event.stopPropagation();
     const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
     this.#node = event.detail === 1 && !this.lab.hasSelection ? (card?.dataset['node'] ?? null) : null;

@@ -10,7 +10,10 @@ export interface LabKeyCallbacks {
   addNode(): void;
 }
 
-/** The keyboard shortcuts of the lab's screen. */
+/**
+ * The keyboard shortcuts of the lab's screen, of its dock (the tabbed panel at the bottom) and of the terminals in the
+ * dock.
+ */
 export class LabKeys {
   constructor(
     private readonly lab: LabState,
@@ -70,9 +73,10 @@ export class LabKeys {
         lab.toggleLayer('logical');
         return true;
       case 'event': {
-        const to = findAdjacentEventTime(lab.events, lab.past.cursor, event.key === '[' ? -1 : 1);
-        if (to === null) lab.past.returnToLive();
-        else lab.past.seek(to, true);
+        // Steps through the flight recorder's events. Without an event to go to, returns to the live view.
+        const eventTime = findAdjacentEventTime(lab.events, lab.past.cursor, event.key === '[' ? -1 : 1);
+        if (eventTime === null) lab.past.returnToLive();
+        else lab.past.seek(eventTime, true);
         return true;
       }
       case 'back':
@@ -88,7 +92,7 @@ export class LabKeys {
   /** Runs the dock shortcut for this key, and returns whether it was handled. */
   #handleDockKey(event: KeyboardEvent): boolean {
     const { lab, dock } = this;
-    let focused = this.#findFocusedSession()?.key ?? dock.tabs.left;
+    let tabToFocus = this.#findFocusedSession()?.key ?? dock.tabs.left;
     switch (findShortcut('dock', event)) {
       case 'toggle':
         lab.resize({ dockShown: !lab.sizes.dockShown });
@@ -100,13 +104,13 @@ export class LabKeys {
         const id = dock.showNth(Number(event.code.slice('Digit'.length)));
         if (id === null) return false;
         lab.resize({ dockShown: true });
-        focused = id;
+        tabToFocus = id;
         break;
       }
       case null:
         return false;
     }
-    if (lab.sizes.dockShown) void tick().then(() => dock.sessions.get(focused)?.focus());
+    if (lab.sizes.dockShown) void tick().then(() => dock.sessions.get(tabToFocus)?.focus());
     event.preventDefault();
     event.stopPropagation();
     return true;

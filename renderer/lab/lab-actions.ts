@@ -19,13 +19,13 @@ export function buildLabPaletteActions(
   lab: LabState,
   dock: DockState,
   tasks: NodeTasks,
-  actions: ActionTasks,
+  recipeActions: ActionTasks,
   open: { openShell(node: string): void; openLogs(node: string): void; openUpload(node: string): void },
 ): readonly PaletteAction[] {
   const view = lab.live;
   if (view === null) return [];
-  const running = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
-  const nodes = view.nodes.flatMap((node): readonly PaletteAction[] => {
+  const runningNodes = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
+  const nodeActions = view.nodes.flatMap((node): readonly PaletteAction[] => {
     const name = node.name;
     const leadershipNote = describeLeadership(view, name);
     const ledDatabases = listDatabaseLeaders(view).filter((one) => one.node === name);
@@ -63,13 +63,13 @@ export function buildLabPaletteActions(
       })),
     ];
   });
-  const databases = view.databases.map((database): PaletteAction => ({
+  const databaseActions = view.databases.map((database): PaletteAction => ({
     id: `database:${database.id}`,
     title: (database.traits.leaderless ? words.show : words.leaderByNode)(database.short),
     group: words.groups.databases,
     run: () => lab.selectDatabase(database.id),
   }));
-  const screen: readonly PaletteAction[] = [
+  const screenActions: readonly PaletteAction[] = [
     ...(lab.canvas === 'cluster' ? listCanvasLayers(view, lab.recipe) : []).map(([layer, title]): PaletteAction => ({
       id: `layer:${layer}`,
       title: (lab.layers[layer] ? words.hide : words.show)(words.layer(title)),
@@ -114,13 +114,13 @@ export function buildLabPaletteActions(
       id: 'dock:split',
       title: dock.tabs.right === null ? words.split : words.join,
       group: words.groups.dock,
-      run: () => dock.split(running),
+      run: () => dock.split(runningNodes),
     },
     {
       id: 'dock:all',
       title: dock.broadcast ? words.typeOne : words.typeAll,
       group: words.groups.dock,
-      run: () => dock.toggleBroadcast(running),
+      run: () => dock.toggleBroadcast(runningNodes),
     },
     ...dock.options.offered.map((option): PaletteAction => ({
       id: `dock:${option}`,
@@ -141,5 +141,5 @@ export function buildLabPaletteActions(
           },
         ]
       : [];
-  return [...nodes, ...databases, ...actions.actions(), ...addNodeActions, ...screen];
+  return [...nodeActions, ...databaseActions, ...recipeActions.actions(), ...addNodeActions, ...screenActions];
 }

@@ -31,6 +31,7 @@
   const isNarrow = $derived(width <= 1200);
 
   const maxColumnWidth = $derived(Math.max(340, width - 480));
+  // `lab.sizes` holds the sizes that the user has dragged: `steps` for the pane, and `side` for the cards.
   const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), maxColumnWidth));
   const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
   let rowsHeight = $state(0);

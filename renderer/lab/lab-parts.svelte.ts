@@ -84,6 +84,7 @@ export class LabScreenServices {
     this.incident = new IncidentState(
       lab,
       this.repairs,
+      // Whether something else needs the screen: the side panel, a full-height dock or a run.
       () => this.hasPanel || !this.dock.isLow || shell.findRun(lab.name) !== null,
     );
     this.links = new LinkTasks(shell, lab);
@@ -106,8 +107,11 @@ export class LabScreenServices {
     this.recording = new RecordingState(shell, lab.name);
     this.challenge = new ChallengeState(shell, lab.name, () => {
       const node = lab.live?.nodes.find(({ state }) => state === 'running');
-      if (node !== undefined) untrack(() => this.dock.tabs.shells.length > 0 || this.showShell(node.name));
-      return node !== undefined;
+      if (node === undefined) return false;
+      untrack(() => {
+        if (this.dock.tabs.shells.length === 0) this.showShell(node.name);
+      });
+      return true;
     });
     this.keys = new LabKeys(lab, this.dock, {
       openBreak: this.breaks.open,

@@ -22,6 +22,7 @@ const noFaults: LinkOverview = { all: [], sides: null, others: [] };
 
 /** The layout of the lab screen. Sizes are in CSS pixels, and null means the default size. */
 interface LayoutSizes {
+  /** The width of the column at the right, which holds the side panel. */
   readonly side: number | null;
   /** The width of the walkthrough or challenge pane. */
   readonly steps: number | null;
@@ -43,28 +44,33 @@ export class LabState {
   #nodeLines = $state.raw<NodeCommandTemplates | null>(null);
   /** The engine's CLI for which `#nodeLines` was requested, or null if it must be requested again. */
   #nodeLinesRequest: Pick<LabView, 'cli'> | null = null;
-  #cards: ReadonlyMap<string, NodeCardModel> = noCards;
+  /**
+   * The cards (what the canvas draws for each node) that were last built. Unchanged cards are reused, so they do not
+   * render again.
+   */
+  #lastCards: ReadonlyMap<string, NodeCardModel> = noCards;
   readonly #shownCards = $derived.by(() => {
-    this.#cards = this.view === null ? noCards : buildNodeCards(this.view, this.#cards);
-    return this.#cards;
+    this.#lastCards = this.view === null ? noCards : buildNodeCards(this.view, this.#lastCards);
+    return this.#lastCards;
   });
   readonly #links = $derived.by(() => (this.view === null ? [] : listReplicationLinks(this.view)));
-  #faults = noFaults;
+  #lastFaults = noFaults;
   readonly #shownFaults = $derived.by(() => {
-    this.#faults = this.view === null ? noFaults : shareUnchangedParts(this.#faults, buildLinkOverview(this.view));
-    return this.#faults;
+    this.#lastFaults =
+      this.view === null ? noFaults : shareUnchangedParts(this.#lastFaults, buildLinkOverview(this.view));
+    return this.#lastFaults;
   });
   #end = $state.raw<{ readonly error: WireError | null } | null>(null);
-  #nodes = $state.raw<readonly string[]>([]);
-  #database = $state.raw<string | null>(null);
-  #link = $state.raw<string | null>(null);
-  #object = $state.raw<string | null>(null);
-  #entity = $state.raw<string | null>(null);
-  #isWhole = $state(false);
+  #selectedNodes = $state.raw<readonly string[]>([]);
+  #selectedDatabase = $state.raw<string | null>(null);
+  #selectedLink = $state.raw<string | null>(null);
+  #selectedObject = $state.raw<string | null>(null);
+  #selectedEntity = $state.raw<string | null>(null);
+  #isLabSelected = $state(false);
   #canvas = $state.raw<CanvasView>('cluster');
   /** The canvas layers that the user has turned on or off, overriding the defaults. */
-  #layers = $state.raw<Partial<Record<CanvasLayer, boolean>>>({});
-  readonly #shownLayers = $derived.by(() => ({ ...getDefaultLayers(this.#live), ...this.#layers }));
+  #layerOverrides = $state.raw<Partial<Record<CanvasLayer, boolean>>>({});
+  readonly #shownLayers = $derived.by(() => ({ ...getDefaultLayers(this.#live), ...this.#layerOverrides }));
   #sizes = $state.raw<LayoutSizes>({
     side: null,
     steps: null,
@@ -83,7 +89,7 @@ export class LabState {
     private readonly findRecipe: (kind: string) => RecipeCard | undefined,
   ) {
     this.past = new PastViewState(client, name);
-    this.#layers = readStored(storage, name, 'layers', layersSchema) ?? this.#layers;
+    this.#layerOverrides = readStored(storage, name, 'layers', layersSchema) ?? this.#layerOverrides;
     this.#sizes = readStored(storage, name, 'sizes', sizesSchema) ?? this.#sizes;
   }
 
@@ -110,8 +116,8 @@ export class LabState {
     this.#live = view;
     this.#followRecipe(view);
     if (this.#nodeLinesRequest === null || this.#nodeLinesRequest.cli !== view.cli) void this.#fetchNodeLines(view);
-    const remainingNodes = this.#nodes.filter((name) => view.nodes.some((node) => node.name === name));
-    if (remainingNodes.length !== this.#nodes.length) this.#nodes = remainingNodes;
+    const remainingNodes = this.#selectedNodes.filter((name) => view.nodes.some((node) => node.name === name));
+    if (remainingNodes.length !== this.#selectedNodes.length) this.#selectedNodes = remainingNodes;
   }
 
   /**
@@ -214,59 +220,64 @@ export class LabState {
 
   /** The names of the selected nodes, in the order in which they were selected. */
   get nodes(): readonly string[] {
-    return this.#nodes;
+    return this.#selectedNodes;
   }
   /** The selected node, or null unless exactly one is selected. */
   get node(): string | null {
-    return this.#nodes.length === 1 ? (this.#nodes[0] ?? null) : null;
+    return this.#selectedNodes.length === 1 ? (this.#selectedNodes[0] ?? null) : null;
   }
   get database(): string | null {
-    return this.#database;
+    return this.#selectedDatabase;
   }
   /** The key of the selected tunnel or replication link. */
   get link(): string | null {
-    return this.#link;
+    return this.#selectedLink;
   }
   /** The id of the selected logical switch, router or port. */
   get object(): string | null {
-    return this.#object;
+    return this.#selectedObject;
   }
   /** The key of the selected entity of the product, such as an instance or a storage pool. */
   get entity(): string | null {
-    return this.#entity;
+    return this.#selectedEntity;
   }
   /** Whether the lab as a whole or anything in it is selected. The side panel is then open. */
   get hasSelection(): boolean {
-    return this.#isWhole || this.#hasPart;
+    return this.#isLabSelected || this.#isPartSelected;
   }
   /** Whether the lab as a whole is selected, so that the side panel describes the lab itself. */
   get isWhole(): boolean {
-    return this.#isWhole && !this.#hasPart;
+    return this.#isLabSelected && !this.#isPartSelected;
   }
-  get #hasPart(): boolean {
-    return this.#nodes.length > 0 || (this.#database ?? this.#link ?? this.#object ?? this.#entity) !== null;
+  get #isPartSelected(): boolean {
+    return (
+      this.#selectedNodes.length > 0 ||
+      (this.#selectedDatabase ?? this.#selectedLink ?? this.#selectedObject ?? this.#selectedEntity) !== null
+    );
   }
 
   /** Selects the lab as a whole, or nothing at all. */
   selectWhole(isSelected: boolean): void {
     this.selectDatabase(null);
-    this.#isWhole = isSelected;
+    this.#isLabSelected = isSelected;
   }
 
   selectNodes(names: readonly string[]): void {
-    this.#nodes = names;
-    this.#link = null;
-    this.#object = null;
-    this.#entity = null;
+    this.#selectedNodes = names;
+    this.#selectedLink = null;
+    this.#selectedObject = null;
+    this.#selectedEntity = null;
   }
   /** Selects only this node, or with `add` adds it to the selection or removes it. */
   selectNode(name: string, add = false): void {
-    const others = this.#nodes.filter((other) => other !== name);
-    this.selectNodes(!add ? [name] : others.length < this.#nodes.length ? others : [...others, name]);
+    const others = this.#selectedNodes.filter((other) => other !== name);
+    const wasSelected = others.length < this.#selectedNodes.length;
+    if (add) this.selectNodes(wasSelected ? others : [...others, name]);
+    else this.selectNodes([name]);
   }
   /** Selects a database or, with `node`, its replica on that node. */
   selectDatabase(id: string | null, node: string | null = null): void {
-    this.#database = id;
+    this.#selectedDatabase = id;
     this.selectNodes(node === null ? [] : [node]);
   }
   /** Selects two nodes, and so shows the link between them. */
@@ -276,32 +287,35 @@ export class LabState {
   }
   /** Whether exactly these two nodes are selected. */
   isPair(from: string, to: string): boolean {
-    return this.#nodes.length === 2 && this.#nodes.includes(from) && this.#nodes.includes(to);
+    return this.#selectedNodes.length === 2 && this.#selectedNodes.includes(from) && this.#selectedNodes.includes(to);
   }
   selectLink(key: string): void {
     this.selectDatabase(null);
-    this.#link = key;
+    this.#selectedLink = key;
   }
   selectObject(id: string): void {
     this.selectDatabase(null);
-    this.#object = id;
+    this.#selectedObject = id;
   }
   selectEntity(key: string): void {
     this.selectDatabase(null);
-    this.#entity = key;
+    this.#selectedEntity = key;
   }
   /**
    * Clears one level of the selection: the nodes, link, object or entity first, then the database, then the lab.
    * Returns false if nothing was selected.
    */
   deselect(): boolean {
-    if (this.#nodes.length > 0 || (this.#link ?? this.#object ?? this.#entity) !== null) {
+    if (
+      this.#selectedNodes.length > 0 ||
+      (this.#selectedLink ?? this.#selectedObject ?? this.#selectedEntity) !== null
+    ) {
       this.selectNodes([]);
       return true;
     }
     const hadSelection = this.hasSelection;
-    if (this.#database === null) this.#isWhole = false;
-    this.#database = null;
+    if (this.#selectedDatabase === null) this.#isLabSelected = false;
+    this.#selectedDatabase = null;
     return hadSelection;
   }
 
@@ -310,7 +324,7 @@ export class LabState {
   }
   /** Switches the canvas view. A selected logical object is deselected in the cluster view, which does not show it. */
   showCanvas(view: CanvasView): void {
-    if (view === 'cluster') this.#object = null;
+    if (view === 'cluster') this.#selectedObject = null;
     this.#canvas = view;
   }
 
@@ -318,8 +332,8 @@ export class LabState {
     return this.#shownLayers;
   }
   toggleLayer(layer: CanvasLayer): void {
-    this.#layers = { ...this.#layers, [layer]: !this.layers[layer] };
-    writeStored(this.storage, this.name, 'layers', this.#layers);
+    this.#layerOverrides = { ...this.#layerOverrides, [layer]: !this.layers[layer] };
+    writeStored(this.storage, this.name, 'layers', this.#layerOverrides);
   }
 
   get sizes(): LayoutSizes {

@@ -65,26 +65,27 @@
   const shell = getShell();
   const lab = untrack(() => new LabState(client, name, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
-  const parts = new LabScreenServices(shell, lab);
-  const { dock, actions, drills, tests, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
-  const { challenge } = parts;
+  const services = new LabScreenServices(shell, lab);
+  const { dock, actions, drills, tests, tasks, breaks, made, menus, keys, first, walkthrough, recording } = services;
+  const { challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
-  setNetwork(parts.network);
-  setLinks(parts.links);
-  setLogs(parts.logs);
-  setCapture(parts.captures);
-  setWriting(parts.writing);
-  setIncident(parts.incident);
+  setNetwork(services.network);
+  setLinks(services.links);
+  setLogs(services.logs);
+  setCapture(services.captures);
+  setWriting(services.writing);
+  setIncident(services.incident);
 
   const route = $derived(shell.router.route);
   const menu = $derived(menus.open);
+  /** The run that gets a card. A run that the walkthrough started gets none. */
   const runId = $derived(shownRun === null || walkthrough.owns(shownRun) ? null : shownRun);
   const hasPane = $derived(walkthrough.view !== null || challenge.view !== null);
   const hasRun = $derived(runId !== null || drills.drill !== null);
   /** The incident to show. It is hidden while the card of a run that is changing the lab explains what happens. */
-  const incident = $derived(hasRun && lab.live?.runId !== null ? null : parts.incident.incident);
-  const hasCards = $derived(hasRun || parts.hasPanel || (incident !== null && !parts.incident.isFolded));
+  const incident = $derived(hasRun && lab.live?.runId !== null ? null : services.incident.incident);
+  const hasCards = $derived(hasRun || services.hasPanel || (incident !== null && !services.incident.isFolded));
   /**
    * Whether the lab's setup is unfinished or its recipe is unreadable. The side panel is then opened, because only it
    * says how to continue.
@@ -105,7 +106,7 @@
       snapshots: buildSnapshotMenuItems(shell, name, lab.live?.runId !== null),
       onScript,
       onDocuments: showDocuments,
-      labTasks: parts.labTasks,
+      labTasks: services.labTasks,
       recording,
       walkthroughs: lab.live === null ? [] : walkthroughTasks.menu(lab.live),
       isSaving: shell.stores.findSnapshotRun(name) !== undefined,
@@ -117,16 +118,16 @@
     return () => {
       stop();
       dock.dispose();
-      parts.network.close();
+      services.network.close();
     };
   });
   $effect(actions.watch);
-  $effect(parts.captures.watch);
-  $effect(parts.writing.watch);
-  $effect(parts.network.watch);
-  $effect(parts.network.followRecorder);
-  $effect(parts.repairs.watch);
-  $effect(parts.incident.forgetChoice);
+  $effect(services.captures.watch);
+  $effect(services.writing.watch);
+  $effect(services.network.watch);
+  $effect(services.network.followRecorder);
+  $effect(services.repairs.watch);
+  $effect(services.incident.forgetChoice);
   $effect(walkthrough.watch);
   $effect(recording.watch);
   $effect(challenge.watch);
@@ -135,8 +136,12 @@
   $effect(() => (drill === null ? undefined : drills.follow(drill)));
   $effect(() => {
     if (!isUnfinished) return;
-    untrack(() => lab.hasSelection || lab.selectWhole(true));
-    return () => lab.isWhole && lab.selectWhole(false);
+    untrack(() => {
+      if (!lab.hasSelection) lab.selectWhole(true);
+    });
+    return () => {
+      if (lab.isWhole) lab.selectWhole(false);
+    };
   });
   $effect(() => {
     // Read the theme here, so that the effect reruns when it changes.
@@ -145,11 +150,11 @@
   $effect(() =>
     shell.actions.offer(
       () => [
-        ...buildLabPaletteActions(lab, dock, tasks, actions, parts),
-        ...parts.links.actions(),
-        ...parts.network.actions(),
-        ...parts.captures.actions(),
-        ...parts.writing.actions(shell),
+        ...buildLabPaletteActions(lab, dock, tasks, actions, services),
+        ...services.links.actions(),
+        ...services.network.actions(),
+        ...services.captures.actions(),
+        ...services.writing.actions(shell),
         ...tests.actions(),
         ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
       ],
@@ -164,8 +169,8 @@
 
 <svelte:window
   onkeydown={(event) => keys.onkeydown(event)}
-  onclickcapture={parts.doubleClick.onclick}
-  ondblclickcapture={parts.doubleClick.ondblclick}
+  onclickcapture={services.doubleClick.onclick}
+  ondblclickcapture={services.doubleClick.ondblclick}
 />
 
 {#snippet pane()}
@@ -176,7 +181,7 @@
 {#snippet canvas()}
   <Stage
     onAddNode={() => void tasks.addMember()}
-    onOpenShell={parts.openShell}
+    onOpenShell={services.openShell}
     onMenu={(node, at) => menus.openNode(node, at)}
   >
     {#if incident !== null && !hasCards}<IncidentLine {incident} />{/if}
@@ -188,17 +193,17 @@
   {#if incident !== null}<IncidentCard {incident} />{/if}
   {#if drills.drill !== null}<DrillPanel drill={drills.drill} {drills} {tasks} />
   {:else if runId !== null}
-    <ActionRun {runId} {lab} onShell={parts.openShell} isInWalkthrough={walkthrough.view !== null} />
+    <ActionRun {runId} {lab} onShell={services.openShell} isInWalkthrough={walkthrough.view !== null} />
   {/if}
-  {#if parts.hasPanel}
+  {#if services.hasPanel}
     <Side
       {tasks}
       {actions}
       {made}
       {breaks}
-      onOpenShell={parts.openShell}
-      onTry={parts.typeInto}
-      onFinish={(from) => void parts.labTasks.finish(name, from)}
+      onOpenShell={services.openShell}
+      onTry={services.typeInto}
+      onFinish={(from) => void services.labTasks.finish(name, from)}
       onDocument={showDocuments}
     />
   {/if}
@@ -230,17 +235,17 @@
     />
   {/if}
   <Highlight {walkthrough} />
-  <LabBar {parts} {items} />
+  <LabBar parts={services} {items} />
   {#if actions.asked !== null}
     {#key actions.asked}<ActionDialog asked={actions.asked} tasks={actions} />{/key}
   {/if}
-  {#if parts.captures.asked !== null}<CaptureDialog asked={parts.captures.asked} />{/if}
-  <NodeDrop onDrop={parts.openUpload} />
-  {#if parts.upload !== null}
-    {#key parts.upload}<UploadDialog upload={parts.upload} onClose={() => (parts.upload = null)} />{/key}
+  {#if services.captures.asked !== null}<CaptureDialog asked={services.captures.asked} />{/if}
+  <NodeDrop onDrop={services.openUpload} />
+  {#if services.upload !== null}
+    {#key services.upload}<UploadDialog upload={services.upload} onClose={() => (services.upload = null)} />{/key}
   {/if}
-  {#if parts.links.dialog !== null && lab.live !== null}
-    <PartitionDialog view={lab.live} asked={parts.links.dialog} />
+  {#if services.links.dialog !== null && lab.live !== null}
+    <PartitionDialog view={lab.live} asked={services.links.dialog} />
   {/if}
   {#if tests.asked !== null && lab.live !== null}<TestSheet view={lab.live} asked={tests.asked} {tests} {drills} />{/if}
   <PointMenu

@@ -66,24 +66,25 @@ export class PastViewState {
   }
 
   /**
-   * Selects a time, and fetches its view unless the current one covers it.
-   * @param event whether `at` is the time of an event, in which case the lab is shown as it was just after it
+   * Selects a time, and fetches its view unless the current view covers that time.
+   * @param isEventTime whether `at` is the time of an event. The lab is then shown as it was just after the event.
    */
-  seek(at: number, event = false): void {
+  seek(at: number, isEventTime = false): void {
     this.#cursor = at;
-    const asked = event ? at + eventBurstMs : at;
+    const requestedAt = isEventTime ? at + eventBurstMs : at;
     const previous = this.#response;
+    // A recorded view is valid from `from` to `until`, so a time in that range needs no new request.
     if (
       previous !== null &&
       previous.seen.view !== null &&
-      (previous.seen.from ?? -Infinity) <= asked &&
-      asked < previous.seen.until
+      (previous.seen.from ?? -Infinity) <= requestedAt &&
+      requestedAt < previous.seen.until
     ) {
       this.#pendingRequest = null;
-      this.#response = { ...previous, at, asked };
+      this.#response = { ...previous, at, asked: requestedAt };
       return;
     }
-    this.#pendingRequest = { at, asked };
+    this.#pendingRequest = { at, asked: requestedAt };
     if (!this.#isFetching) void this.#fetchPending();
   }
 
@@ -97,9 +98,9 @@ export class PastViewState {
   /** Fetches views, one request at a time. Of the times selected during a request, only the last is fetched next. */
   async #fetchPending(): Promise<void> {
     this.#isFetching = true;
-    for (let next = this.#pendingRequest; next !== null; next = this.#pendingRequest) {
+    for (let request = this.#pendingRequest; request !== null; request = this.#pendingRequest) {
       this.#pendingRequest = null;
-      const { at, asked } = next;
+      const { at, asked } = request;
       const response = await this.#fetchView(asked).then(
         (seen) => ({ at, asked: Math.max(asked, seen.from ?? asked), seen, failed: false }),
         () => ({ at, asked, seen: { view: null, from: null, until: 0 }, failed: true }),

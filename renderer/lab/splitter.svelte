@@ -30,7 +30,9 @@
     event.preventDefault();
   }
   function onpointermove(event: PointerEvent): void {
-    if (dragStart !== null) onSize(clamp(dragStart.size + (before ? -1 : 1) * (dragStart.at - getPosition(event))));
+    if (dragStart === null) return;
+    const distance = getPosition(event) - dragStart.at;
+    onSize(clamp(dragStart.size + (before ? distance : -distance)));
   }
   function onkeydown(event: KeyboardEvent): void {
     const keys = axis === 'x' ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];

@@ -49,6 +49,7 @@
       untrack(() => asked.settings),
     ),
   );
+  /** The node that the action runs on. `''` means all nodes, if the action allows that (`forAll`). */
   let node = $state(untrack(() => asked.node ?? (action.forAll === undefined ? nodes[0] : '') ?? ''));
   let error = $state.raw<WireError | null>(null);
   let busy = $state(false);
@@ -64,32 +65,38 @@
   const isForAll = $derived(action.forAll !== undefined && node === '');
   const isForced = $derived(String(values['force']) === 'true');
   const forecast = $derived.by(() => {
-    const [{ promotes }, { live }] = [action, lab];
+    const { promotes } = action;
+    const { live } = lab;
     if (promotes === undefined || live === null) return null;
     return forecastPromotion(live.databases, { node, promotes, settings: values, far: listNodesBeyondCut(live, node) });
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
-  const secondPrimary = $derived(
+  /**
+   * Set if the action could create a second primary. It has a warning (`caution`) and perhaps a `safe` remedy to run
+   * instead.
+   */
+  const secondPrimaryRisk = $derived(
     lab.live && findRemedySecondPrimaryRisk(lab.live, { do: 'action', action: action.id, node }, recipeActions),
   );
-  const splitWarning = $derived(forecast?.split ?? secondPrimary?.caution ?? null);
+  const splitWarning = $derived(forecast?.split ?? secondPrimaryRisk?.caution ?? null);
   const isRisky = $derived(splitWarning !== null || action.splits === true);
   /**
-   * The parameters to show. For all nodes at once, only `force` applies. In a promotion, `force` is hidden unless it
-   * matters (the node is compared with another), is set, or was preset.
+   * The parameters to show.
+   * When the action runs on all nodes at once, only `force` is shown.
+   * A promotion shows `force` only if it was preset, is set now, or would overrule a comparison with other nodes.
    */
   const parameters = $derived(
-    action.parameters.flatMap((one) => {
-      if (isForAll && one.key !== 'force') return [];
-      if (one.key !== 'force' || forecast === null || asked.settings['force'] !== undefined) return [one];
+    action.parameters.flatMap((parameter) => {
+      if (isForAll && parameter.key !== 'force') return [];
+      if (parameter.key !== 'force' || forecast === null || asked.settings['force'] !== undefined) return [parameter];
       if (forecast.compared.length > 0)
-        return [{ ...one, help: words.forceOver(node, formatList(forecast.compared, 'or')) }];
-      return isForced ? [one] : [];
+        return [{ ...parameter, help: words.forceOver(node, formatList(forecast.compared, 'or')) }];
+      return isForced ? [parameter] : [];
     }),
   );
   /**
-   * The action's general warning about data loss. It is omitted if the forecast already lists the losses, as it does
-   * for a promotion whose steps Quorate knows.
+   * The action's general warning about data loss. It is omitted if the forecast already lists the losses, which the
+   * forecast does unless the action's `promotes.ends` is empty.
    */
   const generalLossWarning = $derived(
     forecast !== null && action.promotes?.ends.length !== 0 ? undefined : action.loses,
@@ -124,14 +131,21 @@
   const unforcedSubmitLabel = $derived(isForAll ? actionTitle(action, words.allNodes) : menuTitle(action, node));
   const submitLabel = $derived(isForced ? words.forced(unforcedSubmitLabel) : unforcedSubmitLabel);
 
+  const hasMultilineField = action.parameters.some((parameter) => parameter.type === 'text' && parameter.lines);
+  const dialogTitle = $derived.by(() => {
+    const presetNode = asked.node === null ? null : node;
+    return actionTitle(action, isForAll ? words.allNodes : presetNode, ' · ');
+  });
+
+  /** Handles the buttons of a risky action: run it anyway, cancel, or run the safe remedy instead. */
   function handleChoice(chosen: 'yes' | 'no' | 'instead'): void {
     if (chosen === 'yes') return void start();
-    const instead = chosen === 'instead' ? secondPrimary?.safe : null;
+    const safeRemedy = chosen === 'instead' ? secondPrimaryRisk?.safe : null;
     tasks.close();
-    if (instead != null) void new RemedyRunner(shell).apply(lab.name, instead);
+    if (safeRemedy != null) void new RemedyRunner(shell).apply(lab.name, safeRemedy);
   }
 
-  function set(key: string, value: string | number | boolean): void {
+  function setValue(key: string, value: string | number | boolean): void {
     values[key] = value;
     if (invalidField === key) error = null;
   }
@@ -139,9 +153,9 @@
 
 <Dialog
   open
-  title={actionTitle(action, isForAll ? words.allNodes : asked.node === null ? null : node, ' · ')}
+  title={dialogTitle}
   lead={forecast?.lead ?? action.help}
-  width={action.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : secondPrimary === null ? 520 : 640}
+  width={hasMultilineField || secondPrimaryRisk !== null ? 640 : 520}
   onClose={() => tasks.close()}
   focus={() =>
     isRisky || (hasNoFields && action.loses !== undefined)
@@ -181,7 +195,7 @@
         error={getFieldError(parameter.key)}
         fix={getFieldFix(parameter.key)}
         suggestion={invalidField === parameter.key ? error?.suggestion : undefined}
-        onValue={(value) => set(parameter.key, value)}
+        onValue={(value) => setValue(parameter.key, value)}
       />
     {/each}
     {#if caution.text !== null}<Notice kind="warn" title={words.caution} text={caution.text} />{/if}
@@ -200,7 +214,7 @@
         bind:cancel={cancelButton}
         go={splitWarning === null ? submitLabel : words.anyway(submitLabel)}
         keep={words.cancel}
-        instead={secondPrimary?.safe == null ? null : formatRemedyTitle(secondPrimary.safe, recipeActions)}
+        instead={secondPrimaryRisk?.safe == null ? null : formatRemedyTitle(secondPrimaryRisk.safe, recipeActions)}
         {busy}
         onAnswer={handleChoice}
       />

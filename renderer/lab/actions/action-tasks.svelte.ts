@@ -84,7 +84,9 @@ export class ActionTasks {
       ...(node === null ? {} : { node }),
       ...(Object.keys(settings).length === 0 ? {} : { settings }),
     });
-    this.shell.followRun(name, runId, node === null && action.forAll !== undefined ? 'experiment' : 'action');
+    // An action on all nodes at once runs as an experiment.
+    const isForAllNodes = node === null && action.forAll !== undefined;
+    this.shell.followRun(name, runId, isForAllNodes ? 'experiment' : 'action');
     this.#requested = null;
   }
 

@@ -43,9 +43,9 @@ export function groupMenuActions(actions: readonly ActionInfo[]): readonly Actio
   const groups = titles.map((title) => ({ title, actions: actions.filter(({ group }) => group === title) }));
   const folded = new Set<string>();
   let entryCount = actions.length;
-  for (const { title, actions: groupActions } of groups
-    .toReversed()
-    .toSorted((a, b) => b.actions.length - a.actions.length)) {
+  const largestFirst = groups.toReversed().toSorted((a, b) => b.actions.length - a.actions.length);
+  for (const { title, actions: groupActions } of largestFirst) {
+    // Folding a group with a single action would save no entry.
     if (entryCount <= maxMenuEntries || groupActions.length === 1) break;
     folded.add(title);
     entryCount -= groupActions.length - 1;

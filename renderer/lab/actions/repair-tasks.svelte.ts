@@ -20,8 +20,9 @@ interface RepairDependencies {
 }
 
 /**
- * Turns the open lab's remedies into repairs that buttons and menus can run, and opens the confirmations and dialogs
- * that remedies need.
+ * Turns the open lab's remedies into repairs. A remedy is the data that a warning advises, and a repair adds the title,
+ * the risk (`cost`) and the function that a button needs. The class also opens the confirmations and dialogs of
+ * remedies.
  */
 export class RepairTasks {
   constructor(
@@ -41,8 +42,9 @@ export class RepairTasks {
   }
 
   /**
-   * Returns the repairs that the incident card offers: those for the headline (for a lab that is merely too small,
-   * adding a node), then the promotions on the far side of a network cut. Reactive.
+   * Returns the repairs that the incident card offers. Reactive.
+   * First come the repairs for the headline, which include adding a node to a lab that is too small. Then come the
+   * risky promotions of nodes on the far side of a network cut.
    */
   listIncidentRepairs(verdict: Verdict): readonly RepairOption[] {
     const { live, recipe, name } = this.lab;
@@ -51,6 +53,7 @@ export class RepairTasks {
     if (verdict.mark === 'ok') return this.all;
     const repairs = listHeadlineRepairs(live, verdict, recipe).map((remedy) => this.createRepair(remedy));
     const promotions = repairs.length === 0 ? [] : listPromotionsBeyondCut(live, recipe?.actions ?? []);
+    // Only promotions with a risk are added, and only if they are not listed yet.
     const isAdditional = ({ id, cost }: RepairOption) => cost !== null && !repairs.some((one) => one.id === id);
     return [...repairs, ...promotions.map((remedy) => this.createRepair(remedy)).filter(isAdditional)];
   }

@@ -41,13 +41,15 @@
 
   function onkeydowncapture(event: KeyboardEvent): void {
     const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    const opensMenu = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
+    const isOnSubmenuTrigger = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
     // A single letter opens this menu, so the user may be typing text meant for a terminal. Any further letter
     // therefore closes the menu. The left and right arrows choose another node.
     if (isPrintableKey(event) || event.key === ' ') breaks.close();
-    else if (direction === undefined || opensMenu) return;
-    else
-      breaks.choose(breaks.nodes.at((breaks.nodes.indexOf(breaks.node ?? '') + direction) % breaks.nodes.length) ?? '');
+    else if (direction === undefined || isOnSubmenuTrigger) return;
+    else {
+      const currentIndex = breaks.nodes.indexOf(breaks.node ?? '');
+      breaks.choose(breaks.nodes.at((currentIndex + direction) % breaks.nodes.length) ?? '');
+    }
     event.preventDefault();
     event.stopPropagation();
   }
@@ -65,13 +67,13 @@
   </span>
 {/snippet}
 
-{#snippet group(title: string, of: readonly BreakRow[], hasHeads: boolean)}
-  {#if of.length > 0}
+{#snippet group(title: string, groupRows: readonly BreakRow[], hasForecastHeading: boolean)}
+  {#if groupRows.length > 0}
     <DropdownMenu.Group aria-label={title}>
       <div class="heads" aria-hidden="true">
-        <span>{title}</span>{#if hasHeads}<span>{words.forecast}</span>{/if}
+        <span>{title}</span>{#if hasForecastHeading}<span>{words.forecast}</span>{/if}
       </div>
-      {#each of as row (row.id)}
+      {#each groupRows as row (row.id)}
         {@const shared = {
           class: 'menu-item',
           'aria-describedby': `${id}-details`,

@@ -42,7 +42,10 @@ export type BreakRow = {
   readonly id: string;
   readonly title: string;
   readonly icon: LucideIcon;
-  /** The forecast for the fault. Without a mark, the text lists what can be chosen in the next step instead. */
+  /**
+   * The short forecast beside the fault: a status mark and a text. A row that leads to further choices has no mark, and
+   * its text lists those choices.
+   */
   readonly outlook: Pick<FaultOutlook, 'text'> & Partial<FaultOutlook>;
   /** Returns what the fault does and its consequences, as sentences without a full stop. */
   details(): readonly string[];
@@ -123,8 +126,8 @@ export class BreakState {
       };
     });
     return {
-      node: [...faultRows.filter(({ id }) => id !== 'cut'), ...this.#diskRows(view, node, outlook)],
-      links: [...faultRows.filter(({ id }) => id === 'cut'), ...this.#linkRows(view, node)],
+      node: [...faultRows.filter(({ id }) => id !== 'cut'), ...this.#buildDiskRows(view, node, outlook)],
+      links: [...faultRows.filter(({ id }) => id === 'cut'), ...this.#buildLinkRows(view, node)],
     };
   }
 
@@ -136,12 +139,12 @@ export class BreakState {
     ];
   }
 
-  #diskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
+  #buildDiskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
     const { disks } = this;
     const diskFaults = disks.listFaults(view, node);
     const settingHint = disks.needsSetting ? [words.disk.needsSetting] : [];
-    const run = (kind: DiskFaultChoice) => () => void disks.confirmAndInject(node.name, kind);
-    const row = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
+    const createInjector = (kind: DiskFaultChoice) => () => void disks.confirmAndInject(node.name, kind);
+    const buildRow = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
       id: kind,
       title: words.asks(words.disk.titles[kind]),
       icon,
@@ -150,7 +153,7 @@ export class BreakState {
         words.disk.means[kind],
         ...(kind === 'power' ? forecastNodeLoss(view, [node.name], false) : settingHint),
       ],
-      run: run(kind),
+      run: createInjector(kind),
     });
     const persistentFaults = diskFaults.filter((kind) => kind !== 'power' && kind !== 'wipe');
     const badDiskRow: BreakRow = {
@@ -159,20 +162,24 @@ export class BreakState {
       icon: HardDrive,
       outlook: { text: words.disk.kinds },
       details: () => [words.disk.effects, words.disk.lasts],
-      items: persistentFaults.map((kind) => ({ id: kind, title: words.asks(words.disk.titles[kind]), run: run(kind) })),
+      items: persistentFaults.map((kind) => ({
+        id: kind,
+        title: words.asks(words.disk.titles[kind]),
+        run: createInjector(kind),
+      })),
     };
     return [
-      ...(diskFaults.includes('power') ? [row('power', PowerOff)] : []),
-      ...(diskFaults.includes('wipe') ? [row('wipe', Eraser)] : []),
+      ...(diskFaults.includes('power') ? [buildRow('power', PowerOff)] : []),
+      ...(diskFaults.includes('wipe') ? [buildRow('wipe', Eraser)] : []),
       ...(persistentFaults.length > 0 ? [badDiskRow] : []),
     ];
   }
 
-  #linkRows(view: LabView, { name: node, auxiliary }: NodeView): readonly BreakRow[] {
+  #buildLinkRows(view: LabView, { name: node, auxiliary }: NodeView): readonly BreakRow[] {
     const others = view.nodes.filter(({ name }) => name !== node);
     if (others.length === 0) return [];
     const isolation = { shape: 'isolate', node } as const;
-    const isolate: BreakRow = {
+    const isolateRow: BreakRow = {
       id: 'isolate',
       title: words.isolate,
       icon: Focus,
@@ -183,8 +190,10 @@ export class BreakState {
       ],
       run: () => this.links.openPartitionDialog(isolation),
     };
+    // Isolation separates one member from the other members, so it needs at least two.
+    const canIsolate = auxiliary === undefined && others.some((other) => other.auxiliary === undefined);
     return [
-      ...(auxiliary === undefined && others.some((other) => other.auxiliary === undefined) ? [isolate] : []),
+      ...(canIsolate ? [isolateRow] : []),
       {
         id: 'partition',
         title: labWords.links.partition.item,

@@ -29,19 +29,21 @@ export function formatNodeActionCommands(
 export function buildFaultConfirmation(
   view: LabView,
   node: string,
-  harm: DisruptiveAction,
+  action: DisruptiveAction,
   options: { readonly lines: NodeCommandTemplates | null; readonly measured: boolean },
 ): ConfirmationQuestion {
   const nodeView = view.nodes.find(({ name }) => name === node);
-  const lines =
-    nodeView === undefined || harm === 'process' ? [] : formatNodeActionCommands(options.lines, view, nodeView, harm);
-  const actionText = words.does[harm](node);
+  const commands =
+    nodeView === undefined || action === 'process'
+      ? []
+      : formatNodeActionCommands(options.lines, view, nodeView, action);
+  const actionText = words.does[action](node);
   return {
     title: words.question(actionText),
     lead: describeNodeLoss(view, node, options.measured),
     facts: [
-      [words.how, words.means[harm]],
-      ...(lines.length === 0 ? [] : [[words.command, lines.map((line) => `\`${line}\``).join('\n')] as const]),
+      [words.how, words.means[action]],
+      ...(commands.length === 0 ? [] : [[words.command, commands.map((line) => `\`${line}\``).join('\n')] as const]),
       ...(options.measured ? [[words.measured, words.gap] as const] : []),
     ],
     keep: words.cancel,

@@ -57,23 +57,25 @@ export function listDatabaseLeaders(
 /** Describes what a node leads, e.g. `leads OVN NB` or `primary`. Returns null if it leads nothing. */
 export function describeLeadership(view: LabView, name: string): string | null {
   const ledDatabases = listDatabaseLeaders(view).filter(({ node }) => node === name);
-  const named = ledDatabases.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
-  return ledDatabases.length === 0
-    ? null
-    : (named?.traits.words.leader ?? words.leading(ledDatabases.map(({ short }) => short)));
+  if (ledDatabases.length === 0) return null;
+  // A database without votes can have its own name for the leading role, such as `primary`.
+  const withRoleName = ledDatabases.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
+  return withRoleName?.traits.words.leader ?? words.leading(ledDatabases.map(({ short }) => short));
 }
 
 /**
- * Predicts what happens if these nodes stop responding, by the rules of `canWrite`, for the Break menu and the
- * confirmations. Returns sentences without a full stop: first the outcomes, each naming all databases that share it,
- * e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, then any reasons that the outcomes do not convey. Empty if nothing
- * changes.
+ * Predicts what happens if these nodes stop responding, for the Break menu and the confirmations. The prediction is
+ * based on obstacles: the reasons why clients could not write without these nodes.
+ * Returns sentences without a full stop, or none if nothing changes. The outcomes come first, and each names all
+ * databases that share it, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`. Any reasons that the outcomes do not convey
+ * follow.
  * @param isDrill whether the fault is part of a drill, which promotes a replica where the user would otherwise have to
  */
 export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
-  if (view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name))) return [words.noClient];
-  const needs = listWriteRequirements(view);
-  const obstacles = listObstacles(needs, nodes);
+  const losesClientEntryPoint = view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name));
+  if (losesClientEntryPoint) return [words.noClient];
+  const requirements = listWriteRequirements(view);
+  const obstacles = listObstacles(requirements, nodes);
   const outcomes = view.databases.flatMap((database) => {
     const databaseObstacles = obstacles.filter((one) => one.database === database.id);
     const outcome = hasVotes(database)
@@ -81,12 +83,13 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
       : predictReplicationOutcome(database, nodes, databaseObstacles, isDrill);
     return outcome === null ? [] : [{ short: database.short, outcome }];
   });
+  // Group the databases by outcome. Two outcomes are the same if their texts for a single database are equal.
   const distinctOutcomes = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
   const sentences = distinctOutcomes.map((singular) => {
-    const alike = outcomes.filter(({ outcome }) => outcome(1) === singular);
-    return `${formatList(alike.map(({ short }) => short))} ${alike[0]?.outcome(alike.length) ?? singular}`;
+    const sameOutcome = outcomes.filter(({ outcome }) => outcome(1) === singular);
+    return `${formatList(sameOutcome.map(({ short }) => short))} ${sameOutcome[0]?.outcome(sameOutcome.length) ?? singular}`;
   });
-  const existingReasons = listObstacles(needs, []).map(({ why }) => why);
+  const existingReasons = listObstacles(requirements, []).map(({ why }) => why);
   const reasons = obstacles
     .filter(
       ({ cause, why }) =>
@@ -99,7 +102,10 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
 /** Builds a sentence's predicate. Its verb agrees with the number of databases in the subject. */
 type Outcome = (databases: number) => string;
 
-/** The causes that need their own sentence, because the counts of votes and replicas do not show them. */
+/**
+ * The causes of obstacles that need their own sentence, because the counts of votes and replicas do not show them. With
+ * the cause `part`, writes are accepted but have no effect.
+ */
 const causesNeedingSentence: readonly ObstacleCause[] = [
   'predicted',
   'bad-successor',
@@ -118,13 +124,14 @@ function predictQuorumOutcome(
   obstacles: readonly WriteObstacle[],
 ): Outcome | null {
   const quorum = getQuorum(database);
-  const { state, voters, needed, voting } = quorum;
+  const { state, voters, needed, voting: respondingVoters } = quorum;
   const remainingVoters = listRemainingVoters(database, quorum, nodes).length;
-  if (!voting.some((node) => nodes.includes(node)) || state === 'unknown') return null;
+  if (!respondingVoters.some((node) => nodes.includes(node)) || state === 'unknown') return null;
   if (remainingVoters < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
     return (databases) => words.loses(databases, remainingVoters, voters, needed);
   if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
     return (databases) => words.stops(databases, true);
+  // Too few voters remain, but that is no obstacle: this database accepts writes without a quorum.
   if (remainingVoters < needed)
     return (databases) => words.losesOnlyQuorum(databases, remainingVoters, voters, database.traits.manager);
   return (databases) => words.keeps(databases, remainingVoters, voters, losesLeader(quorum, nodes));
@@ -140,26 +147,28 @@ function predictReplicationOutcome(
   obstacles: readonly WriteObstacle[],
   isDrill: boolean,
 ): Outcome | null {
-  const { state, voting, leader } = getQuorum(database);
+  const { state, voting: workingReplicas, leader } = getQuorum(database);
   if (state !== 'quorum') return null;
+  // The obstacles that stop writes. An outage counts only if the database does not have one already.
   const blockingObstacles = obstacles.filter(
     ({ cause }) =>
       (cause !== 'part' && causesNeedingSentence.includes(cause)) ||
       (cause === 'outage' && database.outage === undefined),
   );
-  const leads = leader !== null && nodes.includes(leader);
-  const backups = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
-  if (blockingObstacles.length > 0 && (!leads || backups > 0))
+  const losesPrimary = leader !== null && nodes.includes(leader);
+  const readyStandbyCount = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
+  // The loss of the primary without any ready standby gets the more specific sentence at the end.
+  if (blockingObstacles.length > 0 && (!losesPrimary || readyStandbyCount > 0))
     return (databases) =>
       words.stops(
         databases,
         blockingObstacles.every(({ maybe }) => maybe === true),
       );
-  if (!voting.some((node) => nodes.includes(node))) return null;
-  const copy = getRolePhrases(database);
-  if (!leads) return (databases) => words.keepsActive(databases, backups, copy);
+  if (!workingReplicas.some((node) => nodes.includes(node))) return null;
+  const rolePhrases = getRolePhrases(database);
+  if (!losesPrimary) return (databases) => words.keepsActive(databases, readyStandbyCount, rolePhrases);
   const promoter = database.promotedBy ?? (isDrill ? words.theDrill : null);
-  return (databases) => words.losesActive(databases, promoter, backups, copy);
+  return (databases) => words.losesActive(databases, promoter, readyStandbyCount, rolePhrases);
 }
 
 /**
@@ -181,12 +190,12 @@ export function describeNodeLoss(view: LabView, node: string, isDrill = false): 
   const existingOutage = describeExistingOutage(view);
   if (sentences.length === 0) return existingOutage ?? `${words.noVote}.`;
   const ledDatabases = listDatabaseLeaders(view).filter((leader) => leader.node === node);
-  const leads = ledDatabases.filter(hasVotes).map(({ short }) => short);
-  const active = ledDatabases.find((one) => !hasVotes(one));
+  const ledQuorumNames = ledDatabases.filter(hasVotes).map(({ short }) => short);
+  const primaryDatabase = ledDatabases.find((one) => !hasVotes(one));
   return [
     ...(existingOutage === null ? [] : [existingOutage]),
-    ...(leads.length === 0 ? [] : [words.leads(node, leads)]),
-    ...(active === undefined ? [] : [words.isActive(node, getRolePhrases(active))]),
+    ...(ledQuorumNames.length === 0 ? [] : [words.leads(node, ledQuorumNames)]),
+    ...(primaryDatabase === undefined ? [] : [words.isActive(node, getRolePhrases(primaryDatabase))]),
     ...sentences,
   ].join(' ');
 }
@@ -199,23 +208,23 @@ export function describeNodeAddition(view: LabView): string {
   const { databases, members, recipeTitle } = view;
   // If only some members get a vote or a replica, the product or the recipe decides which, so no numbers can be
   // predicted.
-  const hasRoles = databases.some(({ traits }) => traits.assignsVotes === true);
-  if (hasRoles) return `${words.adds} ${words.mayVote(recipeTitle)}`;
+  const productAssignsVotes = databases.some(({ traits }) => traits.assignsVotes === true);
+  if (productAssignsVotes) return `${words.adds} ${words.mayVote(recipeTitle)}`;
   const replicatedDatabases = databases.filter((one) => !hasVotes(one));
-  const hasHosts = members.length > 0 && replicatedDatabases.length === databases.length;
+  const hasMembersWithoutQuorum = members.length > 0 && replicatedDatabases.length === databases.length;
   const isLarge = view.nodes.length >= nodeLimits.usual && replicatedDatabases.length === 0;
-  if (hasHosts || isLarge) return `${words.adds} ${words.noCopy}`;
-  const voting = databases.filter(hasVotes);
-  const votes = voting[0] === undefined ? null : getQuorum(voting[0]);
-  const shorts = (some: readonly DatabaseView[]) => some.map(({ short }) => short);
+  if (hasMembersWithoutQuorum || isLarge) return `${words.adds} ${words.noCopy}`;
+  const quorumDatabases = databases.filter(hasVotes);
+  const firstQuorum = quorumDatabases[0] === undefined ? null : getQuorum(quorumDatabases[0]);
+  const listShortNames = (some: readonly DatabaseView[]) => some.map(({ short }) => short);
   return [
     words.adds,
-    ...(votes === null || votes.voters === 0
+    ...(firstQuorum === null || firstQuorum.voters === 0
       ? []
-      : [words.grows(shorts(voting), votes.voters, getQuorumAfterJoin(votes).canLose)]),
+      : [words.grows(listShortNames(quorumDatabases), firstQuorum.voters, getQuorumAfterJoin(firstQuorum).canLose)]),
     ...(replicatedDatabases[0] === undefined
       ? []
-      : [words.copies(shorts(replicatedDatabases), getRolePhrases(replicatedDatabases[0]).backup)]),
+      : [words.copies(listShortNames(replicatedDatabases), getRolePhrases(replicatedDatabases[0]).backup)]),
   ].join(' ');
 }
 
@@ -224,22 +233,29 @@ export function describeNodeAddition(view: LabView): string {
  * then lose 0.` Unresponsive voters count as lost.
  */
 export function describeMemberRemoval(view: LabView, node: string): string {
+  // Databases with the same `outcomeKey` share one sentence.
   const affected = view.databases.flatMap((database) => {
     const quorum = getQuorum(database);
-    const { state, members, voters, votes } = quorum;
+    const { state, members, voters, votes: usesQuorum } = quorum;
     // An unknown state matters only if a replica is unresponsive: before the cluster has formed, every node responds
     // and none votes.
     const isUnresponsive = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
-    if (!votes || (!members.includes(node) && !isUnresponsive)) return [];
+    if (!usesQuorum || (!members.includes(node) && !isUnresponsive)) return [];
     const after = getQuorumAfterLeave(quorum, node);
     return [
-      { short: database.short, alike: [voters, after.voters, after.hasQuorum, after.canLose].join(' '), voters, after },
+      {
+        short: database.short,
+        outcomeKey: [voters, after.voters, after.hasQuorum, after.canLose].join(' '),
+        voters,
+        after,
+      },
     ];
   });
   if (affected.length === 0) return words.notCounted;
-  return [...new Map(affected.map((one) => [one.alike, one])).values()]
-    .map(({ alike, voters, after }) => {
-      const names = affected.filter((one) => one.alike === alike).map((one) => one.short);
+  const distinctOutcomes = [...new Map(affected.map((one) => [one.outcomeKey, one])).values()];
+  return distinctOutcomes
+    .map(({ outcomeKey, voters, after }) => {
+      const names = affected.filter((one) => one.outcomeKey === outcomeKey).map((one) => one.short);
       if (voters === 0) return words.noAnswer(names);
       if (after.voters === 0) return words.onlyVoter(node, names);
       return after.hasQuorum ? words.shrinks(names, voters, after.voters, after.canLose) : words.endsQuorum(names);

@@ -97,11 +97,13 @@ export class NodeTasks {
     const view = this.lab.live;
     if (view === null || this.isBusy(node)) return;
     const remedies = new RemedyRunner(this.shell);
-    const checked = isReturnAction(action)
+    // An action that brings a node back can create a second primary. The check then asks the user, and returns `agreed`
+    // or `no`.
+    const riskDecision = isReturnAction(action)
       ? await remedies.check(this.lab.name, { do: action, nodes: [node] })
       : 'harmless';
-    if (checked === 'no') return;
-    if (isDisruptiveAction(action) && checked !== 'agreed') {
+    if (riskDecision === 'no') return;
+    if (isDisruptiveAction(action) && riskDecision !== 'agreed') {
       const question = buildFaultConfirmation(view, node, action, { lines: this.lab.nodeLines, measured: false });
       if (!(await this.shell.questions.ask(question))) return;
     }
@@ -191,7 +193,7 @@ export class NodeTasks {
     return icons[action];
   }
 
-  #recipeItem({ name: node }: NodeView): readonly MenuItem[] {
+  #recipeActionsItem({ name: node }: NodeView): readonly MenuItem[] {
     if (!this.callbacks.hasActions(node)) return [];
     return [
       { id: 'do', title: labWords.actions.item, icon: ListChecks, run: () => this.callbacks.openNodeActions(node) },
@@ -233,29 +235,35 @@ export class NodeTasks {
     const nodeView = live?.nodes.find((one) => one.name === node);
     if (live === null || nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView);
-    const repairs = actions
+    const directItems = actions
       .filter((action) => action === 'restart' || !isDisruptiveAction(action))
       .map((action) => ({
         ...this.#actionItem(nodeView, action),
         lines: formatNodeActionCommands(this.lab.nodeLines, live, nodeView, action),
       }));
-    const capture = {
+    const captureItem = {
       id: 'capture',
       title: captureWords.item,
       icon: Radar,
       run: () => this.callbacks.openCapture(node),
     };
-    const upload = {
+    const uploadItem = {
       id: 'upload',
       title: labWords.upload.item,
       icon: FileUp,
       run: () => this.callbacks.openUpload(node),
     };
-    const breaks = { id: 'break', title: words.item, icon: Zap, keys: 'B', run: () => this.callbacks.openBreak(node) };
-    const changes = [
+    const breakItem = {
+      id: 'break',
+      title: words.item,
+      icon: Zap,
+      keys: 'B',
+      run: () => this.callbacks.openBreak(node),
+    };
+    const changeItems = [
       ...this.#bringBackItem(node),
-      ...repairs,
-      ...(actions.some((action) => action !== 'restart' && isDisruptiveAction(action)) ? [breaks] : []),
+      ...directItems,
+      ...(actions.some((action) => action !== 'restart' && isDisruptiveAction(action)) ? [breakItem] : []),
     ];
     return [
       {
@@ -266,10 +274,10 @@ export class NodeTasks {
         run: () => this.callbacks.openShell(node),
       },
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.callbacks.openLogs(node) },
-      ...(nodeView.state === 'running' || nodeView.state === 'paused' ? [capture] : []),
-      ...(nodeView.state === 'running' ? [upload] : []),
-      ...this.#recipeItem(nodeView),
-      ...changes.map((item, index) => ({ ...item, separator: index === 0 })),
+      ...(nodeView.state === 'running' || nodeView.state === 'paused' ? [captureItem] : []),
+      ...(nodeView.state === 'running' ? [uploadItem] : []),
+      ...this.#recipeActionsItem(nodeView),
+      ...changeItems.map((item, index) => ({ ...item, separator: index === 0 })),
       ...this.#memberItems(nodeView),
     ];
   }

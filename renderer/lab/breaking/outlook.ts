@@ -15,42 +15,40 @@ export interface FaultOutlook {
 }
 
 /**
- * Forecasts what clients experience if a node stops responding. It uses the same write requirements (`needsOf`) as the
- * headline.
+ * Forecasts what clients experience if a node stops responding. Like the headline, it looks for obstacles: the reasons
+ * why clients cannot write.
  */
 export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
-  const needs = listWriteRequirements(view);
-  const currentObstacles = listObstacles(needs, []);
+  const requirements = listWriteRequirements(view);
+  const currentObstacles = listObstacles(requirements, []);
   if (currentObstacles.some(({ cause }) => cause === 'unknown' || cause === 'electing'))
     return { mark: 'todo', text: words.unknown };
   if (currentObstacles.length > 0) return { mark: 'danger', text: words.already };
-  const obstaclesAfterLoss = listObstacles(needs, [node]);
+  const obstaclesAfterLoss = listObstacles(requirements, [node]);
   if (obstaclesAfterLoss.length === 0) {
     const ledDatabases = view.databases.filter((one) =>
       one.withoutQuorum === undefined ? losesLeader(getQuorum(one), [node]) : getQuorum(one).leader === node,
     );
-    const manager = ledDatabases.find((one) => !hasVotes(one))?.promotedBy;
-    return {
-      mark: 'ok',
-      text: manager !== undefined ? words.fails : ledDatabases.length > 0 ? words.elects : words.goOn,
-    };
+    const failoverManager = ledDatabases.find((one) => !hasVotes(one))?.promotedBy;
+    if (failoverManager !== undefined) return { mark: 'ok', text: words.fails };
+    return { mark: 'ok', text: ledDatabases.length > 0 ? words.elects : words.goOn };
   }
   if (obstaclesAfterLoss.every(({ maybe }) => maybe === true)) return { mark: 'warn', text: words.mayStop };
   if (obstaclesAfterLoss.every(({ cause }) => cause === 'by-hand')) return { mark: 'danger', text: words.byHand };
   if (obstaclesAfterLoss.some(({ cause }) => cause === 'bad-successor'))
     return { mark: 'danger', text: words.badSuccessor };
-  return {
-    mark: 'danger',
-    text: obstaclesAfterLoss.every(({ cause }) => cause === 'part') ? words.noEffect : words.stop,
-  };
+  // With the cause `part`, writes are still accepted, but have no effect.
+  const areWritesAccepted = obstaclesAfterLoss.every(({ cause }) => cause === 'part');
+  return { mark: 'danger', text: areWritesAccepted ? words.noEffect : words.stop };
 }
 
 /** Forecasts what clients experience if a node keeps running but cannot reach any other member. */
 export function getIsolationOutlook(view: LabView, node: string): FaultOutlook {
-  const loss = getNodeLossOutlook(view, node);
-  if (listObstacles(listWriteRequirements(view), []).length > 0) return loss;
-  if (view.databases.some((one) => !hasVotes(one) && getQuorum(one).leader === node))
-    return { mark: loss.mark === 'ok' ? 'warn' : 'danger', text: words.atRisk };
-  if (loss.mark === 'ok') return { mark: 'warn', text: words.notOn(node) };
-  return { mark: loss.mark, text: words.others };
+  const lossOutlook = getNodeLossOutlook(view, node);
+  if (listObstacles(listWriteRequirements(view), []).length > 0) return lossOutlook;
+  // An isolated primary can keep accepting writes that no standby receives.
+  const isPrimary = view.databases.some((one) => !hasVotes(one) && getQuorum(one).leader === node);
+  if (isPrimary) return { mark: lossOutlook.mark === 'ok' ? 'warn' : 'danger', text: words.atRisk };
+  if (lossOutlook.mark === 'ok') return { mark: 'warn', text: words.notOn(node) };
+  return { mark: lossOutlook.mark, text: words.others };
 }

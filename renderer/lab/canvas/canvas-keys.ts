@@ -35,10 +35,11 @@ export const unusedKey = 'F24';
 export const getArrowDirection = ({ key }: KeyboardEvent): ArrowDirection => directionsByKey[key] ?? 'left';
 
 /** Returns how far the content moves, in CSS pixels, when the view pans one step in this direction. */
-export const getPanOffset = (direction: ArrowDirection): [x: number, y: number] => [
-  direction === 'left' ? panStepPx : direction === 'right' ? -panStepPx : 0,
-  direction === 'up' ? panStepPx : direction === 'down' ? -panStepPx : 0,
-];
+export function getPanOffset(direction: ArrowDirection): [x: number, y: number] {
+  if (direction === 'left') return [panStepPx, 0];
+  if (direction === 'right') return [-panStepPx, 0];
+  return [0, direction === 'up' ? panStepPx : -panStepPx];
+}
 
 /** Handles the keyboard shortcuts of a focused node on the canvas, and the shortcut that undoes a move. */
 export class CanvasKeys {
@@ -63,6 +64,7 @@ export class CanvasKeys {
     if (this.canvas.undo()) event.preventDefault();
   }
 
+  /** Runs the shortcut for a key that was pressed on a node, and returns whether the key was handled. */
   #handleNodeKey(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
     const direction = getArrowDirection(event);
     const { lab, callbacks } = this;

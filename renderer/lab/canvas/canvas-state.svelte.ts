@@ -25,7 +25,10 @@ import { layoutPartition } from './sides/arrange.ts';
 import { findPartitionPicture, omitFullCuts, type PartitionPicture } from './sides/shape.ts';
 import { listBusNetworks } from './wires.ts';
 
-/** The board of the product's objects below the nodes, with its position in world units. */
+/**
+ * The board (the panel below the nodes that lists the product's objects, such as instances), with its position in world
+ * units.
+ */
 export interface PlacedBoard extends EntityBoard {
   readonly left: number;
   readonly width: number;
@@ -33,9 +36,13 @@ export interface PlacedBoard extends EntityBoard {
 }
 
 /**
- * The derived geometry of the Cluster view: the layout, the nodes' positions, the form in which nodes are drawn at the
- * current zoom, and the lines between them. It also stores the positions of nodes that the user has dragged. World
- * units are pixels at a zoom of 100 %. Panning changes none of this.
+ * The geometry of the Cluster view, derived from the lab and the zoom. It also stores the positions of nodes that the
+ * user has dragged. World units are pixels at a zoom of 100 %.
+ * From top to bottom, the view has:
+ * - Buses: one horizontal line for each network.
+ * - The nodes. Each is drawn in a form: a card, a small card, a tile (icon and name) or a cell (icon only).
+ * - Arcs for the tunnels between nodes, and the lines of faulty links.
+ * - The lower layer: OVN's logical network, or the board that lists the product's objects.
  */
 export class CanvasState {
   #customPositions = $state.raw<Readonly<Record<string, WorldPoint>>>({});
@@ -54,15 +61,17 @@ export class CanvasState {
   /** The link faults that are drawn with lines and tags. */
   readonly faults: LinkOverview;
   readonly places: ReadonlyMap<string, WorldPoint>;
-  /** The upper edge (`floor`) and the horizontal centre of the area below the nodes, in world units. */
+  /** The y coordinate at which the lower layer starts, in world units. */
   readonly floor: number;
+  /** The x coordinate of the layout's centre, in world units. */
   readonly center: number;
+  /** The form in which nodes are drawn at the current zoom. */
   readonly form: NodeForm;
   /** Size of a node on the screen in CSS pixels. */
   readonly box: BoxSize;
   /**
-   * The scale applied to a node's content. It cancels out a zoom below 100 %, so that nodes keep their size on the
-   * screen.
+   * The scale applied to a node's content, in world units per CSS pixel. It cancels out a zoom below 100 %, so that
+   * nodes keep their size on the screen.
    */
   readonly inverse: number;
   /** The size of a node as currently drawn, in world units. */
@@ -82,67 +91,89 @@ export class CanvasState {
     this.#customPositions = readStored(storage, lab.name, 'places', positionsSchema) ?? {};
     // Derive strings, which compare by value, so that a new view with the same nodes and links does not recompute the
     // layout.
-    const names = $derived(sortNodesByHost(lab.cards).join('\n'));
+    const joinedNodeNames = $derived(sortNodesByHost(lab.cards).join('\n'));
     const links = $derived(lab.layers.replication ? lab.links : []);
-    const ends = $derived(JSON.stringify(links.map(({ from, to }): ReplicationEnds => ({ from, to }))));
+    const linkEndsJson = $derived(JSON.stringify(links.map(({ from, to }): ReplicationEnds => ({ from, to }))));
     const hasBoard = $derived(lab.layers.logical && lab.view !== null && shouldDrawEntities(lab.view, lab.recipe));
-    const objects = $derived(lab.view?.entities?.entities.length ?? 0);
-    const below = $derived.by(() => {
-      if (hasBoard) return getBoardReservedHeight(objects, lab.cards.size).below;
+    const objectCount = $derived(lab.view?.entities?.entities.length ?? 0);
+    const lowerLayerHeight = $derived.by(() => {
+      if (hasBoard) return getBoardReservedHeight(objectCount, lab.cards.size).belowCards;
       return lab.layers.logical && lab.view !== null && hasLogicalNetwork(lab.view) ? logicalLayerHeight : 0;
     });
-    // Only a board is shown below tiles: the ports of a logical network are wider than a tile.
-    const belowTiles = $derived(hasBoard ? getBoardReservedHeight(objects, lab.cards.size).belowTiles : 0);
-    const buses = $derived(listBusNetworks(lab.view?.networks ?? []).length);
-    const shownBuses = $derived(lab.layers.management ? buses : 0);
-    const arcs = $derived(lab.view === null || listCanvasLayers(lab.view).some(([layer]) => layer === 'tunnels'));
-    const shownArcs = $derived(arcs && lab.layers.tunnels);
-    const frames = $derived([...lab.cards.values()].some(({ host }) => host !== ''));
-    const shapeJson = $derived(JSON.stringify(lab.view === null ? null : findPartitionPicture(lab.view, lab.faults)));
+    // Below tiles, only a board gets space. A logical network gets none, because its ports are wider than a tile.
+    const lowerLayerHeightForTiles = $derived(
+      hasBoard ? getBoardReservedHeight(objectCount, lab.cards.size).belowTiles : 0,
+    );
+    const busCount = $derived(listBusNetworks(lab.view?.networks ?? []).length);
+    const shownBusCount = $derived(lab.layers.management ? busCount : 0);
+    const hasTunnelArcs = $derived(
+      lab.view === null || listCanvasLayers(lab.view).some(([layer]) => layer === 'tunnels'),
+    );
+    const showsTunnelArcs = $derived(hasTunnelArcs && lab.layers.tunnels);
+    const hasHostFrames = $derived([...lab.cards.values()].some(({ host }) => host !== ''));
+    const partitionJson = $derived(
+      JSON.stringify(lab.view === null ? null : findPartitionPicture(lab.view, lab.faults)),
+    );
     const partition = $derived.by(() => {
-      const shape = JSON.parse(shapeJson) as PartitionPicture | null;
+      const shape = JSON.parse(partitionJson) as PartitionPicture | null;
       const layout = shape === null ? null : layoutPartition(shape, this.#usableSize);
       return layout === null ? null : { shape, layout };
     });
     this.shape = $derived(partition?.shape ?? null);
-    this.faults = $derived(this.shape !== null && lab.faults.sides === null ? omitFullCuts(lab.faults) : lab.faults);
+    // `lab.faults.others` gets lines, and already leaves out the cuts between `lab.faults.sides`. If the layout depicts
+    // a partition without such sides (e.g. a ring), the layout itself shows the cuts, so they are removed here.
+    const layoutShowsCuts = $derived(this.shape !== null && lab.faults.sides === null);
+    this.faults = $derived(layoutShowsCuts ? omitFullCuts(lab.faults) : lab.faults);
+
+    // The layout is one of three: a partition, a plain grid, or an arrangement along the replication links.
     this.layout = $derived.by(() => {
       if (partition !== null) return partition.layout;
-      const nodeNames = names === '' ? [] : names.split('\n');
-      const linked = JSON.parse(ends) as readonly ReplicationEnds[];
-      return linked.length === 0
-        ? layoutNodes(nodeNames, this.#usableSize, below, { buses, arcs, belowTiles })
-        : layoutReplicationNodes(nodeNames, linked, this.#usableSize, {
-            buses: shownBuses,
-            arcs: shownArcs,
-            below,
-            belowTiles,
-            frames,
+      const nodeNames = joinedNodeNames === '' ? [] : joinedNodeNames.split('\n');
+      const linkEnds = JSON.parse(linkEndsJson) as readonly ReplicationEnds[];
+      return linkEnds.length === 0
+        ? layoutNodes(nodeNames, this.#usableSize, lowerLayerHeight, {
+            buses: busCount,
+            arcs: hasTunnelArcs,
+            belowTiles: lowerLayerHeightForTiles,
+          })
+        : layoutReplicationNodes(nodeNames, linkEnds, this.#usableSize, {
+            buses: shownBusCount,
+            arcs: showsTunnelArcs,
+            below: lowerLayerHeight,
+            belowTiles: lowerLayerHeightForTiles,
+            frames: hasHostFrames,
           });
     });
     this.places = $derived(applyCustomPositions(this.layout, partition === null ? this.#customPositions : {}));
-    // The depth must not depend on the current zoom, because the zoom that fits everything depends on the depth.
+    // The depth must not depend on the current zoom or selection, because the zoom that fits everything depends on the
+    // depth. If there are too many faulty links to draw, those of the first faulty link's node serve as a sample.
     this.#faultLineDepth = $derived.by(() => {
       const { layout, places } = this;
-      const drawn = selectDrawnLinks(lab.faults, layout, [lab.faults.others[0]?.from ?? '']);
-      if (drawn.length === 0 || partition !== null || layout.base === 'cell') return 0;
+      const sampleNode = lab.faults.others[0]?.from ?? '';
+      const drawnLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
+      if (drawnLinks.length === 0 || partition !== null || layout.base === 'cell') return 0;
       const depthAt = (zoom: number): number => {
         const drawnBox = { width: layout.box.width, height: layout.box.height / zoom };
         const arrows = layout.links === undefined ? [] : routeReplicationArrows(links, places, drawnBox, layout.links);
-        return getFaultLineDepth(drawn, { layout, places, drawnBox, inverse: 1 / zoom, arrows }, frames);
+        return getFaultLineDepth(drawnLinks, { layout, places, drawnBox, inverse: 1 / zoom, arrows }, hasHostFrames);
       };
-      // Lines keep their spacing on the screen, so they need more world units at the smaller zoom that they themselves
-      // cause. Iterate twice to account for that.
-      return depthAt(this.#getFitZoom(depthAt(this.#getFitZoom(0))));
+      // Fault lines below the nodes reduce the zoom that fits. The lines keep their spacing on the screen, so at that
+      // smaller zoom they need more world units. Two iterations approximate the result.
+      const firstEstimate = depthAt(this.#getFitZoom(0));
+      return depthAt(this.#getFitZoom(firstEstimate));
     });
-    const lowest = $derived(Math.max(0, ...[...this.places.values()].map((at) => at.y)));
-    this.floor = $derived(lowest + this.layout.box.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth);
+    const lowestNodeY = $derived(Math.max(0, ...[...this.places.values()].map((at) => at.y)));
+    this.floor = $derived(
+      lowestNodeY + this.layout.box.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth,
+    );
     this.center = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
     this.form = $derived(chooseNodeForm(this.layout.room, this.zoom));
     this.box = $derived.by(() => {
-      const grows = this.form === this.layout.base && this.zoom > 1;
+      // Above 100 %, a node in the layout's own form is magnified with the canvas, so its size is the one at 100 %.
+      const isMagnified = this.form === this.layout.base && this.zoom > 1;
       const { base, box, room } = this.layout;
-      const size = getNodeScreenSize(this.form, { base, pitch: room }, grows ? 1 : this.zoom);
+      const size = getNodeScreenSize(this.form, { base, pitch: room }, isMagnified ? 1 : this.zoom);
+      // A layout can make its nodes narrower than their form usually is.
       return this.form === base ? { ...size, width: Math.min(size.width, box.width) } : size;
     });
     this.inverse = $derived(this.zoom < 1 || this.form !== this.layout.base ? 1 / this.zoom : 1);
@@ -154,25 +185,35 @@ export class CanvasState {
     );
     this.routes = $derived.by(() => {
       if (this.form === 'cell' || lab.faults.others.length === 0) return [];
-      const drawn = selectDrawnLinks(this.faults, this.layout, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
-      return routeFaultLines(drawn, this.places, getRoutingSpace(this, frames), listReplicationLabelRects(this));
+      // If there are too many faulty links to draw, only those of the selected or hovered node get a line.
+      const nodesOfInterest = lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? ''];
+      const drawnLinks = selectDrawnLinks(this.faults, this.layout, nodesOfInterest);
+      return routeFaultLines(
+        drawnLinks,
+        this.places,
+        getRoutingSpace(this, hasHostFrames),
+        listReplicationLabelRects(this),
+      );
     });
-    this.board = $derived(hasBoard && objects > 0 && this.layout.beneath ? this.#placeBoard() : null);
+    this.board = $derived(hasBoard && objectCount > 0 && this.layout.beneath ? this.#placeBoard() : null);
   }
 
-  /** Positions the board. It takes the height that the nodes leave on the screen, but no more than it needs. */
+  /**
+   * Positions the board. It takes the height that the nodes leave on the screen, but no more than it needs, and no less
+   * than the layout has reserved.
+   */
   #placeBoard(): PlacedBoard {
     const { bounds, base, box, pitch, columns, rows } = this.layout;
-    const isAligned = rows.length === 1 && (base === 'card' || base === 'small') && !this.arranged;
-    const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], isAligned);
+    // If the nodes are cards in one row, the board lists each node's own objects in a stack below that node.
+    const hasStacks = rows.length === 1 && (base === 'card' || base === 'small') && !this.arranged;
+    const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], hasStacks);
     const zoom = this.#getFitZoom(this.#faultLineDepth);
-    const width = isAligned ? (columns - 1) * pitch.width + box.width : this.#usableSize.width / zoom - 2 * sideMargin;
-    const needed = getBoardHeight(board, { stack: box.width * zoom, all: width * zoom });
-    const preferredBottom = this.floor + (needed + 8 + box.height / 2) / zoom - box.height / 2;
-    const bottom = Math.max(
-      bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical,
-      Math.min(preferredBottom, bounds.y + this.#usableSize.height / zoom),
-    );
+    const width = hasStacks ? (columns - 1) * pitch.width + box.width : this.#usableSize.width / zoom - 2 * sideMargin;
+    const neededHeightPx = getBoardHeight(board, { stackWidthPx: box.width * zoom, boardWidthPx: width * zoom });
+    const preferredBottom = this.floor + (neededHeightPx + 8 + box.height / 2) / zoom - box.height / 2;
+    const reservedBottom = bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical;
+    const screenBottom = bounds.y + this.#usableSize.height / zoom;
+    const bottom = Math.max(reservedBottom, Math.min(preferredBottom, screenBottom));
     return { ...board, left: this.center - width / 2, width, bottom };
   }
 
@@ -186,6 +227,7 @@ export class CanvasState {
   }
 
   get #usableSize(): BoxSize {
+    // Until the canvas has been measured, assume a typical size.
     if (this.screen.width === 0) return { width: 1096, height: 430 };
     const { width, height } = this.screen;
     return { width, height: height - this.#topInset };
@@ -204,9 +246,9 @@ export class CanvasState {
     return before !== undefined;
   }
 
-  #storePositions(chosen: Readonly<Record<string, WorldPoint>>): void {
-    this.#customPositions = chosen;
-    writeStored(this.storage, this.lab.name, 'places', chosen);
+  #storePositions(positions: Readonly<Record<string, WorldPoint>>): void {
+    this.#customPositions = positions;
+    writeStored(this.storage, this.lab.name, 'places', positions);
   }
 
   /** Whether the user moved any node. */
@@ -225,28 +267,29 @@ export class CanvasState {
     const { bounds, box } = this.layout;
     const xs = [...this.places.values()].map((at) => at.x);
     const ys = [...this.places.values()].map((at) => at.y);
-    const half = { x: box.width / 2 + sideMargin, y: box.height / 2 + 24 };
-    const left = Math.min(bounds.x, ...xs.map((x) => x - half.x));
-    const top = Math.min(bounds.y, ...ys.map((y) => y - half.y));
-    const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + half.x));
-    const lines =
+    const paddedHalfSize = { x: box.width / 2 + sideMargin, y: box.height / 2 + 24 };
+    const left = Math.min(bounds.x, ...xs.map((x) => x - paddedHalfSize.x));
+    const top = Math.min(bounds.y, ...ys.map((y) => y - paddedHalfSize.y));
+    const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + paddedHalfSize.x));
+    const faultLinesBottom =
       this.#faultLineDepth === 0 ? -Infinity : Math.max(this.floor, bounds.y + bounds.height + this.#faultLineDepth);
     const bottom = Math.max(
       bounds.y + bounds.height,
-      lines,
+      faultLinesBottom,
       this.board?.bottom ?? -Infinity,
-      ...ys.map((y) => y + half.y),
+      ...ys.map((y) => y + paddedHalfSize.y),
     );
     const { width, height } = this.#usableSize;
-    const above = this.#topInset;
-    if (this.shape !== null) return { zoom: 1, x: 0, y: above };
+    const topInset = this.#topInset;
+    // The layout of a partition already fills the screen at 100 %.
+    if (this.shape !== null) return { zoom: 1, x: 0, y: topInset };
     const fitZoom = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
     // Close to 100 %, shrink the margins instead of zooming out, because text is sharpest at 100 %.
     const zoom = fitZoom > 0.985 ? 1 : fitZoom;
     return {
       zoom,
       x: (width - (right - left) * zoom) / 2 - left * zoom,
-      y: above + (height - (bottom - top) * zoom) / 2 - top * zoom,
+      y: topInset + (height - (bottom - top) * zoom) / 2 - top * zoom,
     };
   }
 

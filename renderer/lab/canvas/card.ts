@@ -14,8 +14,11 @@ import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, ty
 import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
 
 /**
- * The state that a node's card shows. `waiting`: running, but not a member. `silent`: running, but unresponsive.
- * `dead`: killed, or exited by itself. `stopped`: stopped by a user, or never started.
+ * The state that a node's card (its box on the canvas) shows.
+ * `waiting`: running, but not a member.
+ * `silent`: running, but unresponsive.
+ * `dead`: killed, or exited by itself.
+ * `stopped`: stopped by a user, or never started.
  */
 export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'silent' | 'waiting' | 'unknown';
 
@@ -67,12 +70,13 @@ export interface NodeCardModel {
     readonly isParticiple?: boolean;
     readonly words: string;
     readonly since: number | null;
+    /** How the time is phrased: `killed 5 s ago`, or `silent for 5 s`. */
     readonly mode: 'ago' | 'for';
   } | null;
   readonly roles: readonly CardRole[];
   /** A load balancer's routes. Only load balancers have routes, and they have no roles. */
   readonly routes: readonly CardRoute[];
-  /** The role that needs most attention, shown on a tile. */
+  /** The role that needs most attention. When the node is drawn too small for all roles, it shows only this one. */
   readonly weakest: CardRole | null;
   /** The product's status of the node. Null in labs with several databases, whose cards have no room for it. */
   readonly member: CardMember | null;
@@ -81,7 +85,9 @@ export interface NodeCardModel {
    * databases.
    */
   readonly history: CardHistory | null;
-  /** The objects that only this node has, or null if there are none. */
+  /**
+   * A summary of the product's objects (such as instances) that are specific to this node, or null if there are none.
+   */
   readonly holds: NodeEntitySummary | null;
   /** The node's failure domain. Empty if all nodes share one. */
   readonly domain: string;
@@ -130,10 +136,11 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
   if (node.state === 'created') return 'stopped';
   if (node.state === 'stopped') return node.ended === 'stopped' ? 'stopped' : 'dead';
   if (node.cut) return 'cut';
+  // A challenge conceals what Quorate observes inside the nodes.
   if (view.concealed === true) return 'running';
   if (!node.answers.answers) return node.auxiliary === undefined && isUnlistedNode(view, node) ? 'waiting' : 'silent';
-  const outside = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
-  return outside && node.client !== true ? 'waiting' : 'running';
+  const hasNotJoined = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
+  return hasNotJoined && node.client !== true ? 'waiting' : 'running';
 }
 
 function describeIncident(node: NodeView, state: CardState): NodeCardModel['incident'] {
@@ -189,17 +196,21 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardHi
   if (databases.length !== 1 || database === undefined || hasVotes(database)) return null;
   if (replica?.answers !== true || replica.term === null) return null;
   const { rank: formatRank, compared } = labWords.replication;
-  const [name, term, missingAmount] = [database.traits.words.term, String(replica.term), replica.sync?.lacks];
+  const name = database.traits.words.term;
+  const term = String(replica.term);
+  // How much this replica lacks compared with the others. It is only set while no replica is primary.
+  const missingAmount = replica.sync?.lacks;
   const rank = missingAmount === undefined ? null : formatRank(missingAmount);
-  const where = `${name} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
-  const tone = missingAmount === undefined ? 'plain' : missingAmount === 0 ? 'lead' : 'warn';
+  const positionText = `${name} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
+  let tone: CellTone = 'plain';
+  if (missingAmount !== undefined) tone = missingAmount === 0 ? 'lead' : 'warn';
   return {
     name,
     term,
     position: replica.log,
     rank,
     tone,
-    label: rank === null ? where : `${where}. ${compared}: ${rank}`,
+    label: rank === null ? positionText : `${positionText}. ${compared}: ${rank}`,
   };
 }
 
@@ -219,13 +230,15 @@ function listBalancerRoutes({ entities }: LabView): readonly CardRoute[] {
 }
 
 function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<NodeCardModel, 'domain'> {
-  const mgmt = view.networks.find((network) => network.role === 'mgmt')?.name;
-  const address = (node.addresses.find((entry) => entry.network === mgmt) ?? node.addresses[0])?.address ?? '';
+  const managementNetwork = view.networks.find((network) => network.role === 'mgmt')?.name;
+  const address =
+    (node.addresses.find((entry) => entry.network === managementNetwork) ?? node.addresses[0])?.address ?? '';
   const state = getCardState(view, node, roles);
   const incident = describeIncident(node, state);
   const hasExited = state === 'dead' || state === 'stopped';
   const lastSeenAt = node.answers.observedAt;
-  const holds = summariseNodeEntities(view.entities, node.name, view.nodes.length);
+  const lastSeenText = lastSeenAt === null ? '' : `last seen ${formatTimeOfDay(lastSeenAt)}`;
+  const entitySummary = summariseNodeEntities(view.entities, node.name, view.nodes.length);
   const routes = node.auxiliary === undefined ? [] : listBalancerRoutes(view);
   return {
     name: node.name,
@@ -239,13 +252,8 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     weakest: findMostUrgentRole(roles),
     member: findMemberStatus(view, node),
     history: findReplicationPosition(view, node),
-    holds,
-    footer:
-      hasExited || state === 'silent' || state === 'paused'
-        ? lastSeenAt === null
-          ? ''
-          : `last seen ${formatTimeOfDay(lastSeenAt)}`
-        : node.services.join(' · '),
+    holds: entitySummary,
+    footer: hasExited || state === 'silent' || state === 'paused' ? lastSeenText : node.services.join(' · '),
     footerEnd: hasExited && node.exitCode !== null ? `exit ${String(node.exitCode)}` : formatShortVersion(node),
     label: [
       node.name,
@@ -253,7 +261,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
       incident === null ? 'running' : incident.words,
       ...roles.map((role) => `${role.short} ${role.word}`),
       ...routes.map(({ short, to }) => labWords.node.route(short, to)),
-      ...(holds === null ? [] : [holds.label]),
+      ...(entitySummary === null ? [] : [entitySummary.label]),
     ].join(', '),
   };
 }

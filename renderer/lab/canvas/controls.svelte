@@ -30,14 +30,18 @@
   const words = labWords.layers;
   /** The layers that this lab has, with their titles. */
   const layers = $derived(listCanvasLayers(lab.view, lab.recipe));
+  /**
+   * The legend: each glyph that this lab can show, with its meaning. Before the first view arrives, a leader and voters
+   * are assumed.
+   */
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
-    const voting = lab.view?.databases.filter(hasVotes);
-    const electsLeader = voting?.some(({ traits }) => traits.leaderless !== true) !== false;
+    const quorumDatabases = lab.view?.databases.filter(hasVotes);
+    const electsLeader = quorumDatabases?.some(({ traits }) => traits.leaderless !== true) !== false;
     const replicationTerms = lab.view?.databases.find((one) => !hasVotes(one))?.traits.words;
     return [
       ...(electsLeader ? ([['leader', 'leads']] as const) : []),
-      ...(voting?.length === 0 ? [] : ([['voter', 'votes']] as const)),
+      ...(quorumDatabases?.length === 0 ? [] : ([['voter', 'votes']] as const)),
       ...(replicationTerms ? ([['active', replicationTerms.leader]] as const) : []),
       ['standby', replicationTerms?.follower ?? 'stand-by'],
       ...(kinds.has('spare') ? ([['spare', 'spare']] as const) : []),

@@ -9,8 +9,9 @@
   import EntityChip from './entity-chip.svelte';
   import { getTabStopKey } from './roving.ts';
 
-  // The board below the nodes in the Cluster view, with a chip for each object of the product (instances, storage pools
-  // and so on). If there are no objects, a note says why.
+  // The board: a panel below the nodes in the Cluster view, with a chip (a small button) for each object of the
+  // product, such as an instance or a storage pool. An object of a single node is in a stack under that node, and the
+  // others are in a shared tray. If there are no objects, a note says why.
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.entities;
@@ -20,17 +21,17 @@
   const isStale = $derived(!entities.answers);
   /** The product's command that creates a cluster. */
   const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
-  const unformed = $derived(lab.view !== null && isClusterUnformed(lab.view));
+  const isUnformed = $derived(lab.view !== null && isClusterUnformed(lab.view));
   const caption = $derived(
     [
       ...(isStale && entities.observedAt !== null ? [words.asOf(entities.observedAt)] : []),
       formatEntityCounts(entities.entities),
     ].join(' · '),
   );
-  const keys = $derived(
+  const chipKeys = $derived(
     [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.shared ?? [])].map(({ key }) => key),
   );
-  const tabStopKey = $derived(getTabStopKey(keys, lab.entity));
+  const tabStopKey = $derived(getTabStopKey(chipKeys, lab.entity));
 </script>
 
 {#snippet grid(chips: readonly EntityChipModel[], minWidth: number)}
@@ -39,7 +40,7 @@
   </div>
 {/snippet}
 
-{#if canvas.board !== null && keys.length > 0}
+{#if canvas.board !== null && chipKeys.length > 0}
   {@const { stacks, shared, left, width, bottom } = canvas.board}
   {@const { inverse, layout } = canvas}
   {@const top = canvas.floor + (canvas.box.height * inverse - layout.box.height) / 2 + 8 * inverse}
@@ -51,14 +52,14 @@
     style:--gap="{chipSize.gap}px"
   >
     <div class="own part" style:column-gap="{(layout.pitch.width - layout.box.width) / inverse}px">
-      {#each stacks as chips, index (index)}{@render grid(chips, chipSize.own)}{/each}
+      {#each stacks as chips, index (index)}{@render grid(chips, chipSize.minStackedWidth)}{/each}
     </div>
-    <div class="tray part">{@render grid(shared, chipSize.shared)}</div>
+    <div class="tray part">{@render grid(shared, chipSize.minSharedWidth)}</div>
     <span class="caption cut" title={caption}>{caption}</span>
   </div>
 {:else if canvas.places.size > 0}
   <BeneathNote x={canvas.center} y={canvas.floor + 32}>
-    {#if unformed}
+    {#if isUnformed}
       <b>{words.unformed}</b>
       {#if initCommand !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
         <code><Unbroken text={initCommand} /></code>{/if}

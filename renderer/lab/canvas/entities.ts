@@ -6,7 +6,10 @@ import { hasEntityFailed } from './failed.ts';
 
 const words = labWords.entities;
 
-/** One object of the product (an instance, a storage pool and so on), as a chip on the canvas. */
+/**
+ * One object of the product (an instance, a storage pool and so on; an entity in code), as a chip: a small button on
+ * the canvas.
+ */
 export interface EntityChipModel {
   readonly key: string;
   readonly name: string;
@@ -17,33 +20,37 @@ export interface EntityChipModel {
 }
 
 /**
- * All objects of a lab, arranged below its nodes. No lines connect them to the nodes, so that any number of them stays
- * readable.
+ * The board: the panel below the nodes with all objects of a lab. No lines connect the objects to the nodes, so that
+ * any number of them stays readable.
  */
 export interface EntityBoard {
   /** The objects that only one node has, in one stack under each node. Empty unless the nodes are side by side. */
   readonly stacks: readonly (readonly EntityChipModel[])[];
-  /** All other objects. Each chip names its nodes. */
+  /** All other objects, in a tray below the stacks. Each chip names its nodes. */
   readonly shared: readonly EntityChipModel[];
 }
 
-/**
- * The board's dimensions in CSS pixels: the row pitch, the minimum widths of stacked (`own`) and shared chips, the gap
- * between chips, the padding of the shared tray, and the height of the caption.
- */
-export const chipSize = { pitch: 28, own: 148, shared: 300, gap: 4, tray: 10, caption: 18 };
+/** The board's dimensions in CSS pixels. */
+export const chipSize = {
+  rowHeight: 28,
+  minStackedWidth: 148,
+  minSharedWidth: 300,
+  gap: 4,
+  trayPadding: 10,
+  captionHeight: 18,
+};
 
 /**
- * Returns the height that a layout reserves for the board below cards and below tiles, in world units. It has few
- * steps, so that a new object seldom moves a node. With many nodes and objects, the larger height turns the nodes into
- * tiles.
+ * Returns the height that a layout reserves for the board, in world units: one value for nodes drawn as cards, and one
+ * for nodes drawn as compact tiles. The height has few steps, so that a new object seldom moves a node. With many nodes
+ * and objects, the larger height turns the nodes into tiles.
  */
 export function getBoardReservedHeight(
-  objects: number,
-  nodes: number,
-): { readonly below: number; readonly belowTiles: number } {
-  if (objects === 0) return { below: 56, belowTiles: 56 };
-  return { below: nodes > 4 && objects > 16 ? 220 : 132, belowTiles: 104 };
+  objectCount: number,
+  nodeCount: number,
+): { readonly belowCards: number; readonly belowTiles: number } {
+  if (objectCount === 0) return { belowCards: 56, belowTiles: 56 };
+  return { belowCards: nodeCount > 4 && objectCount > 16 ? 220 : 132, belowTiles: 104 };
 }
 
 /**
@@ -76,8 +83,8 @@ export function buildEntityBoard(
   const sharedKinds = new Set(entities.filter(({ on, pending }) => on.length > 1 || pending).map(({ kind }) => kind));
   const stacks = (isAligned ? nodes : []).map((): EntityChipModel[] => []);
   const shared: EntityChipModel[] = [];
-  const urgency = (one: EntityView): number => (hasEntityFailed(one) ? 0 : one.pending ? 1 : one.on.length > 1 ? 2 : 3);
-  for (const [key, entity] of [...indexEntitiesByKey(entities)].toSorted(([, a], [, b]) => urgency(a) - urgency(b))) {
+  const sorted = [...indexEntitiesByKey(entities)].toSorted(([, a], [, b]) => getSortRank(a) - getSortRank(b));
+  for (const [key, entity] of sorted) {
     const { name, kind, on, pending } = entity;
     const chip = { key, name, pending, failed: hasEntityFailed(entity) };
     const stack = sharedKinds.has(kind) ? undefined : stacks[nodes.indexOf(on[0]?.node ?? '')];
@@ -87,24 +94,23 @@ export function buildEntityBoard(
   return { stacks, shared };
 }
 
-/**
- * Returns the height at which a board needs no scroll bar, in CSS pixels.
- * @param widths the widths of one stack and of the whole board
- */
+function getSortRank(entity: EntityView): number {
+  if (hasEntityFailed(entity)) return 0;
+  if (entity.pending) return 1;
+  return entity.on.length > 1 ? 2 : 3;
+}
+
+/** Returns the height at which a board needs no scroll bar, in CSS pixels. */
 export function getBoardHeight(
   { stacks, shared }: EntityBoard,
-  widths: { readonly stack: number; readonly all: number },
+  { stackWidthPx, boardWidthPx }: { readonly stackWidthPx: number; readonly boardWidthPx: number },
 ): number {
-  const { pitch, gap, tray, caption } = chipSize;
+  const { rowHeight, gap, trayPadding, captionHeight } = chipSize;
   const countRows = (chips: readonly EntityChipModel[], width: number, minWidth: number): number =>
     Math.ceil(chips.length / Math.max(1, Math.floor((width + gap) / (minWidth + gap))));
-  const stackRows = stacks.map((chips) => countRows(chips, widths.stack, chipSize.own));
-  return (
-    (Math.max(0, ...stackRows) + countRows(shared, widths.all - tray, chipSize.shared)) * pitch +
-    tray +
-    2 * gap +
-    caption
-  );
+  const stackRows = stacks.map((chips) => countRows(chips, stackWidthPx, chipSize.minStackedWidth));
+  const trayRows = countRows(shared, boardWidthPx - trayPadding, chipSize.minSharedWidth);
+  return (Math.max(0, ...stackRows) + trayRows) * rowHeight + trayPadding + 2 * gap + captionHeight;
 }
 
 /** Summarises objects by kind, e.g. `3 instances, 1 storage volume`. */
@@ -117,14 +123,15 @@ export function formatEntityCounts(entities: readonly EntityView[]): string {
  * Describes an object, e.g. `storage pool · Created · all 3 nodes`. If its state differs between nodes, each node is
  * listed with its state.
  */
-export function describeEntity(entity: EntityView, nodes: number): string {
-  const differ = new Set(entity.on.map(({ state }) => state ?? entity.state)).size > 1;
-  const where = differ
-    ? entity.on.map(({ node, state }) => `${node} ${state ?? ''}`.trim()).join(', ')
-    : entity.on.length === nodes && nodes > 1
-      ? words.onAll(nodes)
-      : entity.on.length === 0
-        ? words.onNone
-        : formatList(entity.on.map(({ node }) => node));
-  return [entity.kind, entity.state ?? '', where].filter((part) => part !== '').join(' · ');
+export function describeEntity(entity: EntityView, nodeCount: number): string {
+  return [entity.kind, entity.state ?? '', describeLocation(entity, nodeCount)]
+    .filter((part) => part !== '')
+    .join(' · ');
+}
+
+function describeLocation(entity: EntityView, nodeCount: number): string {
+  const hasMixedStates = new Set(entity.on.map(({ state }) => state ?? entity.state)).size > 1;
+  if (hasMixedStates) return entity.on.map(({ node, state }) => `${node} ${state ?? ''}`.trim()).join(', ');
+  if (entity.on.length === nodeCount && nodeCount > 1) return words.onAll(nodeCount);
+  return entity.on.length === 0 ? words.onNone : formatList(entity.on.map(({ node }) => node));
 }

@@ -4,7 +4,10 @@
   import type { EntityChipModel } from './entities.ts';
   import { handleRovingKey } from './roving.ts';
 
-  /** A button for one object of the product on the board below the nodes. It selects the object. */
+  /**
+   * A button that selects one object of the product, such as an instance. It is on the board, the panel of objects
+   * below the nodes.
+   */
   interface Props {
     chip: EntityChipModel;
     /** Whether the chip shows the last known values, because their source is unresponsive. */

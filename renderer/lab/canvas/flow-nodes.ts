@@ -6,7 +6,7 @@ import type { WorldPoint } from './layout.ts';
 /** A node of the lab as a node of xyflow, the library that draws the canvas. */
 export type CardNode = Node<{ card: NodeCardModel }>;
 
-/** What the canvas currently shows of the nodes: their cards, positions and selection. */
+/** What the canvas currently shows of the nodes: their cards (the content drawn for each), positions and selection. */
 export interface FlowNodeInputs {
   readonly cards: ReadonlyMap<string, NodeCardModel>;
   readonly places: ReadonlyMap<string, WorldPoint>;
@@ -26,6 +26,7 @@ export function buildFlowNodes(
   const previousById = new Map(before.map((node) => [node.id, node]));
   return [...cards.values()].map((card) => {
     const isSelected = selected.includes(card.name);
+    const unselectedZIndex = card.state === 'running' ? 1 : 2;
     const node: CardNode = {
       id: card.name,
       type: 'card',
@@ -34,7 +35,7 @@ export function buildFlowNodes(
       width: box.width,
       height: box.height,
       selected: isSelected,
-      zIndex: isSelected ? 3 : card.state === 'running' ? 1 : 2,
+      zIndex: isSelected ? 3 : unselectedZIndex,
     };
     const previous = previousById.get(card.name);
     if (previous === undefined) return node;

@@ -38,8 +38,11 @@
   const flow = useSvelteFlow();
   const nodeTypes = { card: NodeView };
 
-  /** The lab's view if the layer below the nodes is shown, otherwise null. */
-  const beneath = $derived(
+  /**
+   * The lab's view if the lower layer (OVN's logical network or the product's objects, below the nodes) is shown,
+   * otherwise null.
+   */
+  const lowerLayerView = $derived(
     lab.layers.logical && canvas.layout.beneath && lab.view?.concealed !== true ? lab.view : null,
   );
 
@@ -126,6 +129,7 @@
     element?.querySelector<HTMLElement>(`[data-node="${CSS.escape(name)}"]`)?.focus({ preventScroll: true });
   }
 
+  /** Centres the view on a node, unless the node is already fully visible. */
   function reveal(name: string): void {
     const at = canvas.places.get(name);
     if (at === undefined) return;
@@ -156,11 +160,15 @@
   /** Pans to a link or an object that has received the keyboard focus outside the visible area. */
   function onfocusin({ target }: FocusEvent): void {
     if (!(target instanceof Element) || !target.matches('.svelte-flow__viewport-front :focus-visible')) return;
-    // The board scrolls to its own chips, so it is enough to bring the board into view.
+    // The board (the panel of the product's objects) scrolls to its own buttons, so it is enough to bring the board
+    // into view.
     const box = (target.closest('.board') ?? target).getBoundingClientRect();
     const { left, top } = element?.getBoundingClientRect() ?? box;
-    const getShiftIntoView = (start: number, end: number, size: number) =>
-      start < -1 ? -start : end > size + 1 ? size - end : 0;
+    // An overhang of one pixel is tolerated.
+    const getShiftIntoView = (start: number, end: number, size: number) => {
+      if (start < -1) return -start;
+      return end > size + 1 ? size - end : 0;
+    };
     const x = getShiftIntoView(box.left - left, box.right - left, canvas.screen.width);
     const y = getShiftIntoView(box.top - top, box.bottom - top, canvas.screen.height);
     if (x !== 0 || y !== 0) panBy(x, y);
@@ -207,6 +215,7 @@
     deleteKey={unusedKey}
     proOptions={{ hideAttribution: true }}
     onmovestart={(event) => {
+      // Moves made by code have no event.
       if (event !== null) hasUserMovedView = true;
     }}
     onpaneclick={() => lab.deselect()}
@@ -234,13 +243,13 @@
       {:else}<Sides zones={canvas.layout.zones ?? []} />{/if}
       <ArrowLines />
       <FaultLines />
-      {#if beneath !== null && hasLogicalNetwork(beneath)}<Logical />{/if}
+      {#if lowerLayerView !== null && hasLogicalNetwork(lowerLayerView)}<Logical />{/if}
     </ViewportPortal>
     <!-- These come after the nodes in the DOM, so that Tab reaches the nodes first. -->
     <ViewportPortal target="front">
       <FaultLabels />
       <ArrowLabels />
-      {#if beneath !== null && shouldDrawEntities(beneath, lab.recipe)}<Entities />{/if}
+      {#if lowerLayerView !== null && shouldDrawEntities(lowerLayerView, lab.recipe)}<Entities />{/if}
     </ViewportPortal>
   </SvelteFlow>
   <Controls zoom={viewport.zoom} {zoomBy} {fit} {onAddNode} />

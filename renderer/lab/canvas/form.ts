@@ -1,4 +1,7 @@
-/** The forms in which a node is drawn on the canvas, from most to least detail. */
+/**
+ * The forms in which a node is drawn on the canvas, from most to least detail: a `card` with all details, a `small`
+ * card, a one-line `tile` with an icon and the name, and a `cell` that is only an icon.
+ */
 export type NodeForm = 'card' | 'small' | 'tile' | 'cell';
 
 /** A width and a height, in CSS pixels or world units. */
@@ -16,8 +19,8 @@ export const formBox: Readonly<Record<NodeForm, BoxSize>> = {
 };
 
 /**
- * Distance between the centres of neighbours in a layout for this form, in world units (1 unit is 1 px at a zoom of 100
- * %).
+ * The pitch of each form: the distance between the centres of neighbours, in world units (1 unit is 1 px at a zoom of
+ * 100 %).
  */
 export const formPitch: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 372, height: 208 },
@@ -40,12 +43,12 @@ const minSize: Readonly<Record<NodeForm, BoxSize>> = {
   cell: { width: 0, height: 0 },
 };
 
-const gap: Readonly<Record<NodeForm, number>> = { card: 16, small: 14, tile: 8, cell: 4 };
+const minGap: Readonly<Record<NodeForm, number>> = { card: 16, small: 14, tile: 8, cell: 4 };
 
 /** Returns the minimum width of a form, in CSS pixels. */
 export const getMinFormWidth = (form: NodeForm): number => minSize[form].width;
 /** Returns the minimum gap between neighbours of a form, in CSS pixels. */
-export const getFormGap = (form: NodeForm): number => gap[form];
+export const getFormGap = (form: NodeForm): number => minGap[form];
 
 /** The part of `sideMargin` that always stays free, in CSS pixels. */
 const edgeGapPx = 24;
@@ -69,7 +72,7 @@ export function chooseNodeForm(pitch: BoxSize, zoom: number): NodeForm {
   const width = pitch.width * zoom;
   const height = pitch.height * zoom;
   for (const form of forms) {
-    if (width >= minSize[form].width + gap[form] && height >= minSize[form].height) return form;
+    if (width >= minSize[form].width + minGap[form] && height >= minSize[form].height) return form;
   }
   return 'cell';
 }
@@ -85,8 +88,8 @@ export function getNodeScreenSize(
   zoom: number,
 ): BoxSize {
   const box = formBox[form];
-  const besideNeighbour = layout.pitch.width * zoom - gap[form];
-  const besideEdge = form === layout.base ? (box.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
-  const width = Math.max(minSize[form].width, Math.min(box.width, besideNeighbour, besideEdge));
+  const maxWidthForGap = layout.pitch.width * zoom - minGap[form];
+  const maxWidthForMargin = form === layout.base ? (box.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
+  const width = Math.max(minSize[form].width, Math.min(box.width, maxWidthForGap, maxWidthForMargin));
   return { width: Math.round(width), height: box.height };
 }

@@ -31,25 +31,27 @@ const gap = { side: 7, top: 18 };
  */
 export function buildHostFrames(
   cards: ReadonlyMap<string, NodeCardModel>,
-  places: ReadonlyMap<string, WorldPoint>,
+  positions: ReadonlyMap<string, WorldPoint>,
   box: BoxSize,
   pitch: BoxSize,
 ): readonly HostFrame[] {
-  const runs: { readonly host: string; readonly names: string[]; last: WorldPoint }[] = [];
+  // First collect the groups of nodes that are on the same host and side by side. Each group gets one frame.
+  const groups: { readonly host: string; readonly names: string[]; last: WorldPoint }[] = [];
   for (const name of sortNodesByHost(cards)) {
     const host = cards.get(name)?.host ?? '';
-    const position = places.get(name);
+    const position = positions.get(name);
     if (host === '' || position === undefined) continue;
-    const run = runs.at(-1);
-    const isNext = run?.host === host && position.y === run.last.y && position.x - run.last.x === pitch.width;
-    if (run !== undefined && isNext) {
-      run.names.push(name);
-      run.last = position;
-    } else runs.push({ host, names: [name], last: position });
+    const group = groups.at(-1);
+    const continuesGroup =
+      group?.host === host && position.y === group.last.y && position.x - group.last.x === pitch.width;
+    if (group !== undefined && continuesGroup) {
+      group.names.push(name);
+      group.last = position;
+    } else groups.push({ host, names: [name], last: position });
   }
-  return runs.map(({ host, names, last }) => {
+  return groups.map(({ host, names, last }) => {
     const [first = ''] = names;
-    const x = (places.get(first)?.x ?? 0) - box.width / 2 - gap.side;
+    const x = (positions.get(first)?.x ?? 0) - box.width / 2 - gap.side;
     const y = last.y - box.height / 2 - gap.top;
     const hostCards = [...cards.values()].filter((card) => card.host === host);
     return {

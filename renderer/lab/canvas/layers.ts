@@ -25,12 +25,13 @@ export const shouldDrawEntities = (view: LabView, recipe: Recipe): boolean =>
 /** Lists the layers of a lab with their titles. Before the first view arrives, returns the most common ones. */
 export function listCanvasLayers(view: LabView | null, recipe?: Recipe): readonly (readonly [CanvasLayer, string])[] {
   const networks = view?.networks ?? [];
-  const buses = listBusNetworks(networks);
-  const hasTunnels = view === null || view.tunnels.length > 0 || networks.length > buses.length;
-  const replicates = view?.databases.some((database) => !hasVotes(database)) === true;
+  const drawnNetworks = listBusNetworks(networks);
+  // The networks are drawn as horizontal lines, except for the underlay. A lab with an underlay has tunnels.
+  const hasTunnels = view === null || view.tunnels.length > 0 || networks.length > drawnNetworks.length;
+  const hasStandbys = view?.databases.some((database) => !hasVotes(database)) === true;
   return [
-    ...(replicates ? ([['replication', labWords.replication.layer]] as const) : []),
-    ['management', buses.length > 1 ? words.networks : (buses[0]?.title ?? words.management)],
+    ...(hasStandbys ? ([['replication', labWords.replication.layer]] as const) : []),
+    ['management', drawnNetworks.length > 1 ? words.networks : (drawnNetworks[0]?.title ?? words.management)],
     ...(hasTunnels ? ([['tunnels', words.tunnels]] as const) : []),
     ...(view === null || hasLogicalNetwork(view) ? ([['logical', words.logical]] as const) : []),
     ...(view !== null && shouldDrawEntities(view, recipe) ? ([['logical', labWords.entities.layer]] as const) : []),

@@ -14,13 +14,13 @@ export interface WorldPoint {
   readonly y: number;
 }
 
-/** The elements around the nodes for which a layout must leave room. */
+/** The elements around the nodes for which a layout must leave space. */
 export interface LayoutSurroundings {
   /** The number of networks, each drawn as a horizontal line (a bus) above the nodes. */
   readonly buses: number;
   /** Whether tunnels are drawn as arcs below the nodes. */
   readonly arcs: boolean;
-  /** The height of the layer below the nodes when they are tiles. It is only shown if there is room. */
+  /** The height of the lower layer when the nodes are tiles. The layer is only shown if it fits. */
   readonly belowTiles?: number;
 }
 const oneBus: LayoutSurroundings = { buses: 1, arcs: true };
@@ -29,14 +29,13 @@ const oneBus: LayoutSurroundings = { buses: 1, arcs: true };
 export interface LinkRouting {
   /** `tree`: each source is left of its replicas. `row`: the links run above the nodes. */
   readonly shape: 'tree' | 'row';
-  /** The clearance between a row and its labels. */
+  /** The gap between a row and the labels of its links. */
   readonly clear: number;
   /** How far the networks are raised to make room for the links. */
   readonly lift: number;
-  /**
-   * The offsets from a node's centre at which its links (`outAt`) and its line to the first network (`dropAt`) start.
-   */
+  /** The horizontal offset from a node's centre at which its links start. */
   readonly outAt: number;
+  /** The horizontal offset from a node's centre at which its line to the first network starts. */
   readonly dropAt: number;
 }
 
@@ -53,7 +52,12 @@ export interface PartitionZone {
   readonly footer: number;
 }
 
-/** The default arrangement of the nodes in the Cluster view, in world units. */
+/**
+ * The default arrangement of the nodes in the Cluster view, in world units.
+ * Nodes are drawn in one of four forms: a card, a small card, a tile (icon and name) or a cell (icon only). Above the
+ * nodes, each network is a horizontal line, called a bus. Below the nodes are the arcs of tunnels, and then the lower
+ * layer: OVN's logical network or the product's objects.
+ */
 export interface CanvasLayout {
   /** The zones of a partition. Absent in other layouts, including the ring. */
   readonly zones?: readonly PartitionZone[];
@@ -61,6 +65,7 @@ export interface CanvasLayout {
   readonly base: NodeForm;
   /** Size of a node at a zoom of 100 %. */
   readonly box: BoxSize;
+  /** The distance between the centres of neighbours. */
   readonly pitch: BoxSize;
   /** The part of the pitch that a node may fill. */
   readonly room: BoxSize;
@@ -68,7 +73,7 @@ export interface CanvasLayout {
   readonly links?: LinkRouting;
   /** Whether there are tunnels below the nodes. */
   readonly arcs: boolean;
-  /** Whether there is room for the layer below the nodes (the logical network or the product's objects). */
+  /** Whether there is space for the lower layer. */
   readonly beneath: boolean;
   readonly columns: number;
   /** The y coordinate of each row's centre, from top to bottom. */
@@ -79,64 +84,67 @@ export interface CanvasLayout {
 }
 
 /**
- * Margins in world units: above the nodes for the bus and its label, for each further bus, below the nodes, and below
- * the logical layer.
+ * Margins in world units: above the nodes for the first bus and its label, for each further bus, below the nodes, and
+ * below the lower layer.
  */
 export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
 
-/** Room at both sides for the trunk that connects the buses of several rows, in world units. */
+/**
+ * Returns the space at both sides for the trunk, the vertical line that connects the buses of several rows, in world
+ * units.
+ */
 const getTrunkWidth = (rows: number): number => (rows > 1 ? 12 : 0);
 
 /** Returns the distance from the centre of a row to a bus above it. Between rows, buses are closer to each other. */
-export function getBusOffset(base: NodeForm, bus = 0, row = 0): number {
-  return formBox[base].height / 2 + (base === 'card' ? 34 : 22) + bus * (row === 0 ? margin.bus : 10);
+export function getBusOffset(form: NodeForm, bus = 0, row = 0): number {
+  return formBox[form].height / 2 + (form === 'card' ? 34 : 22) + bus * (row === 0 ? margin.bus : 10);
 }
 
 /**
- * Arranges the nodes in rows, in the given order, with as much detail as the screen allows: it takes the first form,
- * and the best number of columns, for which everything fits without changing to a smaller form. Up to three nodes stay
- * in one row, where tunnels can connect neighbours. More take a second row if they can then remain cards, which name
- * their roles.
- * @param below height of the logical layer in world units, without the arcs
+ * Arranges the nodes in rows, in the given order, with as much detail as the screen allows.
+ * It first tries cards in one row, then cards in two rows, then small cards in one row. One row is preferred, because
+ * tunnels can then connect neighbours. If none of these fits, it takes the most detailed form that fits in any number
+ * of rows.
+ * @param lowerLayerHeight in world units, without the arcs
  */
 export function layoutNodes(
   names: readonly string[],
   screen: BoxSize,
-  below = 0,
-  around: LayoutSurroundings = oneBus,
+  lowerLayerHeight = 0,
+  surroundings: LayoutSurroundings = oneBus,
 ): CanvasLayout {
-  const above = margin.above + Math.max(0, around.buses - 1) * margin.bus;
+  const above = margin.above + Math.max(0, surroundings.buses - 1) * margin.bus;
   const allowed = listAllowedForms(names.length);
-  for (const base of allowed.filter((form) => form === 'card' || form === 'small')) {
-    const reserved = { above, below, arcs: around.arcs };
-    if (
-      chooseNodeForm(formPitch[base], getFitZoom(measureGrid(names.length, base, names.length, reserved), screen)) ===
-      base
-    )
-      return buildGridLayout(names, base, Math.max(1, names.length), reserved);
-    if (base !== 'card' || names.length <= 3) continue;
+  for (const form of allowed.filter((one) => one === 'card' || one === 'small')) {
+    const reserved: ReservedSpace = { above, below: lowerLayerHeight, arcs: surroundings.arcs };
+    const oneRowZoom = getFitZoom(measureGrid(names.length, form, names.length, reserved), screen);
+    const fitsInOneRow = chooseNodeForm(formPitch[form], oneRowZoom) === form;
+    if (fitsInOneRow) return buildGridLayout(names, form, Math.max(1, names.length), reserved);
+    // Two rows are only worth it for more than three nodes, and only if the nodes can then remain full cards.
+    if (form !== 'card' || names.length <= 3) continue;
     const columns = Math.ceil(names.length / 2);
-    if (getFitZoom(measureGrid(names.length, base, columns, reserved), screen) >= 0.9)
-      return buildGridLayout(names, base, columns, reserved);
+    if (getFitZoom(measureGrid(names.length, form, columns, reserved), screen) >= 0.9)
+      return buildGridLayout(names, form, columns, reserved);
   }
-  for (const base of allowed) {
-    for (const room of listLowerLayerHeights(base, below, around.belowTiles ?? 0)) {
-      const reserved = { above, below: room, arcs: around.arcs };
-      const best = findBestColumns(names.length, base, screen, reserved);
-      const fits = chooseNodeForm(formPitch[base], Math.min(1, best.zoom)) === base;
-      if (fits || (room === 0 && base === allowed.at(-1))) return buildGridLayout(names, base, best.columns, reserved);
+  for (const form of allowed) {
+    for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.belowTiles ?? 0)) {
+      const reserved: ReservedSpace = { above, below: height, arcs: surroundings.arcs };
+      const best = findBestColumns(names.length, form, screen, reserved);
+      const fits = chooseNodeForm(formPitch[form], Math.min(1, best.zoom)) === form;
+      const isLastResort = height === 0 && form === allowed.at(-1);
+      if (fits || isLastResort) return buildGridLayout(names, form, best.columns, reserved);
     }
   }
-  return buildGridLayout(names, 'cell', 1, { above, below: 0, arcs: around.arcs });
+  return buildGridLayout(names, 'cell', 1, { above, below: 0, arcs: surroundings.arcs });
 }
 
 /**
- * Lists the heights to try for the layer below nodes of a form. Cards shrink to make room for that layer, whereas tiles
- * drop it.
+ * Lists the heights to try for the lower layer. Cards always keep that layer, tiles keep it if it fits, and cells never
+ * have it.
  */
-function listLowerLayerHeights(base: NodeForm, below: number, belowTiles: number): readonly number[] {
-  if (base === 'card' || base === 'small') return [below];
-  return base === 'tile' && belowTiles > 0 ? [belowTiles, 0] : [0];
+function listLowerLayerHeights(form: NodeForm, below: number, belowTiles: number): readonly number[] {
+  if (form === 'card' || form === 'small') return [below];
+  return form === 'tile' && belowTiles > 0 ? [belowTiles, 0] : [0];
 }
 
 /** The heights reserved above and below the nodes, and whether tunnel arcs need room too. */
@@ -146,15 +154,15 @@ interface ReservedSpace {
   readonly arcs: boolean;
 }
 
-function measureGrid(count: number, base: NodeForm, columns: number, { above, below, arcs }: ReservedSpace): BoxSize {
+function measureGrid(count: number, form: NodeForm, columns: number, { above, below, arcs }: ReservedSpace): BoxSize {
   const rows = Math.max(1, Math.ceil(count / columns));
-  const pitch = formPitch[base];
-  const box = formBox[base];
-  const room = arcs ? getRowArcHeight(base, Math.min(columns, count)) : 0;
-  const beneath = below === 0 ? margin.below : room + below + margin.belowLogical;
+  const pitch = formPitch[form];
+  const box = formBox[form];
+  const arcHeight = arcs ? getRowArcHeight(form, Math.min(columns, count)) : 0;
+  const heightBelowNodes = below === 0 ? margin.below : arcHeight + below + margin.belowLogical;
   return {
     width: (columns - 1) * pitch.width + box.width + 2 * (sideMargin + getTrunkWidth(rows)),
-    height: (rows - 1) * pitch.height + box.height + above + beneath,
+    height: (rows - 1) * pitch.height + box.height + above + heightBelowNodes,
   };
 }
 
@@ -164,44 +172,46 @@ const getFitZoom = (size: BoxSize, screen: BoxSize): number =>
 /** Finds the number of columns that allows the largest zoom. On a tie, the fewest rows win. */
 function findBestColumns(
   count: number,
-  base: NodeForm,
+  form: NodeForm,
   screen: BoxSize,
   reserved: ReservedSpace,
 ): { columns: number; zoom: number } {
   let best = { columns: 1, zoom: 0, rows: Infinity };
   for (let columns = 1; columns <= Math.max(1, count); columns += 1) {
-    const size = measureGrid(count, base, columns, reserved);
+    const size = measureGrid(count, form, columns, reserved);
     const zoom = getFitZoom(size, screen);
     const rows = Math.ceil(count / columns);
-    if (zoom > best.zoom + 1e-6 || (zoom > best.zoom - 1e-6 && rows < best.rows)) best = { columns, zoom, rows };
+    const isLarger = zoom > best.zoom + 1e-6;
+    const winsTie = zoom > best.zoom - 1e-6 && rows < best.rows;
+    if (isLarger || winsTie) best = { columns, zoom, rows };
   }
   return best;
 }
 
 function buildGridLayout(
   names: readonly string[],
-  base: NodeForm,
+  form: NodeForm,
   columns: number,
   reserved: ReservedSpace,
 ): CanvasLayout {
-  const pitch = formPitch[base];
-  const size = measureGrid(names.length, base, columns, reserved);
-  const places = new Map<string, WorldPoint>();
+  const pitch = formPitch[form];
+  const size = measureGrid(names.length, form, columns, reserved);
+  const positions = new Map<string, WorldPoint>();
   names.forEach((name, index) => {
-    places.set(name, { x: (index % columns) * pitch.width, y: Math.floor(index / columns) * pitch.height });
+    positions.set(name, { x: (index % columns) * pitch.width, y: Math.floor(index / columns) * pitch.height });
   });
   const rows = Array.from({ length: Math.ceil(names.length / columns) }, (_, row) => row * pitch.height);
-  const box = formBox[base];
+  const box = formBox[form];
   return {
-    base,
+    base: form,
     box,
     pitch,
     room: pitch,
     arcs: reserved.arcs,
-    beneath: base === 'card' || base === 'small' || reserved.below > 0,
+    beneath: form === 'card' || form === 'small' || reserved.below > 0,
     columns,
     rows,
-    places,
+    places: positions,
     bounds: {
       x: -box.width / 2 - sideMargin - getTrunkWidth(rows.length),
       y: -box.height / 2 - reserved.above,
@@ -216,17 +226,17 @@ export const gridStep = 16;
 /** Returns a layout's positions, overridden by those that the user chose. Positions of removed nodes are ignored. */
 export function applyCustomPositions(
   layout: CanvasLayout,
-  chosen: Readonly<Record<string, WorldPoint>>,
+  customPositions: Readonly<Record<string, WorldPoint>>,
 ): ReadonlyMap<string, WorldPoint> {
-  return new Map([...layout.places].map(([name, at]) => [name, chosen[name] ?? at]));
+  return new Map([...layout.places].map(([name, at]) => [name, customPositions[name] ?? at]));
 }
 
 /**
  * Returns the distance from the row to an arc that spans `span` columns, in world units. Longer arcs are lower, so that
  * they do not touch.
  */
-export function getArcDepth(base: NodeForm, span: number): number {
-  return (base === 'card' ? 36 : 26) + Math.min(4, Math.max(0, span - 2)) * 12;
+export function getArcDepth(form: NodeForm, span: number): number {
+  return (form === 'card' ? 36 : 26) + Math.min(4, Math.max(0, span - 2)) * 12;
 }
 
 /** Returns the height of the arcs below the last row, in world units. */
@@ -235,6 +245,6 @@ export function getLayoutArcHeight(layout: CanvasLayout): number {
 }
 
 /** Returns the height of the arcs below a row of `columns` nodes, in world units. */
-export function getRowArcHeight(base: NodeForm, columns: number): number {
-  return columns < 3 ? 0 : getArcDepth(base, columns - 1);
+export function getRowArcHeight(form: NodeForm, columns: number): number {
+  return columns < 3 ? 0 : getArcDepth(form, columns - 1);
 }

@@ -9,21 +9,22 @@ export type ArrowDirection = 'left' | 'right' | 'up' | 'down';
  * a row or column.
  */
 export function findNearestNode(
-  places: ReadonlyMap<string, WorldPoint>,
+  positions: ReadonlyMap<string, WorldPoint>,
   from: string,
   direction: ArrowDirection,
 ): string | null {
-  const origin = places.get(from);
+  const origin = positions.get(from);
   if (origin === undefined) return null;
   let best: { name: string; cost: number } | null = null;
-  for (const [name, position] of places) {
+  for (const [name, position] of positions) {
     if (name === from) continue;
     const dx = position.x - origin.x;
     const dy = position.y - origin.y;
-    const ahead = direction === 'left' ? -dx : direction === 'right' ? dx : direction === 'up' ? -dy : dy;
+    const ahead = { left: -dx, right: dx, up: -dy, down: dy }[direction];
     const sideways = Math.abs(direction === 'left' || direction === 'right' ? dy : dx);
     if (ahead <= 0) continue;
-    const cost = ahead + 2 * sideways + (sideways > ahead ? 1e6 : 0);
+    const penaltyBeyond45Degrees = sideways > ahead ? 1e6 : 0;
+    const cost = ahead + 2 * sideways + penaltyBeyond45Degrees;
     if (best === null || cost < best.cost) best = { name, cost };
   }
   return best?.name ?? null;

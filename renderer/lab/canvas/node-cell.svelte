@@ -3,18 +3,23 @@
   import type { HTMLAttributes } from 'svelte/elements';
   import type { CellTone } from './role.ts';
 
-  /** A cell in the middle row of a node's card. It shows a role, a route, a member status or a log position. */
+  /**
+   * A field in the middle row of a node's card on the canvas. It shows a role, a route, a member status or a
+   * replication position (`history`).
+   */
   interface Props extends HTMLAttributes<HTMLElement> {
     /** `button` if it can be clicked. */
     as?: 'button' | 'div';
-    /** What the cell shows, also used as its CSS class. */
+    /** What the field shows, also used as its CSS class. */
     of: 'role' | 'route' | 'member' | 'history';
     tone: CellTone;
     /** The small first line. */
     name: string;
     /** The second line, if there is room for it. */
     word?: string | undefined;
+    /** Whether the field's database is selected. */
     linked?: boolean;
+    /** Whether the field's node is selected. */
     chosen?: boolean;
     /** Left of both lines, or above the name if there is no second line. */
     icon?: Snippet;

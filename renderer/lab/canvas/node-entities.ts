@@ -6,8 +6,8 @@ import { hasEntityFailed } from './failed.ts';
 const words = labWords.entities;
 
 /**
- * A summary of the product's objects (such as instances) that are specific to one node. A tile has room only for their
- * number.
+ * A summary of the product's objects (such as instances) that are specific to one node. A node that is drawn small
+ * shows only their number.
  */
 export interface NodeEntitySummary {
   readonly count: number;
@@ -23,17 +23,16 @@ export interface NodeEntitySummary {
 
 /**
  * Summarises a node's objects for its card, leaving out healthy objects that every node has. Returns null if none
- * remain, or if the objects are replicated.
- * @param nodes the number of nodes in the lab
+ * remain, or if the objects are the contents of a replicated database.
  */
 export function summariseNodeEntities(
   entitiesView: EntitiesView | null,
   node: string,
-  nodes: number,
+  nodeCount: number,
 ): NodeEntitySummary | null {
   const onNode = (entitiesView?.entities ?? []).filter(({ on }) => on.some((one) => one.node === node));
   const specific = onNode.filter(
-    (one) => one.on.length < nodes || nodes === 1 || one.pending || hasEntityFailed(one, node),
+    (one) => one.on.length < nodeCount || nodeCount === 1 || one.pending || hasEntityFailed(one, node),
   );
   if (specific.length === 0 || entitiesView === null || entitiesView.replicated === true) return null;
   const abnormal = specific.filter((one) => one.pending || hasEntityFailed(one, node));

@@ -26,9 +26,10 @@
 
   const lab = getLab();
   // Read the clock only if there is a time to show, so that a healthy card is not redrawn every second.
-  const incident = $derived.by(() => {
+  const incidentText = $derived.by(() => {
     const { incident } = card;
     if (incident === null || incident.since === null) return incident?.words ?? '';
+    // For the first ten seconds, use the clock that ticks in tenths of a second.
     const now = Date.now() - incident.since < 10_000 ? lab.nowFine : lab.now;
     const elapsedMs = now - incident.since;
     return incident.mode === 'for'
@@ -67,7 +68,7 @@
       class="incident cut"
       class:cause={card.state === 'dead' || card.state === 'running'}
     >
-      {whole ? incident : card.incident.words}
+      {whole ? incidentText : card.incident.words}
     </span>
   {:else if whole}<code class="cut">{card.address}</code>
   {:else}<code>{getLastOctet(card.address)}</code>{/if}

@@ -2,7 +2,10 @@
   import type { CardHistory } from './card.ts';
   import NodeCell from './node-cell.svelte';
 
-  /** The cell on a node's card with its replica's timeline (or similar counter) and log position or lag. */
+  /**
+   * The field on a node's card with its replica's replication position: the timeline (or a similar counter of
+   * promotions), and the log position or lag.
+   */
   interface Props {
     history: CardHistory;
     /** Whether there is room for the whole text. */
@@ -10,12 +13,16 @@
   }
   let { history, whole }: Props = $props();
   const { name, term, position, rank, tone, label } = $derived(history);
+  /**
+   * The lag or the log position, if there is room for it. Without it, the counter's name and value take one line each.
+   */
+  const detail = $derived(whole ? (rank ?? position) : null);
 </script>
 
 <NodeCell
   of="history"
   tone={whole ? tone : 'plain'}
-  name={whole && (rank ?? position) !== null ? `${name} ${term}` : name}
-  word={(whole ? (rank ?? position) : null) ?? term}
+  name={detail === null ? name : `${name} ${term}`}
+  word={detail ?? term}
   title={label}
 />

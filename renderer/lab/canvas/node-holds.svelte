@@ -2,7 +2,10 @@
   import Mark from '../../parts/mark.svelte';
   import type { NodeEntitySummary } from './node-entities.ts';
 
-  /** The badge on a node's tile with the number of objects (such as instances) specific to that node. */
+  /**
+   * A badge with the number of objects (such as instances) that are specific to a node. It appears on the node's tile,
+   * its compact form on the canvas.
+   */
   interface Props {
     holds: NodeEntitySummary;
   }

@@ -3,7 +3,10 @@
   import type { CardMember } from './card.ts';
   import NodeCell from './node-cell.svelte';
 
-  /** The cell on a node's card with the status that the product reports, which can differ from what is observed. */
+  /**
+   * The field on a node's card with the status that the product reports. The product can call a member offline although
+   * the member responds, and the field then shows both facts.
+   */
   interface Props {
     member: CardMember;
     /** Whether there is room for the whole text. */

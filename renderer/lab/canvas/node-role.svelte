@@ -5,7 +5,7 @@
   import { getRoleGlyph, type CardRole } from './role.ts';
   import NodeCell from './node-cell.svelte';
 
-  /** The cell on a node's card with its role in one database. A click selects that replica. */
+  /** The field on a node's card with its role in one database. A click selects that replica. */
   interface Props {
     /** The name of the node. */
     node: string;

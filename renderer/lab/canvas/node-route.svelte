@@ -6,7 +6,7 @@
   import type { CardRoute } from './card.ts';
   import NodeCell from './node-cell.svelte';
 
-  /** The cell on a load balancer's card that shows where it sends the clients of one database. */
+  /** The field on a load balancer's card that shows where it sends the clients of one database. */
   interface Props {
     route: CardRoute;
   }

@@ -19,8 +19,11 @@
   import { words as pageWords } from '../../lib/words.ts';
 
   /**
-   * One node on the canvas, as xyflow renders it. Depending on the zoom and the number of nodes, it is a card, a small
-   * card, a tile or a cell.
+   * One node on the canvas, as xyflow renders it. Its form depends on the zoom and the number of nodes:
+   * - `card`: a header, a middle row of fields (roles, routes, status) and a footer.
+   * - `small`: a card with shorter texts and no footer.
+   * - `tile`: one line with the icon of the most urgent role, and the name.
+   * - `cell`: only that icon.
    */
   interface Props {
     id: string;
@@ -32,24 +35,30 @@
   const canvas = getCanvas();
   // The canvas on the run page has no incident context.
   const incident = hasIncident() ? getIncident() : null;
-  const fault = $derived(incident?.findFaultNumber(id) ?? null);
+  /** The number that the incident card gives this node's fault, or null. */
+  const faultNumber = $derived(incident?.findFaultNumber(id) ?? null);
 
   const card = $derived(data.card);
   const form = $derived(canvas.form);
   /**
-   * The replication position, if it is shown as a cell. The middle row has room for only one cell beside the role, and
-   * the member status takes priority. The timeline then moves to the footer.
+   * The replication position (e.g. `timeline 2`), if it gets a field in the middle row. That row fits only one field
+   * beside the role. If the node has a member status, the status takes that field, and the position goes into the
+   * footer.
    */
-  const history = $derived(card.member === null ? card.history : null);
+  const positionField = $derived(card.member === null ? card.history : null);
   const footer = $derived(
-    card.history === null || history !== null
+    card.history === null || positionField !== null
       ? card.footer
       : `${card.history.name} ${card.history.term} · ${card.footer}`,
   );
+  /**
+   * The fault tag: the letter of the node's side of a partition, and the number of its faulty links if not all are
+   * drawn.
+   */
   const fullTag = $derived(buildFaultTag(canvas.faults, canvas.layout, id, canvas.shape));
   /**
-   * The tag to draw. When the layout depicts a partition, each side's frame already shows its letter, so the tag omits
-   * it.
+   * The fault tag to draw. When the layout depicts a partition, each side's frame already shows its letter, so the tag
+   * omits the letter.
    */
   const tag = $derived(canvas.shape === null ? fullTag : { ...fullTag, side: null });
   const label = $derived(
@@ -59,6 +68,8 @@
       ...(tag.hidden === 0 ? [] : [labWords.links.badOf(tag.hidden)]),
     ].join('; '),
   );
+  const isFullCard = $derived(form === 'card');
+  const showsRoleNames = $derived(isFullCard || card.roles.length === 1);
   const selected = $derived(lab.nodes.includes(id));
   const focusable = $derived(canvas.focused === id);
 </script>
@@ -86,23 +97,20 @@
       />{/if}
     <b class="cut" class:lead={card.weakest?.tone === 'lead'}>{id}</b>
     <span class="corner">
-      {#if fault !== null}<FaultNumber number={fault} />{/if}<NodeTag {tag} whole={false} />
+      {#if faultNumber !== null}<FaultNumber number={faultNumber} />{/if}<NodeTag {tag} whole={false} />
     </span>
     {#if card.holds !== null && lab.layers.logical}<NodeHolds holds={card.holds} />{/if}
   {:else}
-    <NodeHead {card} {tag} {fault} whole={form === 'card'} />
-    <div class="roles" class:beside={card.member !== null} class:counted={history !== null}>
-      {#each card.roles as role (role.id)}<NodeRole
-          node={id}
-          {role}
-          worded={form === 'card' || card.roles.length === 1}
-        />{/each}
+    <NodeHead {card} {tag} fault={faultNumber} whole={isFullCard} />
+    <!-- The classes share out the row's width: `beside` if it has a member status, `counted` if it has a position. -->
+    <div class="roles" class:beside={card.member !== null} class:counted={positionField !== null}>
+      {#each card.roles as role (role.id)}<NodeRole node={id} {role} worded={showsRoleNames} />{/each}
       {#if lab.view?.concealed}<span class="concealed dim t12">{pageWords.challenge.roleHidden}</span>{/if}
       {#each card.routes as route (route.short)}<NodeRoute {route} />{/each}
-      {#if history !== null}<NodeHistory {history} whole={form === 'card'} />{/if}
-      {#if card.member !== null}<NodeMember member={card.member} whole={form === 'card'} />{/if}
+      {#if positionField !== null}<NodeHistory history={positionField} whole={isFullCard} />{/if}
+      {#if card.member !== null}<NodeMember member={card.member} whole={isFullCard} />{/if}
     </div>
-    {#if form === 'card'}
+    {#if isFullCard}
       <footer><span class="cut" title={footer}>{footer}</span><span>{card.footerEnd}</span></footer>
     {/if}
   {/if}

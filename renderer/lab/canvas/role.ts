@@ -3,7 +3,7 @@ import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/d
 import type { NodeView } from '../../../shared/model/node.ts';
 import { labWords } from '../words.ts';
 
-/** The emphasis of a cell on a node's card: a leader, normal, needing attention, or inactive. */
+/** The emphasis of a field on a node's card: a leader, normal, needing attention, or inactive. */
 export type CellTone = 'lead' | 'plain' | 'warn' | 'off';
 
 /** The role of a node in one database, ready for display on the node's card. */
@@ -46,11 +46,11 @@ export const replicaKindLabels: Readonly<Record<ReplicaKind, string>> = {
 export function formatReplicaRole(replica: Replica, database: DatabaseView): string {
   if (replica.asking === true) return 'asking';
   const responds = !['unknown', 'gone', 'stopped', 'frozen', 'none'].includes(replica.kind);
-  const following = getReplicationStatus(replica, database);
-  if (following?.state === 'outOfSync') return labWords.sync.notInSync;
+  const replicationStatus = getReplicationStatus(replica, database);
+  if (replicationStatus?.state === 'outOfSync') return labWords.sync.notInSync;
   if (responds && replica.sync?.paused === true) return labWords.sync.replayPaused;
   const word = responds ? (replica.role ?? replicaKindLabels[replica.kind]) : replicaKindLabels[replica.kind];
-  return following?.state === 'behind' ? labWords.sync.behindBy(word, replica.sync?.behind ?? 0) : word;
+  return replicationStatus?.state === 'behind' ? labWords.sync.behindBy(word, replica.sync?.behind ?? 0) : word;
 }
 
 /** Returns the glyph for a role. A leader without a vote gets the square `active` glyph. */
@@ -70,20 +70,18 @@ export function buildCardRole(
 ): CardRole {
   const kind = replica?.kind ?? (node.state === 'running' ? 'none' : 'gone');
   const word = replica === undefined ? replicaKindLabels[kind] : formatReplicaRole(replica, database);
-  const following = replica === undefined ? null : getReplicationStatus(replica, database);
-  const isOutOfSync = following?.state === 'outOfSync';
+  const replicationStatus = replica === undefined ? null : getReplicationStatus(replica, database);
+  const isOutOfSync = replicationStatus?.state === 'outOfSync';
   const isOff = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
   const needsAttention = kind === 'candidate' || disagrees || isOutOfSync;
-  const tone: CellTone = isOff
-    ? 'off'
-    : needsAttention
-      ? 'warn'
-      : kind === 'leader' || kind === 'active'
-        ? 'lead'
-        : 'plain';
-  const counter = database.traits.words.term;
-  const term = replica === undefined || isOff || replica.term === null ? '' : `, ${counter} ${String(replica.term)}`;
-  const why = isOutOfSync ? `: ${following.why}` : '';
+  let tone: CellTone = 'plain';
+  if (isOff) tone = 'off';
+  else if (needsAttention) tone = 'warn';
+  else if (kind === 'leader' || kind === 'active') tone = 'lead';
+  const termName = database.traits.words.term;
+  const termSuffix =
+    replica === undefined || isOff || replica.term === null ? '' : `, ${termName} ${String(replica.term)}`;
+  const reasonSuffix = isOutOfSync ? `: ${replicationStatus.why}` : '';
   return {
     id: database.id,
     short: database.short,
@@ -91,12 +89,12 @@ export function buildCardRole(
     votes: replica?.votes !== false,
     word,
     tone,
-    label: `${database.short} on ${node.name}: ${word}${term}${why}`,
-    spoken: `${database.short} ${word} on ${node.name}${term}${why}`,
+    label: `${database.short} on ${node.name}: ${word}${termSuffix}${reasonSuffix}`,
+    spoken: `${database.short} ${word} on ${node.name}${termSuffix}${reasonSuffix}`,
   };
 }
 
-const severity: readonly ReplicaKind[] = [
+const kindsByUrgency: readonly ReplicaKind[] = [
   'gone',
   'stopped',
   'unknown',
@@ -113,6 +111,6 @@ const severity: readonly ReplicaKind[] = [
 
 /** Returns the role that needs most attention, or null if there are no roles. */
 export function findMostUrgentRole(roles: readonly CardRole[]): CardRole | null {
-  const rank = (role: CardRole): number => (role.tone === 'warn' ? -1 : severity.indexOf(role.kind));
+  const rank = (role: CardRole): number => (role.tone === 'warn' ? -1 : kindsByUrgency.indexOf(role.kind));
   return [...roles].sort((a, b) => rank(a) - rank(b))[0] ?? null;
 }

@@ -14,12 +14,15 @@ export function getTabStopKey(keys: readonly string[], selected: string | null):
  * arrows follow DOM order instead of position, so that every button is reachable.
  */
 export function handleRovingKey(event: KeyboardEvent & { readonly currentTarget: HTMLButtonElement }): void {
-  const key = findShortcut('node', event);
-  if (key !== 'neighbour' && key !== 'ends') return;
+  const shortcut = findShortcut('node', event);
+  // `neighbour` is an arrow key, and `ends` is Home or End.
+  if (shortcut !== 'neighbour' && shortcut !== 'ends') return;
   const buttons = [...(event.currentTarget.closest('[role="group"]')?.querySelectorAll('button') ?? [])];
   const step = ['left', 'up'].includes(getArrowDirection(event)) ? -1 : 1;
   const next =
-    key === 'ends' ? buttons.at(event.key === 'Home' ? 0 : -1) : buttons[buttons.indexOf(event.currentTarget) + step];
+    shortcut === 'ends'
+      ? buttons.at(event.key === 'Home' ? 0 : -1)
+      : buttons[buttons.indexOf(event.currentTarget) + step];
   event.preventDefault();
   next?.focus();
   next?.click();

@@ -10,8 +10,8 @@
   import Lines from './lines.svelte';
   import { listBusNetworks, buildNetworkBus, maxDrawnTunnels, buildTunnelWires, type TunnelWire } from './wires.ts';
 
-  // The network lines of the Cluster view, with their labels: each network as a horizontal bus above the nodes, and the
-  // tunnels between nodes.
+  // The network lines of the Cluster view, with their labels. Each network is a bus: a horizontal line above the nodes,
+  // with a drop (a vertical line) to each node. Each tunnel is a wire between two nodes.
   const lab = getLab();
   const canvas = getCanvas();
 
@@ -27,57 +27,61 @@
    * The virtual IP addresses that no node holds. They are shown at the management network, and the others on their
    * node's card.
    */
-  const unassigned = $derived(
+  const unassignedAddresses = $derived(
     lab.view === null ? [] : listMovingAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
-  const detailed = $derived(canvas.form === 'card' || canvas.form === 'small');
-  // Summarise the tunnels in a badge if there are too many, if nodes are small, or if there are several rows, where
-  // tunnels would cross each other and the networks.
+  const areNodesCards = $derived(canvas.form === 'card' || canvas.form === 'small');
+  // Summarise the tunnels in a badge if there are too many, if nodes are smaller than cards, or if there are several
+  // rows, where tunnels would cross each other and the networks.
   const isSummarised = $derived(
-    tunnels.length > maxDrawnTunnels || (tunnels.length > 0 && (!detailed || canvas.layout.rows.length > 1)),
+    tunnels.length > maxDrawnTunnels || (tunnels.length > 0 && (!areNodesCards || canvas.layout.rows.length > 1)),
   );
   const focusedNode = $derived(canvas.hovered ?? lab.node);
   // With the badge, draw only the tunnels of the hovered or selected node, and those that are down. Filter before
   // routing, because a full mesh has very many tunnels.
-  const drawn = $derived.by((): readonly TunnelView[] => {
+  const drawnTunnels = $derived.by((): readonly TunnelView[] => {
     if (!isSummarised) return tunnels;
-    // Nodes drawn as cells get no lines.
+    // Nodes drawn as cells (only an icon) get no lines.
     if (canvas.form === 'cell') return [];
     return tunnels.filter(
-      ({ from, to, state }) => from === focusedNode || to === focusedNode || (detailed && state === 'down'),
+      ({ from, to, state }) => from === focusedNode || to === focusedNode || (areNodesCards && state === 'down'),
     );
   });
-  const wires = $derived(buildTunnelWires(canvas.layout, canvas.places, drawn));
+  const wires = $derived(buildTunnelWires(canvas.layout, canvas.places, drawnTunnels));
   const nodeSummary = $derived.by(() => {
     const states = [...lab.cards.values()].map((card) => card.state);
-    const bad = [...new Set(states)].filter((state) => state !== 'running');
-    const parts = bad.map((state) => `${String(states.filter((one) => one === state).length)} ${state}`);
+    const abnormalStates = [...new Set(states)].filter((state) => state !== 'running');
+    const parts = abnormalStates.map((state) => `${String(states.filter((one) => one === state).length)} ${state}`);
     return [formatCountWithNoun(states.length, 'node'), ...parts].join(', ');
   });
   const downCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
+  /** Whether the gaps between the cards have their full width, so that a label fits there. */
   const hasGaps = $derived(
     canvas.form === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= formPitch.card.width,
   );
   /** Whether the label of the network and the number of tunnels fit at the two ends of the line. */
-  const isLong = $derived(canvas.layout.bounds.width * canvas.zoom >= (detailed ? 440 : 560));
+  const isBusLong = $derived(canvas.layout.bounds.width * canvas.zoom >= (areNodesCards ? 440 : 560));
   // Whether there is room for a label next to every line.
   const hasRoomForAllLabels = $derived(hasGaps && lab.faults.sides === null && canvas.layout.rows.length === 1);
   /** Whether there is room for a label next to this line. */
-  const hasRoom = (wire: TunnelWire): boolean =>
+  const hasRoomForLabel = (wire: TunnelWire): boolean =>
     // "unknown" is wider than the gap between two cards.
-    wire.path.includes('C') ? canvas.zoom > 0.85 : hasGaps && wire.state !== 'unknown';
-  const showsLabels = $derived(canvas.form === 'card' || canvas.form === 'small');
+    isArc(wire) ? canvas.zoom > 0.85 : hasGaps && wire.state !== 'unknown';
+  /**
+   * Whether a wire is an arc below the row, rather than a straight line. Only an arc has a curve (`C`) in its SVG path.
+   */
+  const isArc = (wire: TunnelWire): boolean => wire.path.includes('C');
   const isDimmed = (wire: TunnelWire): boolean =>
     canvas.hovered !== null && wire.from !== canvas.hovered && wire.to !== canvas.hovered;
   const getNodeState = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
-  const type = $derived(capitaliseFirstLetter(tunnels[0]?.type ?? ''));
+  const tunnelType = $derived(capitaliseFirstLetter(tunnels[0]?.type ?? ''));
   const getTunnelLabel = (wire: TunnelWire): string =>
-    wire.state === 'up' ? type : wire.state === 'half' ? 'one end' : wire.state === 'down' ? 'down' : 'unknown';
+    ({ up: tunnelType, half: 'one end', down: 'down', unknown: 'unknown' })[wire.state];
 </script>
 
 {#snippet tunnelCount()}
-  {type}, {formatCountWithNoun(tunnels.length, 'tunnel')}{#if downCount > 0}, <b>{downCount} down</b>{/if}
+  {tunnelType}, {formatCountWithNoun(tunnels.length, 'tunnel')}{#if downCount > 0}, <b>{downCount} down</b>{/if}
 {/snippet}
 
 <Lines>
@@ -119,7 +123,7 @@
     <b>{bus.network.title}</b>
     {#if !isBetween || canvas.form === 'card'}<code>{bus.network.subnet}</code>{/if}
     {#if bus.network.role === 'mgmt'}
-      {#each unassigned as { name, address, isKnown } (name)}
+      {#each unassignedAddresses as { name, address, isKnown } (name)}
         <span class="unassigned" class:unknown={!isKnown}>
           <Glyph kind={isKnown ? 'gone' : 'unknown'} size={12} />{name} <code>{address}</code>
           {isKnown ? labWords.entities.onNone : labWords.entities.notKnown}
@@ -129,10 +133,10 @@
     {#if index === 0 && (canvas.form === 'tile' || canvas.form === 'cell')}<span class="dim more">
         {nodeSummary}
       </span>{/if}
-    {#if index === 0 && isSummarised && !isLong}<span class="more">{@render tunnelCount()}</span>{/if}
+    {#if index === 0 && isSummarised && !isBusLong}<span class="more">{@render tunnelCount()}</span>{/if}
   </span>
 {/each}
-{#if isSummarised && isLong && buses[0]}
+{#if isSummarised && isBusLong && buses[0]}
   <span
     class="label end"
     style="left:{canvas.layout.bounds.x + canvas.layout.bounds.width - 16}px;top:{buses[0].start.y}px"
@@ -140,9 +144,9 @@
     {@render tunnelCount()}
   </span>
 {/if}
-{#if showsLabels}
+{#if areNodesCards}
   {#each wires as wire (wire.key)}
-    {#if (wire.state === 'up' ? hasRoomForAllLabels : hasRoom(wire)) && !isSummarised}
+    {#if (wire.state === 'up' ? hasRoomForAllLabels : hasRoomForLabel(wire)) && !isSummarised}
       <span class="wire {wire.state}" class:faded={isDimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
         {getTunnelLabel(wire)}
       </span>

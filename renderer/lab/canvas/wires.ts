@@ -23,7 +23,7 @@ export interface NetworkBus {
   readonly start: WorldPoint;
   /** Position of a label between two networks, to the right of the first node's line. */
   readonly between: WorldPoint;
-  /** The lines to the nodes. Empty if nodes are drawn as tiles or cells. */
+  /** The lines to the nodes. Empty if nodes are drawn smaller than cards. */
   readonly drops: readonly BusDrop[];
 }
 
@@ -50,31 +50,32 @@ export function listBusNetworks(networks: readonly NetworkView[]): readonly Netw
  */
 export function buildNetworkBus(
   layout: CanvasLayout,
-  places: ReadonlyMap<string, WorldPoint>,
+  positions: ReadonlyMap<string, WorldPoint>,
   index = 0,
   busCount = 1,
 ): NetworkBus {
-  const detailed = layout.base === 'card' || layout.base === 'small';
-  const heights = (detailed ? layout.rows : layout.rows.slice(0, 1)).map(
+  const areNodesCards = layout.base === 'card' || layout.base === 'small';
+  const lineYs = (areNodesCards ? layout.rows : layout.rows.slice(0, 1)).map(
     (y, row) => y - getBusOffset(layout.base, index, row) - (layout.links?.lift ?? 0),
   );
-  const xs = [...places.values()].map((at) => at.x);
-  const half = layout.box.width / 2;
-  const inner = (busCount - 1 - index) * 8;
-  const edge = layout.bounds.x + (heights.length > 1 ? 4 + inner : sideMargin);
-  const left = Math.min(edge, ...xs.map((x) => x - half));
-  const right = Math.max(layout.bounds.x + layout.bounds.width - sideMargin, ...xs.map((x) => x + half));
-  const top = heights[0] ?? -getBusOffset(layout.base, index);
-  const trunk = heights.length > 1 ? `M${coord(left)} ${coord(top)}V${coord(heights.at(-1) ?? top)}` : '';
-  const path = heights.map((y) => `M${coord(left)} ${coord(y)}H${coord(right)}`).join('') + trunk;
-  const drops = !detailed
+  const xs = [...positions.values()].map((at) => at.x);
+  const halfNodeWidth = layout.box.width / 2;
+  // With several rows, each bus has a vertical trunk at the left. The trunks of lower buses are further inside.
+  const trunkInset = (busCount - 1 - index) * 8;
+  const defaultLeft = layout.bounds.x + (lineYs.length > 1 ? 4 + trunkInset : sideMargin);
+  const left = Math.min(defaultLeft, ...xs.map((x) => x - halfNodeWidth));
+  const right = Math.max(layout.bounds.x + layout.bounds.width - sideMargin, ...xs.map((x) => x + halfNodeWidth));
+  const top = lineYs[0] ?? -getBusOffset(layout.base, index);
+  const trunk = lineYs.length > 1 ? `M${coord(left)} ${coord(top)}V${coord(lineYs.at(-1) ?? top)}` : '';
+  const path = lineYs.map((y) => `M${coord(left)} ${coord(y)}H${coord(right)}`).join('') + trunk;
+  const drops = !areNodesCards
     ? []
-    : [...places].map(([node, at]) => {
-        const y = heights.filter((height) => height < at.y).at(-1) ?? top;
+    : [...positions].map(([node, at]) => {
+        const y = lineYs.filter((lineY) => lineY < at.y).at(-1) ?? top;
         const x = at.x + (layout.links?.dropAt ?? 0) + index * dropGap;
         return { node, ring: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(at.y)}` };
       });
-  const first = [...places.values()][0] ?? { x: left, y: top };
+  const first = [...positions.values()][0] ?? { x: left, y: top };
   return {
     path,
     start: { x: left, y: top },
@@ -110,12 +111,12 @@ export const maxDrawnTunnels = 6;
  */
 export function buildTunnelWires(
   layout: CanvasLayout,
-  places: ReadonlyMap<string, WorldPoint>,
+  positions: ReadonlyMap<string, WorldPoint>,
   tunnels: readonly TunnelView[],
 ): readonly TunnelWire[] {
   const wires = tunnels.flatMap((tunnel): TunnelWire[] => {
-    const a = places.get(tunnel.from);
-    const b = places.get(tunnel.to);
+    const a = positions.get(tunnel.from);
+    const b = positions.get(tunnel.to);
     if (a === undefined || b === undefined) return [];
     const [from, to] = a.x <= b.x ? [a, b] : [b, a];
     return [
@@ -133,20 +134,23 @@ export function buildTunnelWires(
 }
 
 function routeTunnel(layout: CanvasLayout, from: WorldPoint, to: WorldPoint): { path: string; label: WorldPoint } {
-  const span = (to.x - from.x) / layout.pitch.width;
+  const columnSpan = (to.x - from.x) / layout.pitch.width;
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
   const isDense = layout.base === 'tile' || layout.base === 'cell';
-  if (isDense || Math.abs(from.y - to.y) > 8 || span < 1.5) {
+  const isAcrossRows = Math.abs(from.y - to.y) > 8;
+  const areNeighbours = columnSpan < 1.5;
+  if (isDense || isAcrossRows || areNeighbours) {
     return { path: `M${coord(from.x)} ${coord(from.y)}L${coord(to.x)} ${coord(to.y)}`, label: middle };
   }
   const { box } = layout;
-  const floor = from.y + box.height / 2;
-  const depth = floor + getArcDepth(layout.base, Math.round(span));
-  const lean = Math.min(108, (to.x - from.x) / 4);
+  const nodeBottom = from.y + box.height / 2;
+  const arcY = nodeBottom + getArcDepth(layout.base, Math.round(columnSpan));
+  const curveWidth = Math.min(108, (to.x - from.x) / 4);
   const start = from.x + box.width * 0.33;
   const end = to.x - box.width * 0.33;
+  // The arc goes down from the left node, curves into a horizontal line, and curves up into the right node.
   const path =
-    `M${coord(start)} ${coord(from.y)}V${coord(floor)}C${coord(start)} ${coord(depth)} ${coord(start + lean * 0.45)} ${coord(depth)} ${coord(start + lean)} ${coord(depth)}` +
-    `H${coord(end - lean)}C${coord(end - lean * 0.45)} ${coord(depth)} ${coord(end)} ${coord(depth)} ${coord(end)} ${coord(floor)}V${coord(to.y)}`;
-  return { path, label: { x: start + lean + 24, y: depth } };
+    `M${coord(start)} ${coord(from.y)}V${coord(nodeBottom)}C${coord(start)} ${coord(arcY)} ${coord(start + curveWidth * 0.45)} ${coord(arcY)} ${coord(start + curveWidth)} ${coord(arcY)}` +
+    `H${coord(end - curveWidth)}C${coord(end - curveWidth * 0.45)} ${coord(arcY)} ${coord(end)} ${coord(arcY)} ${coord(end)} ${coord(nodeBottom)}V${coord(to.y)}`;
+  return { path, label: { x: start + curveWidth + 24, y: arcY } };
 }

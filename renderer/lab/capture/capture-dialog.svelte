@@ -28,11 +28,11 @@
   const lab = getLab();
   const captures = getCapture();
   const id = $props.id();
-  const names = $derived((lab.live?.nodes ?? []).map(({ name }) => name));
-  const initial = untrack(() => ({ ...asked, nodes: asked.nodes.length > 0 ? asked.nodes : names }));
+  const allNodeNames = $derived((lab.live?.nodes ?? []).map(({ name }) => name));
+  const initial = untrack(() => ({ ...asked, nodes: asked.nodes.length > 0 ? asked.nodes : allNodeNames }));
 
   let selectedNodes = $state([...initial.nodes]);
-  let link = $state(initial.link === true);
+  let isOnlyBetweenNodes = $state(initial.link === true);
   let network = $state(initial.network ?? null);
   let filter = $state(initial.filter ?? '');
   let seconds = $state(words.durations.find(([one]) => one === initial.seconds)?.[0] ?? captureLimits.seconds.usual);
@@ -42,10 +42,11 @@
   const closeAborter = new AbortController();
   onDestroy(() => closeAborter.abort());
 
-  const nodes = $derived(names.filter((name) => selectedNodes.includes(name)));
+  const nodes = $derived(allNodeNames.filter((name) => selectedNodes.includes(name)));
   const request = $derived<CaptureRequest>({
-    nodes: nodes.length === names.length && nodes.length > 2 ? [] : nodes,
-    ...(link && nodes.length > 1 ? { link } : {}),
+    // An empty list means all nodes. Up to two nodes are always named.
+    nodes: nodes.length === allNodeNames.length && nodes.length > 2 ? [] : nodes,
+    ...(isOnlyBetweenNodes && nodes.length > 1 ? { link: isOnlyBetweenNodes } : {}),
     ...(network === null ? {} : { network }),
     ...(filter.trim() === '' ? {} : { filter: filter.trim() }),
     seconds,
@@ -73,11 +74,13 @@
     <Field title={words.nodes} error={nodes.length === 0 ? words.noNode : undefined}>
       {#snippet control({ describedBy })}
         <div class="nodes" role="group" aria-label={words.nodes} aria-describedby={describedBy}>
-          {#each names as name (name)}
+          {#each allNodeNames as name (name)}
             <label><input type="checkbox" value={name} bind:group={selectedNodes} />{name}</label>
           {/each}
         </div>
-        <label><input type="checkbox" disabled={nodes.length < 2} bind:checked={link} />{words.link}</label>
+        <label>
+          <input type="checkbox" disabled={nodes.length < 2} bind:checked={isOnlyBetweenNodes} />{words.link}
+        </label>
       {/snippet}
     </Field>
     <Field title={words.network}>

@@ -20,6 +20,7 @@
   {@const { request, end } = capture}
   {@const notes = formatCaptureNotes(capture)}
   {@const scopeText = describeCaptureRequest(request)}
+  {@const endMark = end?.reason === 'failed' ? 'danger' : 'stopped'}
   <div class="capture">
     <header>
       <div class="row views" role="group" aria-label={words.views.name}>
@@ -30,7 +31,7 @@
         {/each}
       </div>
       <p class="row state" title={scopeText}>
-        <Mark kind={end === null ? 'run' : end.reason === 'failed' ? 'danger' : 'stopped'} size={14} />
+        <Mark kind={end === null ? 'run' : endMark} size={14} />
         <span class="unseen" role="status">{end === null ? words.running : words.ended}</span>
         <span class="cut">{words.sum(capture.packets, capture.bytes)} <span class="dim">{scopeText}</span></span>
       </p>

@@ -22,10 +22,13 @@
   let top = $state(0);
   let height = $state(0);
 
-  const count = $derived(Math.min(500, Math.ceil(height / rowHeightPx) + 2 * overscanRows));
-  const from = $derived(Math.max(0, follows ? capture.packets - count : Math.floor(top / rowHeightPx) - overscanRows));
+  const rowCount = $derived(Math.min(500, Math.ceil(height / rowHeightPx) + 2 * overscanRows));
+  const firstRowIndex = $derived(
+    Math.max(0, follows ? capture.packets - rowCount : Math.floor(top / rowHeightPx) - overscanRows),
+  );
   $effect(() => {
-    const [input, total] = [{ id: capture.id, from, count: Math.min(count, capture.packets - from) }, capture.packets];
+    const input = { id: capture.id, from: firstRowIndex, count: Math.min(rowCount, capture.packets - firstRowIndex) };
+    const total = capture.packets;
     if (input.count > 0) page.submit(async () => ({ rows: await lab.client.call('capture.packets', input), total }));
   });
   // Take the total from the fetched page, so that the list grows together with its rows and its end is never blank.

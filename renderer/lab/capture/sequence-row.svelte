@@ -20,6 +20,9 @@
   let { row, before, parties, firstMicros }: Props = $props();
 
   const words = captureWords.sequence;
+  /**
+   * The lanes that this row touches, sender first. A lane is the column of one of the `parties`, given by its index.
+   */
   const lanes = $derived((row.type === 'fold' ? row.among : [row.from, row.to]).map((name) => parties.indexOf(name)));
   const [left, right] = $derived([Math.min(...lanes), Math.max(...lanes)]);
   /**

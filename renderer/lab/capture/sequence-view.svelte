@@ -24,30 +24,40 @@
   const captures = getCapture();
   const sequence = new LatestResponse<SequenceDiagram>();
   let chosenService = $state<string | null>(null);
-  let folds = $state(true);
+  let foldsHeartbeats = $state(true);
   let follows = $state(true);
   /** The index of the first row, fixed when the user scrolls up. It is ignored while the diagram follows its end. */
-  let first = $state<number | null>(null);
+  let pinnedRowIndex = $state<number | null>(null);
 
   const service = $derived(chosenService ?? capture.decoded[0] ?? null);
+  // `earlier` is the number of rows before the fetched ones, and so the index of the first fetched row.
   const { parties, rows, earlier } = $derived(sequence.value ?? { parties: [], rows: [], earlier: 0 });
-  const from = $derived(follows ? null : first);
-  let count = $state(pageSize);
+  const from = $derived(follows ? null : pinnedRowIndex);
+  let rowCount = $state(pageSize);
 
   $effect(() => {
+    // Fetch again whenever the capture changes.
     void capture.revision;
     if (service === null) return;
-    const input = { id: capture.id, service, folds, count, ...(from === null ? {} : { from }) };
+    const input = {
+      id: capture.id,
+      service,
+      folds: foldsHeartbeats,
+      count: rowCount,
+      ...(from === null ? {} : { from }),
+    };
     sequence.submit(() => lab.client.call('capture.sequence', input));
   });
 
   function setFollows(shouldFollow: boolean): void {
-    if (!shouldFollow && follows) first = earlier;
+    if (!shouldFollow && follows) pinnedRowIndex = earlier;
     follows = shouldFollow;
   }
 
   function showEarlier(): void {
-    [first, follows, count] = [Math.max(0, earlier - pageSize), false, Math.min(count + pageSize, 2000)];
+    pinnedRowIndex = Math.max(0, earlier - pageSize);
+    follows = false;
+    rowCount = Math.min(rowCount + pageSize, 2000);
   }
 </script>
 
@@ -71,7 +81,10 @@
           {#each parties as party (party)}<b class="cut" title={party}>{party}</b>{/each}
         </div>
         <label>
-          <input type="checkbox" bind:checked={() => !folds, (shown) => ([folds, follows] = [!shown, true])} />
+          <input
+            type="checkbox"
+            bind:checked={() => !foldsHeartbeats, (shown) => ([foldsHeartbeats, follows] = [!shown, true])}
+          />
           {words.unfold}
         </label>
       </div>

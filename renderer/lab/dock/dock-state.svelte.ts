@@ -153,9 +153,10 @@ export class DockState {
    * @param nodes the running nodes
    */
   split(nodes: readonly string[]): void {
-    const [only, ...others] = this.#tabs.shells;
-    if (this.#tabs.right === null && only?.key === this.#tabs.left && others.length === 0)
-      this.#addShellInBackground(nodes[(nodes.indexOf(only.node) + 1) % nodes.length] ?? only.node);
+    const [firstShell, ...others] = this.#tabs.shells;
+    // `left` and `right` are the ids of the tabs in the dock's two halves, and `right` is null while it is not split.
+    if (this.#tabs.right === null && firstShell?.key === this.#tabs.left && others.length === 0)
+      this.#addShellInBackground(nodes[(nodes.indexOf(firstShell.node) + 1) % nodes.length] ?? firstShell.node);
     this.#storeTabs(toggleSplit(this.#tabs));
   }
   move(key: string, by: -1 | 1): void {

@@ -19,10 +19,12 @@
   let { dock }: Props = $props();
 
   const lab = getLab();
-  const shown = $derived(lab.sizes.dockShown);
+  const isDockShown = $derived(lab.sizes.dockShown);
   const openShellCount = $derived([...dock.sessions.values()].filter(({ state }) => state === 'open').length);
-  const split = $derived(dock.tabs.right !== null);
-  const running = $derived(lab.live?.nodes.filter((node) => node.state === 'running').map((node) => node.name) ?? []);
+  const isSplit = $derived(dock.tabs.right !== null);
+  const runningNodes = $derived(
+    lab.live?.nodes.filter((node) => node.state === 'running').map((node) => node.name) ?? [],
+  );
 </script>
 
 <span class="tools">
@@ -30,11 +32,11 @@
   <button
     class="tool"
     aria-pressed={dock.broadcast}
-    disabled={running.length === 0}
+    disabled={runningNodes.length === 0}
     title={words.typeInAll}
     onclick={() => {
       lab.resize({ dockShown: true });
-      dock.toggleBroadcast(running);
+      dock.toggleBroadcast(runningNodes);
     }}
   >
     <Icon icon={Keyboard} size={14} /><span class="hide-s">{words.typeInAll}</span>
@@ -51,10 +53,10 @@
     kind="quiet"
     small
     icon={Columns2}
-    name={split ? words.unsplit : words.split}
-    aria-pressed={split}
+    name={isSplit ? words.unsplit : words.split}
+    aria-pressed={isSplit}
     disabled={dock.broadcast}
-    onclick={() => dock.split(running)}
+    onclick={() => dock.split(runningNodes)}
   />
   <Button
     kind="quiet"
@@ -66,10 +68,10 @@
   <Button
     kind="quiet"
     small
-    icon={shown ? ChevronDown : ChevronUp}
-    name={shown ? words.hide : words.show}
-    aria-expanded={shown}
-    onclick={() => lab.resize({ dockShown: !shown })}
+    icon={isDockShown ? ChevronDown : ChevronUp}
+    name={isDockShown ? words.hide : words.show}
+    aria-expanded={isDockShown}
+    onclick={() => lab.resize({ dockShown: !isDockShown })}
   />
 </span>
 

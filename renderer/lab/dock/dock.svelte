@@ -34,7 +34,7 @@
 
   const shown = $derived(lab.sizes.dockShown);
   const tabs = $derived(dock.tabs);
-  const newShells = $derived(
+  const newShellItems = $derived(
     (lab.live?.nodes ?? []).map(({ name }): MenuItem => ({
       id: name,
       title: words.shellOn(name),
@@ -52,7 +52,8 @@
    */
   const getPlacement = (id: string) => {
     if (!shown) return null;
-    return dock.broadcast ? (dock.sessions.has(id) ? 'all' : null) : findTabSide(tabs, id);
+    if (dock.broadcast) return dock.sessions.has(id) ? 'all' : null;
+    return findTabSide(tabs, id);
   };
   /** The number of columns while all terminals are shown: up to four share one row, and more take two rows. */
   const columns = $derived(dock.sessions.size <= 4 ? dock.sessions.size : Math.ceil(dock.sessions.size / 2));
@@ -67,7 +68,7 @@
 <section class="dock" class:hidden={!shown} data-region="dock" aria-label={words.name}>
   <div class="tabs">
     <TabBar {dock} isShown={(id) => getPlacement(id) !== null} onShow={show}>
-      <Menu items={newShells} name={words.newTerminal} align="start">
+      <Menu items={newShellItems} name={words.newTerminal} align="start">
         {#snippet trigger()}<Icon icon={Plus} size={14} />{words.terminal}{/snippet}
       </Menu>
     </TabBar>

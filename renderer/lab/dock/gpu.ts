@@ -6,13 +6,16 @@ export function isGpuRenderer(renderer: string): boolean {
   return renderer !== '' && !/swiftshader|llvmpipe|softpipe|software|basic render|virgl/i.test(renderer);
 }
 
-let renderer: string | undefined;
+let cachedRendererName: string | undefined;
 
 /**
  * Whether this browser has hardware WebGL. The result is cached, because a WebGL context is slow to create and a page
  * may only have a few.
  */
-export const hasGpu = (): boolean => isGpuRenderer((renderer ??= readRendererName()));
+export function hasGpu(): boolean {
+  cachedRendererName ??= readRendererName();
+  return isGpuRenderer(cachedRendererName);
+}
 
 function readRendererName(): string {
   const context = document.createElement('canvas').getContext('webgl2');

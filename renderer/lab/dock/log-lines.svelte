@@ -13,7 +13,7 @@
     /** The lines, oldest first. */
     lines: readonly LogLine[];
     name: string;
-    /** The time from which the lines are complete, or null if no earlier ones are missing. See `LogBatch`. */
+    /** The time from which the lines are complete, or null if no earlier ones are missing. */
     completeFrom: number | null;
     /** The line to highlight and scroll to, instead of following the newest. */
     marked: LogLine | null;
@@ -50,9 +50,9 @@
     scrollToEnd();
   });
   $effect(() => {
-    const sizes = new ResizeObserver(scrollToEnd);
-    if (list !== null) sizes.observe(list);
-    return () => sizes.disconnect();
+    const resizeObserver = new ResizeObserver(scrollToEnd);
+    if (list !== null) resizeObserver.observe(list);
+    return () => resizeObserver.disconnect();
   });
 
   onMount(() => {
@@ -68,6 +68,7 @@
   }: {
     currentTarget: HTMLElement;
   }): void {
+    // While a line is marked, scrolling does not resume the following. Only the button does.
     if (markedIndex !== -1) return;
     if (scrollHeight - scrollTop - clientHeight < 8) frozenLines = null;
     else if (scrollTop < lastScrollTop) frozenLines ??= lines;
@@ -75,11 +76,11 @@
   }
 
   async function showEarlier(): Promise<void> {
-    const below = (list?.scrollHeight ?? 0) - (list?.scrollTop ?? 0);
+    const distanceFromEnd = (list?.scrollHeight ?? 0) - (list?.scrollTop ?? 0);
     frozenLines ??= lines;
     maxShown += pageSize;
     await tick();
-    list?.scrollTo({ top: list.scrollHeight - below });
+    list?.scrollTo({ top: list.scrollHeight - distanceFromEnd });
     list?.focus();
   }
 

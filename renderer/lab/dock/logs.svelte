@@ -14,6 +14,7 @@
   const words = dockWords.log;
   const lab = getLab();
   const logsState = getLogs();
+  // `wanted` is the log line that a warning quotes and that the user asked to see, or null.
   const { node, file, level, text, targetQuote: wanted } = $derived(logsState);
   let logs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
@@ -24,29 +25,36 @@
     void createdAt;
     let joined: LogBatch | null = null;
     const onBatch = (batch: LogBatch) => {
-      logs = joined = joined === null ? batch : joinLogs(joined, batch);
+      joined = joined === null ? batch : joinLogs(joined, batch);
+      logs = joined;
       error = null;
     };
     return lab.client.subscribe('logs', { lab: lab.name }, onBatch, (ended) => (error = ended));
   });
 
-  /** If the quoted line is too old to be in `logs`, the older lines of its log file. Null until they have been read. */
-  let older = $state.raw<readonly LogLine[] | null>(null);
+  /**
+   * The older lines of the quoted line's log file. They are only fetched if the quoted line is too old to be in `logs`,
+   * and are null until then.
+   */
+  let olderLines = $state.raw<readonly LogLine[] | null>(null);
   const isTooOld = $derived(logs !== null && wanted !== null && findQuotedLine(logs.lines, wanted) === null);
   $effect(() => {
-    older = null;
+    olderLines = null;
     if (!isTooOld || wanted === null) return;
     const log = { node: wanted.node, file: wanted.log?.file ?? null };
     const onBatch = (batch: LogBatch) => {
       const [first] = filterLogs(logs?.lines ?? [], log);
-      older ??= filterLogs(batch.lines, log).filter(({ at }) => at < (first?.at ?? Infinity));
+      olderLines ??= filterLogs(batch.lines, log).filter(({ at }) => at < (first?.at ?? Infinity));
+      // Only the first batch is needed.
       queueMicrotask(() => stop());
     };
     const input = { lab: lab.name, node: wanted.node, long: true };
-    const stop = untrack(() => lab.client.subscribe('logs', input, onBatch, () => (older ??= [])));
+    const stop = untrack(() => lab.client.subscribe('logs', input, onBatch, () => (olderLines ??= [])));
     return stop;
   });
-  const allLines = $derived(older === null ? (logs?.lines ?? []) : sortLogLines([...older, ...(logs?.lines ?? [])]));
+  const allLines = $derived(
+    olderLines === null ? (logs?.lines ?? []) : sortLogLines([...olderLines, ...(logs?.lines ?? [])]),
+  );
   const marked = $derived(wanted === null ? null : findQuotedLine(allLines, wanted));
 
   // The nodes in the filter include removed nodes whose lines remain.
@@ -60,6 +68,7 @@
   const notes = $derived((logs?.notes ?? []).filter((note) => note.node === shownNode || note.failed));
   const isFiltered = $derived(shownNode !== null || file !== null || level !== 'debug' || text.trim() !== '');
   const completeFrom = $derived(logs?.completeFrom ?? null);
+  const noLinesText = $derived(until === null ? words.none : words.noneBefore);
 </script>
 
 <div class="logs">
@@ -89,20 +98,20 @@
     {@const joined = notes.map((note) => note.text).join(' ')}
     <p class="pad note c-warn" role="status" title={joined}>{joined}</p>
   {/if}
-  {#if marked === null && older !== null}<p class="pad note c-warn" role="status">{words.lineGone}</p>{/if}
+  {#if marked === null && olderLines !== null}<p class="pad note c-warn" role="status">{words.lineGone}</p>{/if}
   {#if lines.length > 0}
     {#key filter}<LogLines
         {lines}
         {marked}
         name={words.of(shownNode)}
-        completeFrom={older === null ? completeFrom : null}
+        completeFrom={olderLines === null ? completeFrom : null}
         onFollow={() => (logsState.targetQuote = null)}
       />{/key}
   {:else if logs === null}
     {#if error === null}<p class="pad sub">{words.loading}</p>{/if}
   {:else}
     <p class="pad sub">
-      {isFiltered ? words.noMatch : until === null ? words.none : words.noneBefore}
+      {isFiltered ? words.noMatch : noLinesText}
       {completeFrom === null ? '' : words.missing(formatTimeOfDay(completeFrom))}
     </p>
   {/if}

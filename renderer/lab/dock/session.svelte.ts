@@ -41,19 +41,19 @@ export const highlightLimit = 1000;
 export class ShellSession {
   readonly terminal: Terminal;
   readonly search = new SearchAddon({ highlightLimit });
-  readonly #fit = new FitAddon();
+  readonly #fitAddon = new FitAddon();
   #state = $state.raw<ShellSessionState>('opening');
   #error = $state.raw<WireError | null>(null);
   #title = $state('');
-  #unseen = $state(false);
-  #shown = false;
+  #hasUnseenOutput = $state(false);
+  #isShown = false;
   #info: TerminalInfo | null = null;
   #stream: TerminalStream | null = null;
   #unwatch: () => void = () => undefined;
-  #opened = false;
-  #replayed = false;
+  #isMounted = false;
+  #hasReplayedScreen = false;
   #wantsFocus = false;
-  #disposed = false;
+  #isDisposed = false;
   #queuedInput: string[] = [];
   #pendingCommand: { readonly text: string; readonly until: number } | null = null;
   #webgl: { dispose(): void } | null = null;
@@ -78,7 +78,7 @@ export class ShellSession {
       ...options,
       linkHandler: { activate: (_event, uri) => callbacks.onLink(uri) },
     });
-    this.terminal.loadAddon(this.#fit);
+    this.terminal.loadAddon(this.#fitAddon);
     this.terminal.loadAddon(this.search);
     this.terminal.loadAddon(new Unicode11Addon());
     this.terminal.unicode.activeVersion = '11';
@@ -101,7 +101,7 @@ export class ShellSession {
   }
   /** Whether there has been output since the tab was last shown. */
   get unseen(): boolean {
-    return this.#unseen;
+    return this.#hasUnseenOutput;
   }
   get terminalId(): string | null {
     return this.#info?.terminalId ?? null;
@@ -111,8 +111,8 @@ export class ShellSession {
   mount(container: HTMLElement): void {
     // The dock is recreated when the user returns from Results, so move the existing terminal into it.
     if (this.terminal.element?.isConnected === false) container.append(this.terminal.element);
-    if (this.#opened) return;
-    this.#opened = true;
+    if (this.#isMounted) return;
+    this.#isMounted = true;
     this.terminal.open(container);
     this.fit();
     if (this.#wantsFocus) this.terminal.focus();
@@ -121,21 +121,21 @@ export class ShellSession {
 
   /** Focuses the terminal, as soon as it is on the page. */
   focus(): void {
-    this.#wantsFocus = !this.#opened;
-    if (this.#opened) this.terminal.focus();
+    this.#wantsFocus = !this.#isMounted;
+    if (this.#isMounted) this.terminal.focus();
   }
 
   /** Records whether the terminal is visible. Only a visible terminal holds a WebGL context. */
   show(shown: boolean): void {
-    this.#shown = shown;
-    if (shown) this.#unseen = false;
+    this.#isShown = shown;
+    if (shown) this.#hasUnseenOutput = false;
     if (!shown) this.#releaseGpu();
-    else if (this.#opened) void this.#useGpu();
+    else if (this.#isMounted) void this.#useGpu();
   }
 
   /** Adapts the terminal to the size of its element. */
   fit(): void {
-    const size = this.#fit.proposeDimensions();
+    const size = this.#fitAddon.proposeDimensions();
     if (size === undefined || !Number.isFinite(size.cols) || size.cols < 2 || size.rows < 1) return;
     this.terminal.resize(Math.min(1000, size.cols), Math.min(500, size.rows));
   }
@@ -148,7 +148,7 @@ export class ShellSession {
     try {
       const { lab, node, key } = this;
       const info = await this.client.call('terminal.open', { lab, node, key, cols, rows });
-      if (this.#disposed) return;
+      if (this.#isDisposed) return;
       this.#unwatch();
       this.#unwatch = this.client.subscribe(
         'terminal',
@@ -158,7 +158,7 @@ export class ShellSession {
       );
       this.#applyInfo(info);
     } catch (thrown) {
-      if (this.#disposed) return;
+      if (this.#isDisposed) return;
       this.#error = toWireError(thrown);
       this.#state = 'failed';
     }
@@ -180,7 +180,7 @@ export class ShellSession {
    * it closed.
    */
   #handleSubscriptionEnd(error: WireError | null): void {
-    if (this.#disposed || this.#state === 'closed') return;
+    if (this.#isDisposed || this.#state === 'closed') return;
     if (error?.code === 'input/unknown') void this.connect();
     else this.#state = 'closed';
   }
@@ -188,13 +188,14 @@ export class ShellSession {
   #attach(terminalId: string): void {
     // The stream starts by replaying the whole screen, so clear the terminal first.
     this.terminal.reset();
-    this.#replayed = false;
+    this.#hasReplayedScreen = false;
     this.#stream = this.client.stream(
       terminalId,
       (bytes) => this.#writeOutput(bytes),
       (error) => {
         this.#stream = null;
-        if (this.#disposed) return;
+        if (this.#isDisposed) return;
+        // `door/closed` means that the connection to the backend was lost.
         if (error?.code === 'door/closed') this.#state = 'away';
         else if (error === null) this.#state = 'closed';
       },
@@ -204,8 +205,8 @@ export class ShellSession {
 
   #writeOutput(bytes: Uint8Array): void {
     // The first chunk is the replayed screen, so it does not count as unseen output.
-    if (!this.#shown && this.#replayed && !this.#unseen) this.#unseen = true;
-    this.#replayed = true;
+    if (!this.#isShown && this.#hasReplayedScreen && !this.#hasUnseenOutput) this.#hasUnseenOutput = true;
+    this.#hasReplayedScreen = true;
     const stream = this.#stream;
     this.terminal.write(bytes, () => stream?.ack(bytes.byteLength));
   }
@@ -235,7 +236,7 @@ export class ShellSession {
   async #useGpu(): Promise<void> {
     if (this.#webgl !== null || !hasGpu()) return;
     const { WebglAddon } = await import('@xterm/addon-webgl');
-    if (this.#disposed || !this.#shown || this.#webgl !== null) return;
+    if (this.#isDisposed || !this.#isShown || this.#webgl !== null) return;
     const addon = new WebglAddon();
     addon.onContextLoss(() => this.#releaseGpu());
     this.terminal.loadAddon(addon);
@@ -250,7 +251,7 @@ export class ShellSession {
 
   /** Removes the terminal from the page. The shell keeps running in its node. */
   dispose(): void {
-    this.#disposed = true;
+    this.#isDisposed = true;
     this.#unwatch();
     this.#stream?.detach();
     this.#stream = null;

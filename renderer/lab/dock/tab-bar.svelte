@@ -43,28 +43,24 @@
   let width = $state(Infinity);
 
   const tabs = $derived(dock.tabs);
-  const fixed = $derived(listFixedTabs(tabs));
+  const fixedTabIds = $derived(listFixedTabs(tabs));
   const ids = $derived(listTabIds(tabs));
   /**
-   * Whether the fixed tabs show their titles. When space is short, they lose them first, and then shells move to the
-   * overflow menu.
+   * Whether the fixed tabs show their titles. When space is short, the titles go first. If that is not enough, shells
+   * move to the overflow menu.
    */
-  const isNamed = $derived(
-    tabs.shells.length * widthsPx.shell + fixed.length * widthsPx.named + widthsPx.button <= width,
+  const showsFixedTitles = $derived(
+    tabs.shells.length * widthsPx.shell + fixedTabIds.length * widthsPx.named + widthsPx.button <= width,
   );
-  const shellSpacePx = $derived(width - fixed.length * widthsPx.icons - widthsPx.button);
-  const fitting = $derived(
-    selectFittingShells(
-      tabs,
-      Math.floor(
-        (tabs.shells.length * widthsPx.shell <= shellSpacePx ? shellSpacePx : shellSpacePx - widthsPx.more) /
-          widthsPx.shell,
-      ),
-    ),
+  const shellSpacePx = $derived(width - fixedTabIds.length * widthsPx.icons - widthsPx.button);
+  const allShellsFit = $derived(tabs.shells.length * widthsPx.shell <= shellSpacePx);
+  const maxShellTabs = $derived(
+    Math.floor((allShellsFit ? shellSpacePx : shellSpacePx - widthsPx.more) / widthsPx.shell),
   );
+  const fittingShellKeys = $derived(selectFittingShells(tabs, maxShellTabs));
   const overflowItems = $derived(
     tabs.shells
-      .filter(({ key }) => !fitting.includes(key))
+      .filter(({ key }) => !fittingShellKeys.includes(key))
       .map(({ key }) => ({
         id: key,
         title: getTabTitle(tabs, key),
@@ -80,13 +76,13 @@
   }
 
   function onkeydown(event: KeyboardEvent, id: string): void {
-    const key = findShortcut('tab', event);
+    const shortcut = findShortcut('tab', event);
     const step = event.key === 'ArrowRight' ? 1 : -1;
-    if (key === 'move') dock.move(id, step);
-    else if (key === 'neighbour') goTo(ids.at((ids.indexOf(id) + step) % ids.length));
-    else if (key === 'ends') goTo(ids.at(event.key === 'Home' ? 0 : -1));
-    else if (key === 'close' && dock.sessions.has(id)) void dock.close(id);
-    else if (key === 'enter') onShow(id, true);
+    if (shortcut === 'move') dock.move(id, step);
+    else if (shortcut === 'neighbour') goTo(ids.at((ids.indexOf(id) + step) % ids.length));
+    else if (shortcut === 'ends') goTo(ids.at(event.key === 'Home' ? 0 : -1));
+    else if (shortcut === 'close' && dock.sessions.has(id)) void dock.close(id);
+    else if (shortcut === 'enter') onShow(id, true);
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -95,12 +91,14 @@
 
 <div class="bar" bind:clientWidth={width}>
   <div class="list" role="tablist" aria-label={words.name}>
-    {#each [...fitting, ...fixed] as id (id)}
+    {#each [...fittingShellKeys, ...fixedTabIds] as id (id)}
       {@const session = dock.sessions.get(id)}
       {@const shown = isShown(id)}
       {@const title = getTabTitle(tabs, id)}
-      {@const state =
+      <!-- Empty unless the tab is a shell that is not connected. -->
+      {@const abnormalState =
         session === undefined || session.state === 'open' || session.state === 'opening' ? '' : session.state}
+      {@const shellIcon = abnormalState === '' ? SquareTerminal : Unplug}
       <div
         class="tab"
         class:shell={session !== undefined}
@@ -114,18 +112,19 @@
           aria-selected={id === tabs.left}
           aria-controls="panel-{id}"
           tabindex={id === tabs.left ? 0 : -1}
-          title={[title, state, session?.title === session?.node ? '' : session?.title].filter(Boolean).join(' · ')}
+          title={[title, abnormalState, session?.title === session?.node ? '' : session?.title]
+            .filter(Boolean)
+            .join(' · ')}
           onclick={() => onShow(id, true)}
           onauxclick={(event) => event.button === 1 && session !== undefined && void dock.close(id)}
           onkeydown={(event) => onkeydown(event, id)}
         >
-          <Icon
-            icon={session !== undefined ? (state === '' ? SquareTerminal : Unplug) : (icons[id] ?? FileText)}
-            size={14}
-          />
-          <span class={session !== undefined || isNamed ? 'cut' : 'unseen'} class:dim={state !== ''}>{title}</span>
+          <Icon icon={session !== undefined ? shellIcon : (icons[id] ?? FileText)} size={14} />
+          <span class={session !== undefined || showsFixedTitles ? 'cut' : 'unseen'} class:dim={abnormalState !== ''}>
+            {title}
+          </span>
           {#if session?.unseen}<i class="dot"></i><span class="unseen">{words.newOutput}</span>{/if}
-          {#if state !== ''}<span class="unseen">{state}</span>{/if}
+          {#if abnormalState !== ''}<span class="unseen">{abnormalState}</span>{/if}
         </button>
         {#if session !== undefined && shown}
           <button

@@ -3,8 +3,8 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { dockWords } from './words.ts';
 
 /**
- * The tabs of the dock as plain data. They are stored in the browser, so that a reloaded page finds its running shells
- * by their keys.
+ * The tabs of the dock (the panel at the bottom of the lab screen) as plain data. They are stored in the browser, so
+ * that a reloaded page finds its running shells by their keys.
  */
 export interface DockTabs {
   /** The shells, in the order of their tabs. */
@@ -58,8 +58,8 @@ export function listTabIds(tabs: DockTabs): readonly string[] {
 export function getTabTitle(tabs: DockTabs, key: string): string {
   const shell = tabs.shells.find((one) => one.key === key);
   if (shell === undefined) return dockWords[[...permanentTabs, ...optionalTabs].find((tab) => tab === key) ?? 'logs'];
-  const same = tabs.shells.filter((one) => one.node === shell.node);
-  const index = same.indexOf(shell);
+  const shellsOnNode = tabs.shells.filter((one) => one.node === shell.node);
+  const index = shellsOnNode.indexOf(shell);
   return index === 0 ? shell.node : `${shell.node} (${String(index + 1)})`;
 }
 
@@ -68,7 +68,8 @@ export type DockSide = 'left' | 'right';
 
 /** Returns the half in which a tab is shown, or null if it is hidden. */
 export function findTabSide(tabs: DockTabs, id: string): DockSide | null {
-  return id === tabs.left ? 'left' : id === tabs.right ? 'right' : null;
+  if (id === tabs.left) return 'left';
+  return id === tabs.right ? 'right' : null;
 }
 
 /** Adds a shell after the last one, and shows it unless `inBackground` is set. */
@@ -84,12 +85,13 @@ export function showTab(tabs: DockTabs, id: string): DockTabs {
 
 /** Removes a shell and shows its neighbour instead. */
 export function closeShell(tabs: DockTabs, key: string): DockTabs {
-  const before = listTabIds(tabs);
+  const idsBefore = listTabIds(tabs);
   const shells = tabs.shells.filter((shell) => shell.key !== key);
   const right = tabs.right === key ? null : tabs.right;
   if (tabs.left !== key) return { shells, left: tabs.left, right };
-  const after = listTabIds({ ...tabs, shells });
-  const left = after.filter((id) => id !== right)[Math.max(0, before.indexOf(key) - 1)] ?? 'recorder';
+  const idsAfter = listTabIds({ ...tabs, shells });
+  const neighbourIndex = Math.max(0, idsBefore.indexOf(key) - 1);
+  const left = idsAfter.filter((id) => id !== right)[neighbourIndex] ?? 'recorder';
   return { shells, left, right };
 }
 

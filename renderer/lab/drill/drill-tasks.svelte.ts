@@ -95,6 +95,7 @@ export class DrillTasks {
     if (!this.#isBroken(drill)) return null;
     const { target, fault, remedy: lines } = drill;
     const action = repairActions[fault];
+    // If only the engine is involved, the button is named after the node action, e.g. Start.
     const title =
       action !== null && lines.every(({ on }) => on === 'engine')
         ? labWords.break.of(labWords.break.titles[action], target.node)
@@ -116,8 +117,12 @@ export class DrillTasks {
     const [id, drill] = [this.#run?.id, this.drill];
     if (id === undefined || drill === null) return;
     const action = repairActions[drill.fault] ?? 'restart';
-    if ((await new RemedyRunner(this.shell).check(this.lab.name, { do: action, nodes: [drill.target.node] })) === 'no')
-      return;
+    // Bringing a former primary back can create a second primary. The check then asks the user.
+    const decision = await new RemedyRunner(this.shell).check(this.lab.name, {
+      do: action,
+      nodes: [drill.target.node],
+    });
+    if (decision === 'no') return;
     const started = await this.shell.attempt(this.lab.client.call('drill.repair', { runId: id }));
     if (started !== undefined) this.shell.followRun(this.lab.name, started.runId, 'drill');
   }

@@ -8,7 +8,10 @@ import { measuredWords } from '../words/measured.ts';
 const words = drillWords.drill;
 const { measured } = measuredWords;
 
-/** A row in the drill card's list of events: one that has happened, or one that is still expected. */
+/**
+ * A row in the drill card's list of events, which are called laps, as on a stopwatch. The event has happened, or is
+ * still expected.
+ */
 export interface LapRow {
   readonly id: string;
   readonly mark: MarkKind;
@@ -27,21 +30,25 @@ export function getDrillStopwatch(
   now: number,
   isOver = false,
 ): { readonly time: string; readonly note: string } {
-  const { at, outcome, stoppedAt, fault, target, writes } = drill;
-  if (at === null) return { time: formatPreciseDuration(0), note: isOver ? words.neverBegun : words.before };
-  if (stoppedAt !== undefined) return { time: formatPreciseDuration(stoppedAt - at), note: words.stopped };
+  const { at: faultAt, outcome, stoppedAt, fault, target, writes } = drill;
+  if (faultAt === null) return { time: formatPreciseDuration(0), note: isOver ? words.neverBegun : words.before };
+  if (stoppedAt !== undefined) return { time: formatPreciseDuration(stoppedAt - faultAt), note: words.stopped };
+  // The drill is still measuring, or has timed out (`limit`).
   if (outcome === null || outcome === 'limit') {
-    const end = outcome === null ? now : at + getLastWriteMs(drill);
+    const end = outcome === null ? now : faultAt + getLastWriteMs(drill);
     const since = words.since[fault](target.node);
-    return { time: formatPreciseDuration(end - at), note: outcome === null ? since : `${since}, ${words.ended.limit}` };
+    return {
+      time: formatPreciseDuration(end - faultAt),
+      note: outcome === null ? since : `${since}, ${words.ended.limit}`,
+    };
   }
   // Name both ends of the gap in writes. Otherwise its length seems to contradict the time of the first write after the
   // fault.
-  const [last, first] = [findDrillEvent(drill, 'last-write'), findDrillEvent(drill, 'first-write')];
+  const [lastWrite, firstWrite] = [findDrillEvent(drill, 'last-write'), findDrillEvent(drill, 'first-write')];
   const between =
-    last === undefined || first === undefined
+    lastWrite === undefined || firstWrite === undefined
       ? ''
-      : `, ${measured.between(formatFaultOffset(last.ms), formatFaultOffset(first.ms))}`;
+      : `, ${measured.between(formatFaultOffset(lastWrite.ms), formatFaultOffset(firstWrite.ms))}`;
   return { time: formatPreciseDuration(writes.longestGap ?? 0), note: `${words.ended[outcome]}${between}` };
 }
 
@@ -59,11 +66,14 @@ export function listLapRows(drill: DrillView): readonly LapRow[] {
     time: formatFaultOffset(ms),
   }));
   if (!isDrillMeasuring(drill)) return happened;
-  const failing = drill.canary.ticks.some(({ ms, took: ended, ok }) => ok === false && ms + (ended ?? 0) >= 0);
+  // A tick is one write of the canary: `ms` is when it was sent, relative to the fault, and `took` is its duration.
+  const hasFailedSinceFault = drill.canary.ticks.some(({ ms, took, ok }) => ok === false && ms + (took ?? 0) >= 0);
   const expected = [
     ...(drill.target.led && findDrillEvent(drill, 'leader') === undefined ? [['leader', words.expected.leader]] : []),
-    ...(failing && findDrillEvent(drill, 'first-write') === undefined ? [['first-write', words.expected.write]] : []),
-    ...(failing ? [] : [['calm', words.expected.calm]]),
+    ...(hasFailedSinceFault && findDrillEvent(drill, 'first-write') === undefined
+      ? [['first-write', words.expected.write]]
+      : []),
+    ...(hasFailedSinceFault ? [] : [['calm', words.expected.calm]]),
   ] as const;
   return [
     ...happened,
@@ -94,26 +104,26 @@ function getLastWriteMs({ canary }: DrillView): number {
  * to: now, or until the drill stopped writing.
  */
 export function buildDrillFacts(drill: DrillView): { title: string; note: string; facts: readonly Fact[] } {
-  const { at, path, writes } = drill;
-  const after = (time: number | undefined) =>
-    time === undefined || at === null ? {} : { aside: measured.at(formatFaultOffset(time - at)) };
-  const isOver = at !== null && !isDrillMeasuring(drill);
+  const { at: faultAt, path: pings, writes } = drill;
+  const buildTimeNote = (time: number | undefined) =>
+    time === undefined || faultAt === null ? {} : { aside: measured.at(formatFaultOffset(time - faultAt)) };
+  const isOver = faultAt !== null && !isDrillMeasuring(drill);
   return {
     title: isOver ? measured.worked : words.works,
     note: isOver ? measured.until(formatFaultOffset(getLastWriteMs(drill))) : measured.now,
     facts: [
       { name: words.reads, value: describeReads(drill.reads), plain: true },
       { name: words.writes, value: describeDrillWrites(drill).text, plain: true },
-      { name: words.lost, value: describeLostWrites(drill), plain: true, ...after(writes.checkedAt) },
+      { name: words.lost, value: describeLostWrites(drill), plain: true, ...buildTimeNote(writes.checkedAt) },
       ...((writes.unacknowledged ?? 0) > 0
         ? [{ name: '', value: words.unacknowledged(writes.unacknowledged ?? 0), plain: true }]
         : []),
-      ...(path === null || at === null
+      ...(pings === null || faultAt === null
         ? []
         : [
             {
               name: words.path,
-              value: words.pings(path.from, path.to, path.answered, path.sent, path.gap),
+              value: words.pings(pings.from, pings.to, pings.answered, pings.sent, pings.gap),
               plain: true,
             },
           ]),
@@ -133,13 +143,13 @@ function describeReads(reads: readonly ReadState[]): string {
 
 /** Describes whether writes work, judging by the newest completed ones. */
 export function describeDrillWrites(drill: DrillView): { readonly text: string; readonly fails: boolean } {
-  const { at, canary, writes } = drill;
-  const ended = canary.ticks.filter(({ ok }) => ok !== null);
-  const lastSuccessIndex = ended.findLastIndex(({ ok }) => ok === true);
-  const firstFailure: DrillSample | undefined = ended[lastSuccessIndex + 1];
-  if (firstFailure === undefined || at === null)
+  const { at: faultAt, canary, writes } = drill;
+  const completedWrites = canary.ticks.filter(({ ok }) => ok !== null);
+  const lastSuccessIndex = completedWrites.findLastIndex(({ ok }) => ok === true);
+  const firstFailure: DrillSample | undefined = completedWrites[lastSuccessIndex + 1];
+  if (firstFailure === undefined || faultAt === null)
     return { text: words.acknowledged(writes.acknowledged, writes.attempted), fails: false };
-  return { text: words.failing(at + firstFailure.ms), fails: true };
+  return { text: words.failing(faultAt + firstFailure.ms), fails: true };
 }
 
 function describeLostWrites(drill: DrillView): string {

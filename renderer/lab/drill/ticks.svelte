@@ -15,7 +15,10 @@
   const fromMs = $derived(Math.min(-1000, ticks[0]?.ms ?? 0));
   const toMs = $derived(Math.max(2000, ticks.at(-1)?.ms ?? 0));
   const percent = (ms: number): string => `${String(((ms - fromMs) / (toMs - fromMs)) * 100)}%`;
-  const getTickClass = ({ ok }: DrillSample): string => (ok === null ? 'waits' : ok ? 'good' : 'bad');
+  function getTickClass({ ok }: DrillSample): string {
+    if (ok === null) return 'waits';
+    return ok ? 'good' : 'bad';
+  }
   const firstWriteMs = $derived(drill.laps.find(({ id }) => id === 'first-write')?.ms ?? null);
   /** Whether the label for the first successful write would overlap the label at the end of the axis. */
   const isLate = $derived(firstWriteMs !== null && (firstWriteMs - fromMs) / (toMs - fromMs) > 0.8);

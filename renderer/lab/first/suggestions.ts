@@ -18,9 +18,9 @@ export function chooseFirstShellNode({ nodes }: LabView): string | null {
  * one.
  */
 export function chooseNodeToBreak(view: LabView): string | null {
-  const shell = chooseFirstShellNode(view);
+  const shellNode = chooseFirstShellNode(view);
   const others = view.nodes
-    .filter(({ name, auxiliary }) => auxiliary === undefined && name !== shell)
+    .filter(({ name, auxiliary }) => auxiliary === undefined && name !== shellNode)
     .map(({ name }) => name);
   const listLeaders = (databases: LabView['databases']) => databases.map((database) => getQuorum(database).leader);
   const hasFailover = (database: LabView['databases'][number]) =>
@@ -31,7 +31,7 @@ export function chooseNodeToBreak(view: LabView): string | null {
     others.find((name) => leaders.includes(name)) ??
     others.find((name) => !irreplaceableLeaders.includes(name)) ??
     others[0] ??
-    shell
+    shellNode
   );
 }
 
@@ -43,16 +43,16 @@ export function findBrokenNodeRepair({
 }: LabView): { readonly node: string; readonly action: 'start' | 'resume' | 'reconnect' } | null {
   const broken = nodes.find(({ state, cut }) => cut || state === 'stopped' || state === 'paused');
   if (broken === undefined) return null;
-  const action = broken.state === 'stopped' ? 'start' : broken.state === 'paused' ? 'resume' : 'reconnect';
-  return { node: broken.name, action };
+  if (broken.state === 'stopped') return { node: broken.name, action: 'start' };
+  return { node: broken.name, action: broken.state === 'paused' ? 'resume' : 'reconnect' };
 }
 
 /** Whether a node was broken since the lab was deployed. */
 export function wasAnyNodeBroken(events: readonly LabEvent[]): boolean {
-  const deployed = events.findLastIndex(({ type, action, attributes }) => {
+  const deployEndIndex = events.findLastIndex(({ type, action, attributes }) => {
     return type === 'run' && action === 'end' && attributes['kind'] === 'deploy';
   });
   return events
-    .slice(deployed + 1)
+    .slice(deployEndIndex + 1)
     .some(({ type, action }) => type === 'node' && ['die', 'pause', 'cut'].includes(action));
 }

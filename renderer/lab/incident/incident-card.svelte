@@ -38,6 +38,7 @@
   const risks = $derived(buildRiskLines(incident.risks, lab.past.shown === null ? writing.live : null));
   const [repair, ...otherRepairs] = $derived(incident.safe);
   const offeredCommands = $derived([...incident.safe, ...risky].map(({ id }) => id));
+  /** The warnings that explain the faults. Link faults contribute only a quote (`linkQuote`). */
   const causes = $derived(faults.flatMap(({ kind, causes: all }) => (kind === 'links' ? [] : all)));
   /**
    * The effect to show under "Why" if no fault has a cause, as with a kill or a cut. An effect with a quote from the
@@ -47,13 +48,17 @@
     causes.length > 0 ? undefined : (incident.effects.find(({ quote }) => quote !== undefined) ?? incident.effects[0]),
   );
   /**
-   * Whether "Why" includes advice. Advice on an effect is omitted if there is a repair button, because it would compete
-   * with the repair of the fault itself.
+   * Whether "Why" includes advice. Advice on an effect is omitted if there is a repair button, because that advice
+   * would compete with the repair of the fault itself.
    */
   const hasAdvice = $derived(leadingEffect === undefined || repair === undefined);
   const reasons = $derived(leadingEffect === undefined ? causes : [leadingEffect]);
   const linkQuote = $derived(faults.find(({ kind }) => kind === 'links')?.causes[0]?.quote);
-  const effects = $derived(
+  /**
+   * The further effects: the warnings that follow from the faults. `leadingEffect` is repeated only if "Why" omits its
+   * advice.
+   */
+  const furtherEffects = $derived(
     incident.effects.filter((one) => one !== leadingEffect || (!hasAdvice && one.fix !== undefined)),
   );
   const firstLinkFaultEndsAt = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
@@ -140,8 +145,8 @@
               </div>
             {/each}
           </Fold>
-          <Fold title={words.effects} count={effects.length}>
-            {#each effects as warning, index (index)}<WarningText {warning} offered={offeredCommands} />{/each}
+          <Fold title={words.effects} count={furtherEffects.length}>
+            {#each furtherEffects as warning, index (index)}<WarningText {warning} offered={offeredCommands} />{/each}
           </Fold>
         </div>
       </ScrollPart>

@@ -21,6 +21,7 @@ export function buildRiskLines(
   const stateRisks = risks.map((text): RiskLine => ({ mark: 'warn', text }));
   if (writing === null) return stateRisks;
   const { acknowledged, lost, atRisk } = writing;
+  // Each entry of `writing.risks` counts acknowledged writes that only these nodes have.
   const countedRisks = writing.risks.map(({ count, nodes }): RiskLine => ({
     mark: 'warn',
     text: words.only(count, nodes),

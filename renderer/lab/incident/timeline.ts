@@ -19,7 +19,7 @@ export interface IncidentTimelineEntry {
 type Lab = Pick<LabView, 'databases' | 'at'>;
 
 /** The maximum number of events shown besides the current faults. The flight recorder has all of them. */
-const maxSteps = 4;
+const maxOtherEntries = 4;
 
 const faultActions = ['change', 'die', 'pause', 'cut', 'no-leader', 'none-active', 'no-quorum', 'split'];
 const repairActions = ['heal', 'start', 'unpause', 'restore', 'destroy', 'leader', 'active', 'quorum'];
@@ -39,22 +39,27 @@ export function buildIncidentTimeline(
     allEvents.filter((event) => getEventTime(event) <= lab.at && !snapshotEvents.has(event)),
   );
   // Start slightly earlier, because a kill is reported before its node's exit.
-  const since = findTroubleStart(events) - eventBurstMs;
-  const steps = [...listNodeSteps(events, faults), ...listLinkSteps(events, faults), ...listPromotions(events, lab)]
+  const since = findIncidentStart(events) - eventBurstMs;
+  const otherEntries = [
+    ...listNodeEntries(events, faults),
+    ...listLinkEntries(events, faults),
+    ...listPromotions(events, lab),
+  ]
     .filter(({ at }) => at >= since)
     .toSorted((a, b) => a.at - b.at)
-    .slice(-maxSteps);
+    .slice(-maxOtherEntries);
   return [
     ...faults.map(({ happened, at }, index) => ({ text: happened, at, number: index + 1 })),
-    ...steps.map(({ words, at }) => ({ text: words, at, number: null })),
+    ...otherEntries.map(({ words, at }) => ({ text: words, at, number: null })),
+    // Lines without a time come last. Comparing two of them gives NaN, which `|| 0` turns into a tie.
   ].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0);
 }
 
 /**
- * Replays the events to find when the current unhealthy period began. Returns Infinity if they show nothing that is
- * still wrong.
+ * Replays the events to find when the current unhealthy period began. A fault event opens a fault, and a repair event
+ * with the same key closes that fault. Returns Infinity if no fault is still open.
  */
-function findTroubleStart(events: readonly LabEvent[]): Millis {
+function findIncidentStart(events: readonly LabEvent[]): Millis {
   const openFaults = new Set<string>();
   let [since, repairedAt] = [Infinity, -Infinity];
   for (const event of events) {
@@ -63,8 +68,14 @@ function findTroubleStart(events: readonly LabEvent[]): Millis {
     // forget those.
     if (type === 'recorder') for (const key of openFaults) if (!key.startsWith('node ')) openFaults.delete(key);
     if (type !== 'node' && type !== 'link' && type !== 'database') continue;
-    const key = type === 'link' ? type : `${type} ${name} ${action === 'cut' || action === 'restore'}`;
-    if (repairActions.includes(action) && openFaults.delete(key)) repairedAt = getEventTime(event);
+    // All links share one key. A node has two keys, because it can be cut and stopped independently.
+    const isAboutCut = action === 'cut' || action === 'restore';
+    const key = type === 'link' ? type : `${type} ${name} ${isAboutCut}`;
+    if (repairActions.includes(action) && openFaults.has(key)) {
+      openFaults.delete(key);
+      repairedAt = getEventTime(event);
+    }
+    // Destroying a node also ends its cut.
     if (action === 'destroy') openFaults.delete(`${type} ${name} true`);
     if (!faultActions.includes(action)) continue;
     // A fault shortly after a repair belongs to the same period, because the repair may have caused it, e.g. a split
@@ -76,7 +87,7 @@ function findTroubleStart(events: readonly LabEvent[]): Millis {
 }
 
 /** Lists the events of nodes, except those of a node's current fault, which has its own line. */
-function listNodeSteps(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
+function listNodeEntries(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
   const nodeEvents = events.filter(({ type, action }) => type === 'node' && nodeActions.includes(action));
   const faultyNodes = faults.flatMap(({ kind, nodes }) => (kind === 'node' ? nodes : []));
   const lastRepairIndex = new Map(
@@ -90,22 +101,23 @@ function listNodeSteps(events: readonly LabEvent[], faults: readonly IncidentFau
 }
 
 /** Lists the events of links, except the last if links are still faulty, because that fault has its own line. */
-function listLinkSteps(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
+function listLinkEntries(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
   const marks = buildRecorderMarks(events.filter(({ type }) => type === 'link'));
   return faults.some(({ kind }) => kind === 'links') ? marks.slice(0, -1) : marks;
 }
 
 /** Lists the promotions. Databases that moved to the same node at about the same time share one entry. */
 function listPromotions(events: readonly LabEvent[], { databases }: Lab) {
-  const steps = databases.flatMap((database) => {
+  const promotions = databases.flatMap((database) => {
     const activations = events.filter(({ action, actor_id }) => action === 'active' && actor_id === database.id);
     return activations.flatMap((event, index) => {
       const node = event.attributes['node'] ?? '';
+      // The first activation is not a promotion, and neither is one on the node that was already the primary.
       if (index === 0 || activations[index - 1]?.attributes['node'] === node) return [];
       return [{ at: getEventTime(event), words: labWords.incident.promoted(node, getRolePhrases(database).theActive) }];
     });
   });
-  return steps.filter(
-    (one) => steps.find(({ at, words }) => words === one.words && Math.abs(at - one.at) < changeSettleMs) === one,
+  return promotions.filter(
+    (one) => promotions.find(({ at, words }) => words === one.words && Math.abs(at - one.at) < changeSettleMs) === one,
   );
 }

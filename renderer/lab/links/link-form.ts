@@ -40,6 +40,7 @@ export interface LinkFaultRequest {
 /** Creates the form values for a link. They start from the link's existing fault, because a new fault replaces it. */
 export function createLinkForm(fault?: LinkState & { readonly isBothWays: boolean }, network = ''): LinkForm {
   const isCut = fault?.loss === 100;
+  // Without an existing delay or loss to start from, the form suggests a delay of 100 ms.
   return {
     isCut,
     delayMs: String(fault === undefined || isCut ? 100 : fault.delayMs || ''),
@@ -67,14 +68,14 @@ type Field = keyof typeof fields;
 
 /** Parses a field's amount. Returns null if the field is empty or invalid. */
 function parseField<F extends Field>(form: Record<F, string>, field: F): number | null {
-  const read = parseAmount(form[field], fields[field][1]);
-  return 'value' in read ? read.value : null;
+  const parsed = parseAmount(form[field], fields[field][1]);
+  return 'value' in parsed ? parsed.value : null;
 }
 
 function findFieldError<F extends Field>(form: Record<F, string>, field: F): string | null {
   const [title, limits] = fields[field];
-  const read = parseAmount(form[field], limits);
-  return 'value' in read || form[field].trim() === '' ? null : words.wrong(title, read.why);
+  const parsed = parseAmount(form[field], limits);
+  return 'value' in parsed || form[field].trim() === '' ? null : words.wrong(title, parsed.why);
 }
 
 /** Returns the validation error of the duration, or null if it is valid. */
@@ -86,15 +87,15 @@ export const parseScopeForm = (form: ScopeForm): LinkFaultScope => ({
   seconds: parseField(form, 'seconds'),
 });
 
-const effects = ['delayMs', 'jitterMs', 'loss', 'rateKbit'] as const;
+const effectFields = ['delayMs', 'jitterMs', 'loss', 'rateKbit'] as const;
 
 /** Returns the form's first validation error, or null if it can be submitted. */
 export function findLinkFormError(form: LinkForm): string | null {
-  const [delayMs, jitterMs, loss, rateKbit] = effects.map((field) => parseField(form, field));
-  const effectError =
-    effects.map((field) => findFieldError(form, field)).find((problem) => problem !== null) ??
-    ((jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitter : null) ??
-    (delayMs || loss || rateKbit ? null : words.form.nothing);
+  const [delayMs, jitterMs, loss, rateKbit] = effectFields.map((field) => parseField(form, field));
+  const amountError = effectFields.map((field) => findFieldError(form, field)).find((problem) => problem !== null);
+  const jitterError = (jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitter : null;
+  const noEffectError = delayMs || loss || rateKbit ? null : words.form.nothing;
+  const effectError = amountError ?? jitterError ?? noEffectError;
   return (form.isCut ? null : effectError) ?? findFieldError(form, 'port') ?? findScopeError(form);
 }
 
@@ -102,7 +103,7 @@ export function findLinkFormError(form: LinkForm): string | null {
 export function parseLinkForm(form: LinkForm, one: string, other: string): LinkFaultRequest {
   const { isCut, sender } = form;
   const { network, seconds } = parseScopeForm(form);
-  const [delayMs, jitterMs, loss, rateKbit = null] = effects.map((field) => parseField(form, field));
+  const [delayMs, jitterMs, loss, rateKbit = null] = effectFields.map((field) => parseField(form, field));
   const port = parseField(form, 'port');
   const link: LinkInput = {
     from: sender === other ? other : one,

@@ -44,9 +44,10 @@
     // Resolve the leader to a node name, so that the applied partition matches the forecast even if another node leads
     // by then.
     const node = ('node' in asked ? asked.node : undefined) ?? listDatabaseLeaders(view)[0]?.node ?? members[0] ?? '';
-    const [named = []] = asked.shape === 'groups' ? asked.groups : [];
-    const first = named.length > 0 ? named : [node];
-    const sides = [...members, ...first].map((name) => [name, first.includes(name) ? 0 : 1] as const);
+    const [presetGroup = []] = asked.shape === 'groups' ? asked.groups : [];
+    const firstGroup = presetGroup.length > 0 ? presetGroup : [node];
+    // The nodes of the first group are on side 0, and all other members on side 1.
+    const sides = [...members, ...firstGroup].map((name) => [name, firstGroup.includes(name) ? 0 : 1] as const);
     return { shape: asked.shape, node, sides: Object.fromEntries<number | undefined>(sides) };
   });
   let shape = $state(initial.shape);
@@ -79,6 +80,7 @@
   }
 
   const partition = $derived(buildPartition(shape));
+  /** The planned cuts, or a string with the reason why the partition cannot be applied. */
   const plan = $derived(findScopeError(scopeForm) ?? tryPlan(partition));
   const close = () => (links.dialog = null);
 

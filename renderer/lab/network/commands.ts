@@ -23,8 +23,8 @@ const isUsable = (name: string) => name !== '' && !name.startsWith('-') && canBe
  */
 export function getNbctlReference(network: IndexedNetwork, object: NetworkObject): string {
   const { id, name } = getNorthboundRow(object);
-  const isShared = [...network.objects].some(([other, one]) => other !== id && getNorthboundRow(one).name === name);
-  return isUsable(name) && !isShared ? name : id;
+  const isNameShared = [...network.objects].some(([other, one]) => other !== id && getNorthboundRow(one).name === name);
+  return isUsable(name) && !isNameShared ? name : id;
 }
 
 /**
@@ -37,15 +37,18 @@ export function listInspectCommands(network: IndexedNetwork, object: NetworkObje
   const sb = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-sbctl`, ...args]);
   const listIfAny = (rows: readonly unknown[], ...args: string[]) =>
     rows.length === 0 ? [] : [nb(...args, reference)];
-  const binding = (name: string) =>
+  const listBindingCommand = (name: string) =>
     canBeTyped(name) ? [sb('find', 'Port_Binding', `logical_port=${ovsdbString(name)}`)] : [];
+  // `owner` is the switch or router. `port` is null if the object is the owner itself, rather than one of its ports.
   const { kind, owner, port } = object;
 
-  if (kind === 'switch' && port !== null) return [nb('list', 'Logical_Switch_Port', reference), ...binding(port.name)];
+  if (kind === 'switch' && port !== null)
+    return [nb('list', 'Logical_Switch_Port', reference), ...listBindingCommand(port.name)];
+  // OVN binds a gateway port under the name `cr-PORT` (chassis redirect).
   if (kind === 'router' && port !== null)
     return [
       nb('list', 'Logical_Router_Port', reference),
-      ...binding(port.gateways.length > 0 ? `cr-${port.name}` : port.name),
+      ...listBindingCommand(port.gateways.length > 0 ? `cr-${port.name}` : port.name),
     ];
   const tableCommands =
     kind === 'switch'
@@ -77,9 +80,9 @@ function listAclArguments(
 ): readonly string[][] {
   const names = new Set(ports.map(({ name }) => name));
   const groups = portGroups.filter((one) => one.acls.length > 0 && one.ports.some((name) => names.has(name)));
-  const hasOwn = acls.some((id) => !groups.some((one) => one.acls.includes(id)));
+  const hasOwnAcls = acls.some((id) => !groups.some((one) => one.acls.includes(id)));
   return [
-    ...(hasOwn ? [['--type=switch', 'acl-list', reference]] : []),
+    ...(hasOwnAcls ? [['--type=switch', 'acl-list', reference]] : []),
     ...groups.map(({ id, name }) => ['--type=port-group', 'acl-list', isUsable(name) ? name : id]),
   ];
 }

@@ -28,7 +28,7 @@ export class NetworkState {
    * Set when the backend has ended the subscription, e.g. because the lab was replaced. The next view of the lab
    * subscribes again.
    */
-  #ended = $state.raw<{ readonly view: LabView | null; readonly error: WireError | null } | null>(null);
+  #subscriptionEnd = $state.raw<{ readonly view: LabView | null; readonly error: WireError | null } | null>(null);
   #recorded = $state.raw<RecordedNetwork | null>(null);
   #requestedAt: number | null = null;
   #isFetching = false;
@@ -49,7 +49,8 @@ export class NetworkState {
     private readonly dock: DockState,
   ) {
     this.trace = new TraceState(lab, () => this.live);
-    this.#isWatching = $derived(this.#isWanted && lab.end === null && this.#ended?.view !== lab.live);
+    // After the subscription has ended, wait until the lab has a newer view than it had at that moment.
+    this.#isWatching = $derived(this.#isWanted && lab.end === null && this.#subscriptionEnd?.view !== lab.live);
     this.shown = $derived.by(() => {
       if (this.#recorded === null) return this.live;
       return this.#recorded.network === null ? null : indexNetwork(this.#recorded.network);
@@ -64,7 +65,7 @@ export class NetworkState {
 
   /** The error that explains why there is no network to show, or null. */
   get error(): WireError | null {
-    return (this.#recorded ?? this.#ended)?.error ?? null;
+    return (this.#recorded ?? this.#subscriptionEnd)?.error ?? null;
   }
 
   /** Starts loading the network. Each component that needs it calls this. */
@@ -81,9 +82,9 @@ export class NetworkState {
       { lab: name },
       (network) => {
         this.#live = network;
-        this.#ended = null;
+        this.#subscriptionEnd = null;
       },
-      (error) => (this.#ended = { view: this.lab.live, error }),
+      (error) => (this.#subscriptionEnd = { view: this.lab.live, error }),
     );
     return () => {
       stop();

@@ -25,29 +25,29 @@
   onMount(network.requestNetwork);
 
   let wantsList = $state(false);
-  const shown = $derived(network.shown);
-  const boxCount = $derived(shown === null ? 0 : shown.switches.length + shown.routers.length);
+  const shownNetwork = $derived(network.shown);
+  const boxCount = $derived(shownNetwork === null ? 0 : shownNetwork.switches.length + shownNetwork.routers.length);
   const isTooLarge = $derived(
-    boxCount > maxDiagramSize.boxes || (shown?.connections.length ?? 0) > maxDiagramSize.lines,
+    boxCount > maxDiagramSize.boxes || (shownNetwork?.connections.length ?? 0) > maxDiagramSize.lines,
   );
   const diagram = $derived(
-    shown === null || isTooLarge || wantsList
+    shownNetwork === null || isTooLarge || wantsList
       ? null
-      : buildNetworkDiagram(shown, {
+      : buildNetworkDiagram(shownNetwork, {
           trace: network.isPast ? null : network.trace.current,
           found: network.found,
           selected: lab.object,
         }),
   );
-  const arranged = new DiagramLayoutState(network.elk, () => diagram);
-  $effect(arranged.follow);
+  const diagramLayout = new DiagramLayoutState(network.elk, () => diagram);
+  $effect(diagramLayout.follow);
 
-  const mustList = $derived(isTooLarge || arranged.failure !== null);
+  const mustList = $derived(isTooLarge || diagramLayout.failure !== null);
   const notes = $derived.by(() => {
-    if (shown === null) return [];
-    const unresponsiveNote = !shown.northbound.answers ? words.northboundSilent : words.southboundSilent;
+    if (shownNetwork === null) return [];
+    const unresponsiveNote = !shownNetwork.northbound.answers ? words.northboundSilent : words.southboundSilent;
     return [
-      ...(shown.northbound.answers && shown.southbound.answers ? [] : [unresponsiveNote]),
+      ...(shownNetwork.northbound.answers && shownNetwork.southbound.answers ? [] : [unresponsiveNote]),
       ...(isTooLarge ? [words.tooLarge(maxDiagramSize.boxes, maxDiagramSize.lines)] : []),
     ];
   });
@@ -67,14 +67,14 @@
     {#if boxCount > 0}<SearchBox />{/if}
     <div class="notes" role="status" bind:clientHeight={notesHeightPx}>
       {#each notes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}
-      {#if arranged.failure !== null}
+      {#if diagramLayout.failure !== null}
         <p>
-          <Mark kind="warn" size={14} />{words.failed(arranged.failure)}
-          <Button small onclick={() => arranged.retry()}>{words.again}</Button>
+          <Mark kind="warn" size={14} />{words.failed(diagramLayout.failure)}
+          <Button small onclick={() => diagramLayout.retry()}>{words.again}</Button>
         </p>
       {/if}
     </div>
-    {#if shown === null}
+    {#if shownNetwork === null}
       <div class="middle">
         {#if network.isPast || network.error !== null || lab.live?.logical.nb.answers === false}
           <Empty title={words.unknown} text={noNetworkReason} />
@@ -86,16 +86,16 @@
       </div>
     {:else}
       {#if wantsList || mustList}
-        <ObjectList {shown} above={notesHeightPx} />
+        <ObjectList shown={shownNetwork} above={notesHeightPx} />
         {#if !mustList}<div class="tools">{@render listButton()}</div>{/if}
-      {:else if arranged.picture === null}
+      {:else if diagramLayout.picture === null}
         <div class="middle"><p class="sub">{words.arranging}</p></div>
       {:else}
         <SvelteFlowProvider>
-          <Picture picture={arranged.picture} above={notesHeightPx} tools={listButton} />
+          <Picture picture={diagramLayout.picture} above={notesHeightPx} tools={listButton} />
         </SvelteFlowProvider>
       {/if}
-      <Counts {shown} />
+      <Counts shown={shownNetwork} />
     {/if}
   {/if}
 </div>

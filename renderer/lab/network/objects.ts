@@ -6,7 +6,10 @@ import {
 } from '../../../shared/network/graph.ts';
 import type { LogicalNetwork, LogicalRouter, LogicalSwitch, NamedRow } from '../../../shared/network/network.ts';
 
-/** A selectable object of OVN's logical network: a switch, a router, or a port of either. */
+/**
+ * A selectable object of OVN's logical network: a switch, a router, or a port of either. `owner` is the switch or
+ * router, and `port` is null if the object is the owner itself.
+ */
 export type NetworkObject =
   | { readonly kind: 'switch'; readonly owner: LogicalSwitch; readonly port: null }
   | { readonly kind: 'router'; readonly owner: LogicalRouter; readonly port: null }

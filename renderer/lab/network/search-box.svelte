@@ -14,12 +14,15 @@
 
   function onkeydown(event: KeyboardEvent): void {
     const { found } = network;
-    const key = findShortcut('search', event);
-    if (key === null) return;
+    const shortcut = findShortcut('search', event);
+    if (shortcut === null) return;
     event.preventDefault();
-    if (key === 'close') network.query = '';
-    const next = found.at(event.shiftKey ? Math.max(selectedIndex, 0) - 1 : (selectedIndex + 1) % found.length);
-    if (key === 'match' && next !== undefined) network.select(next);
+    if (shortcut === 'close') network.query = '';
+    // Both directions wrap around: an index of -1 is the last match.
+    const previousIndex = Math.max(selectedIndex, 0) - 1;
+    const nextIndex = (selectedIndex + 1) % found.length;
+    const match = found.at(event.shiftKey ? previousIndex : nextIndex);
+    if (shortcut === 'match' && match !== undefined) network.select(match);
   }
 </script>
 

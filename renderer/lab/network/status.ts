@@ -4,8 +4,8 @@ import type { IndexedNetwork } from './objects.ts';
 import { networkWords as words } from './words.ts';
 
 /**
- * A short status text for an object in the Network view. The tone `idle` means that it does not work, but nothing has
- * failed.
+ * A short status text for an object in the Network view. The tone `idle` means that the object does not work, but
+ * nothing has failed.
  */
 export interface NetworkObjectStatus {
   readonly text: string;
@@ -36,6 +36,7 @@ function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected
       return { text: words.isDown(node), tone: 'fault' };
     case 'down':
       return { text: words.states.down, tone: 'fault' };
+    // Only the ports of workloads have a state.
     case null:
       return isUnconnected && (type === 'router' || type === 'switch')
         ? { text: words.notConnected, tone: 'fault' }

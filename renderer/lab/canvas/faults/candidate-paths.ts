@@ -9,8 +9,9 @@ export interface RoutingSpace {
   readonly scale: number;
   /** The free height above a row. */
   readonly above: number;
-  /** The y coordinate of the lowest row's centre, and (`arcs`) the height of the tunnels below it. */
+  /** The y coordinate of the lowest row's centre. */
   readonly lastRow: number;
+  /** The height of the tunnels below the lowest row. */
   readonly arcs: number;
 }
 
@@ -27,21 +28,22 @@ const lanePitchPx = 22;
 const insets = [0.24, 0.14, 0.06, 0.42];
 
 /** Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them. */
-export function listCandidatePaths(from: WorldPoint, to: WorldPoint, room: RoutingSpace): readonly OrthogonalPath[] {
-  if (from.y > to.y) return listCandidatePaths(to, from, room).map((path) => path.toReversed());
-  const { box } = room;
-  const towards = to.x < from.x ? -1 : 1;
+export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: RoutingSpace): readonly OrthogonalPath[] {
+  // The helpers expect `from` to be the upper node.
+  if (from.y > to.y) return listCandidatePaths(to, from, space).map((path) => path.toReversed());
+  const { box } = space;
+  const xDirection = to.x < from.x ? -1 : 1;
   const ends = insets.map((inset) => ({
-    start: from.x + towards * inset * box.width,
-    end: to.x - towards * inset * box.width,
+    start: from.x + xDirection * inset * box.width,
+    end: to.x - xDirection * inset * box.width,
   }));
   return [
-    ...(Math.abs(to.x - from.x) < box.width ? listStackedPaths(from, to, room) : []),
+    ...(Math.abs(to.x - from.x) < box.width ? listStackedPaths(from, to, space) : []),
     ...ends.flatMap(({ start, end }) => [
-      ...listBracketPaths({ x: start, y: from.y }, { x: end, y: to.y }, room),
-      ...listStepPaths({ x: start, y: from.y }, { x: end, y: to.y }, to.x - towards * (box.width / 2), room),
+      ...listBracketPaths({ x: start, y: from.y }, { x: end, y: to.y }, space),
+      ...listStepPaths({ x: start, y: from.y }, { x: end, y: to.y }, to.x - xDirection * (box.width / 2), space),
     ]),
-    ...listCornerPaths(from, to, room),
+    ...listCornerPaths(from, to, space),
   ];
 }
 
@@ -54,19 +56,20 @@ function listBracketPaths(
   to: WorldPoint,
   { box, scale, above, lastRow, arcs }: RoutingSpace,
 ): readonly OrthogonalPath[] {
-  const half = box.height / 2;
+  const halfHeight = box.height / 2;
+  // `side` is -1 to leave both nodes at the top, and 1 to leave them at the bottom. `y` is the horizontal part's level.
   const bracket = (side: 1 | -1, y: number): OrthogonalPath => [
-    { x: from.x, y: from.y + side * half },
+    { x: from.x, y: from.y + side * halfHeight },
     { x: from.x, y },
     { x: to.x, y },
-    { x: to.x, y: to.y + side * half },
+    { x: to.x, y: to.y + side * halfHeight },
   ];
-  const first = to.y + half + (to.y >= lastRow ? arcs : 0) + 14 * scale;
+  const firstLaneY = to.y + halfHeight + (to.y >= lastRow ? arcs : 0) + 14 * scale;
   return [
-    ...(above >= 26 * scale ? [bracket(-1, from.y - half - above / 2 - scale)] : []),
-    // Between rows of tiles there is room for a line, but not for a label.
-    ...(to.y < lastRow ? [bracket(1, to.y + half + 7 * scale)] : []),
-    ...[0, 1, 2, 3].map((lane) => bracket(1, first + lane * lanePitchPx * scale)),
+    ...(above >= 26 * scale ? [bracket(-1, from.y - halfHeight - above / 2 - scale)] : []),
+    // Between rows of compact nodes there is space for a line, but not for a label.
+    ...(to.y < lastRow ? [bracket(1, to.y + halfHeight + 7 * scale)] : []),
+    ...[0, 1, 2, 3].map((lane) => bracket(1, firstLaneY + lane * lanePitchPx * scale)),
   ];
 }
 
@@ -86,23 +89,30 @@ function listStepPaths(
   if (gap <= 0) return [];
   const clearance = Math.min(gap / 2, 14 * scale);
   const [upper, lower] = [start.y + clearance, end.y - clearance];
-  const between = edge + Math.sign(edge - to.x) * 6 * scale;
+  const passingX = edge + Math.sign(edge - to.x) * 6 * scale;
   return [
     ...[upper, lower].map((y) => [start, { x: start.x, y }, { x: end.x, y }, end]),
     // This path runs beside the lower node's column, to pass the rows in between.
-    [start, { x: start.x, y: upper }, { x: between, y: upper }, { x: between, y: lower }, { x: end.x, y: lower }, end],
+    [
+      start,
+      { x: start.x, y: upper },
+      { x: passingX, y: upper },
+      { x: passingX, y: lower },
+      { x: end.x, y: lower },
+      end,
+    ],
   ];
 }
 
 /** Lists the paths for a node directly above the other: straight down, or around at the right. */
 function listStackedPaths(from: WorldPoint, to: WorldPoint, { box, scale }: RoutingSpace): readonly OrthogonalPath[] {
   const middle = (from.x + to.x) / 2;
-  const free = (box.width - Math.abs(to.x - from.x)) / 2;
+  const halfOverlap = (box.width - Math.abs(to.x - from.x)) / 2;
   const straight = [-0.5, 0.5].map((part) => [
-    { x: middle + part * free, y: from.y + box.height / 2 },
-    { x: middle + part * free, y: to.y - box.height / 2 },
+    { x: middle + part * halfOverlap, y: from.y + box.height / 2 },
+    { x: middle + part * halfOverlap, y: to.y - box.height / 2 },
   ]);
-  const beside = [8, 20].map((distance) => {
+  const aroundRight = [8, 20].map((distance) => {
     const x = Math.max(from.x, to.x) + box.width / 2 + distance * scale;
     return [
       { x: from.x + box.width / 2, y: from.y },
@@ -111,7 +121,7 @@ function listStackedPaths(from: WorldPoint, to: WorldPoint, { box, scale }: Rout
       { x: to.x + box.width / 2, y: to.y },
     ];
   });
-  return [...straight, ...beside];
+  return [...straight, ...aroundRight];
 }
 
 /**
@@ -121,11 +131,12 @@ function listStackedPaths(from: WorldPoint, to: WorldPoint, { box, scale }: Rout
 function listCornerPaths(from: WorldPoint, to: WorldPoint, { box, scale }: RoutingSpace): readonly OrthogonalPath[] {
   if (Math.abs(to.x - from.x) < box.width) return [];
   const corner = (leaves: WorldPoint, enters: WorldPoint): readonly OrthogonalPath[] => {
-    const [right, down] = [Math.sign(enters.x - leaves.x), Math.sign(enters.y - leaves.y)];
-    const start = { x: leaves.x + right * 0.22 * box.width, y: leaves.y + (down * box.height) / 2 };
-    const y = enters.y + down * 0.3 * box.height;
-    const end = { x: enters.x - (right * box.width) / 2, y };
-    return (y - start.y) * down < 12 * scale ? [] : [[start, { x: start.x, y }, end]];
+    const [xDirection, yDirection] = [Math.sign(enters.x - leaves.x), Math.sign(enters.y - leaves.y)];
+    const start = { x: leaves.x + xDirection * 0.22 * box.width, y: leaves.y + (yDirection * box.height) / 2 };
+    const y = enters.y + yDirection * 0.3 * box.height;
+    const end = { x: enters.x - (xDirection * box.width) / 2, y };
+    const isFirstSegmentTooShort = (y - start.y) * yDirection < 12 * scale;
+    return isFirstSegmentTooShort ? [] : [[start, { x: start.x, y }, end]];
   };
   return [...corner(from, to), ...corner(to, from).map((path) => path.toReversed())];
 }

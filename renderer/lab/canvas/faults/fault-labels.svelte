@@ -22,8 +22,12 @@
     ),
   );
 
-  const getIcon = ({ loss, delayMs }: FaultyLink) =>
-    loss === 100 ? X : delayMs > 0 ? Timer : loss > 0 ? Percent : Gauge;
+  /** Returns the icon for a cut, a delay, a partial loss, or else a rate limit. `loss` is a percentage. */
+  function getIcon({ loss, delayMs }: FaultyLink) {
+    if (loss === 100) return X;
+    if (delayMs > 0) return Timer;
+    return loss > 0 ? Percent : Gauge;
+  }
 </script>
 
 {#if labelled.length > 0}

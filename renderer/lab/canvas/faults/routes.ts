@@ -28,11 +28,16 @@ export const estimateFaultLabelSize = (text: string): BoxSize => ({
   height: 18,
 });
 
-/**
- * The penalties for a candidate path, expressed as extra length in CSS pixels: for hitting a node, running along a
- * line, losing the label or its text, hitting a text, crossing a line, and per pixel below the nodes.
- */
-const costs = { node: 20_000, line: 6000, noLabel: 5000, noText: 2500, text: 2000, crossing: 150, depth: 12 };
+/** The penalties for a candidate path, expressed as extra length in CSS pixels. */
+const costs = {
+  hitsNode: 20_000,
+  runsAlongLine: 6000,
+  noLabel: 5000,
+  labelWithoutText: 2500,
+  hitsText: 2000,
+  crossesLine: 150,
+  perPixelBelowNodes: 12,
+};
 
 /**
  * Routes the lines of faulty links on the canvas. Each gets the cheapest path that avoids the nodes, the texts and the
@@ -41,31 +46,32 @@ const costs = { node: 20_000, line: 6000, noLabel: 5000, noText: 2500, text: 200
  */
 export function routeFaultLines<Link extends LinkToRoute>(
   links: readonly Link[],
-  places: ReadonlyMap<string, WorldPoint>,
-  room: RoutingSpace,
+  positions: ReadonlyMap<string, WorldPoint>,
+  space: RoutingSpace,
   texts: readonly WorldRect[],
 ): readonly FaultLineRoute<Link>[] {
   const occupied: OccupiedAreas = {
-    nodes: [...places.values()].map((at) => getCentredRect(at, room.box)),
+    nodes: [...positions.values()].map((at) => getCentredRect(at, space.box)),
     texts: [...texts],
     lines: [],
   };
   const placed = links.flatMap((link) => {
-    const [from, to] = [places.get(link.from), places.get(link.to)];
+    const [from, to] = [positions.get(link.from), positions.get(link.to)];
     return from === undefined || to === undefined ? [] : [{ link, from, to }];
   });
   const routes = placed
     .toSorted((a, b) => getLength([a.from, a.to]) - getLength([b.from, b.to]))
     .map(({ link, from, to }): FaultLineRoute<Link> => {
-      const candidates = listCandidatePaths(from, to, room).map((points) => {
-        const label = findLabelSpot(points, link.short, occupied, room.scale);
-        return { points, label, cost: getPathCost(points, label, occupied, room) };
+      const candidates = listCandidatePaths(from, to, space).map((points) => {
+        const label = findLabelSpot(points, link.short, occupied, space.scale);
+        return { points, label, cost: getPathCost(points, label, occupied, space) };
       });
       const { points, label } = candidates.reduce((best, next) => (next.cost < best.cost ? next : best));
-      occupied.lines.push(...getSegmentRects(points, room.scale));
-      if (label !== null) occupied.texts.push(getLabelRect(label, label.hasText ? link.short : '', room.scale));
+      occupied.lines.push(...getSegmentRects(points, space.scale));
+      if (label !== null) occupied.texts.push(getLabelRect(label, label.hasText ? link.short : '', space.scale));
       return { link, points, label };
     });
+  // Restore the order of `links`.
   return links.flatMap((link) => routes.filter((route) => route.link === link));
 }
 
@@ -107,14 +113,14 @@ function findLabelSpot(
     .flatMap(([a, b]) =>
       [0.5, 0.35, 0.65, 0.2, 0.8].map((part) => ({ x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part })),
     );
-  const heads = [...path.slice(0, 1), ...path.slice(-1)].map((end) =>
+  const arrowheads = [...path.slice(0, 1), ...path.slice(-1)].map((end) =>
     getCentredRect(end, { width: 18 * scale, height: 18 * scale }),
   );
-  const others = [...nodes, ...texts, ...lines, ...heads];
+  const obstacles = [...nodes, ...texts, ...lines, ...arrowheads];
   for (const hasText of [true, false]) {
     const free = spots.find((at) => {
       const rect = getLabelRect(at, hasText ? text : '', scale);
-      return !others.some((other) => isOverlapping(rect, other));
+      return !obstacles.some((other) => isOverlapping(rect, other));
     });
     if (free !== undefined) return { ...free, hasText };
   }
@@ -128,17 +134,22 @@ function getPathCost(
   { box, scale, lastRow }: RoutingSpace,
 ): number {
   const isHorizontal = ({ left, right, top, bottom }: WorldRect) => right - left > bottom - top;
-  const hits = getSegmentRects(path, scale).flatMap((part) => [
-    ...occupied.nodes.filter((node) => isOverlapping(part, node)).map(() => costs.node),
-    ...occupied.texts.filter((text) => isOverlapping(part, text)).map(() => costs.text),
+  const collisionCosts = getSegmentRects(path, scale).flatMap((part) => [
+    ...occupied.nodes.filter((node) => isOverlapping(part, node)).map(() => costs.hitsNode),
+    ...occupied.texts.filter((text) => isOverlapping(part, text)).map(() => costs.hitsText),
     ...occupied.lines
       .filter((line) => isOverlapping(part, line))
-      .map((line) => (isHorizontal(line) === isHorizontal(part) ? costs.line : costs.crossing)),
+      .map((line) => (isHorizontal(line) === isHorizontal(part) ? costs.runsAlongLine : costs.crossesLine)),
   ]);
   // Penalise depth: a line below the nodes makes the picture taller, and so everything smaller.
   const depth = Math.max(0, getBoundingRect(path).bottom - lastRow - box.height / 2);
-  const labelCost = label === null ? costs.noLabel : label.hasText ? 0 : costs.noText;
-  return hits.reduce((sum, cost) => sum + cost, labelCost + (getLength(path) + depth * costs.depth) / scale);
+  let labelCost = 0;
+  if (label === null) labelCost = costs.noLabel;
+  else if (!label.hasText) labelCost = costs.labelWithoutText;
+  return collisionCosts.reduce(
+    (sum, cost) => sum + cost,
+    labelCost + (getLength(path) + depth * costs.perPixelBelowNodes) / scale,
+  );
 }
 
 /**

@@ -24,6 +24,8 @@ export function getRoutingSpace(
   { layout, places, drawnBox: box, inverse: scale }: CanvasGeometry,
   hasFrames: boolean,
 ): RoutingSpace {
+  // Above a row, a line must fit between the nodes and the bus (the line of a network). Host frames and replication
+  // arrows use that space too, and compact nodes (tiles) leave none.
   const isSpaceAboveTaken = hasFrames || layout.base === 'tile' || layout.links?.shape === 'row';
   return {
     box,
@@ -51,12 +53,14 @@ export function listReplicationLabelRects({ arrows, inverse }: CanvasGeometry): 
  * Returns how far the lines of these faulty links and their labels reach below the nodes and their tunnels, in world
  * units.
  */
-export function getFaultLineDepth(links: readonly LinkToRoute[], drawn: CanvasGeometry, hasFrames: boolean): number {
-  const room = getRoutingSpace(drawn, hasFrames);
-  const floor = room.lastRow + drawn.layout.box.height / 2 + getLayoutArcHeight(drawn.layout);
-  const bottoms = routeFaultLines(links, drawn.places, room, listReplicationLabelRects(drawn)).map(
+export function getFaultLineDepth(links: readonly LinkToRoute[], geometry: CanvasGeometry, hasFrames: boolean): number {
+  const space = getRoutingSpace(geometry, hasFrames);
+  const tunnelsBottom = space.lastRow + geometry.layout.box.height / 2 + getLayoutArcHeight(geometry.layout);
+  const bottoms = routeFaultLines(links, geometry.places, space, listReplicationLabelRects(geometry)).map(
     ({ points }) => getBoundingRect(points).bottom,
   );
   const lowest = Math.max(...bottoms);
-  return lowest > room.lastRow + room.box.height / 2 ? Math.max(0, lowest + 10 * room.scale - floor) : 0;
+  const runsBelowNodes = lowest > space.lastRow + space.box.height / 2;
+  const labelOverhang = 10 * space.scale;
+  return runsBelowNodes ? Math.max(0, lowest + labelOverhang - tunnelsBottom) : 0;
 }

@@ -18,8 +18,8 @@ const maxLinesPerNode = 8;
 const touches = ({ from, to }: FaultyLink, node: string | undefined): boolean => from === node || to === node;
 
 /**
- * Selects the faulty links that get a line on the canvas. The cuts of a partition get none, because its sides are
- * framed.
+ * Selects the faulty links that get a line on the canvas. Only `others`, the faults that are not part of a partition,
+ * can get one, because the sides of a partition are framed instead.
  * @param focus the hovered or selected nodes
  */
 export function selectDrawnLinks(
@@ -40,14 +40,17 @@ export interface FaultTag {
   readonly hidden: number;
 }
 
-/** Builds the tag of a node. */
+/**
+ * Builds the tag of a node. If the layout depicts a partition (`picture`), the node's side is taken from that picture.
+ */
 export function buildFaultTag(
   { sides, others }: LinkOverview,
   layout: CanvasLayout,
   node: string,
-  shape: PartitionPicture | null,
+  picture: PartitionPicture | null,
 ): FaultTag {
-  const hidden = others.length <= getMaxLines(layout) ? 0 : others.filter((link) => touches(link, node)).length;
-  const drawn = shape?.is === 'sides' ? { groups: shape.groups, bridges: shape.between, only: [] } : sides;
-  return { side: findNodeSideName(drawn, node), hidden };
+  const faultyLinkCount =
+    others.length <= getMaxLines(layout) ? 0 : others.filter((link) => touches(link, node)).length;
+  const shownSides = picture?.is === 'sides' ? { groups: picture.groups, bridges: picture.between, only: [] } : sides;
+  return { side: findNodeSideName(shownSides, node), hidden: faultyLinkCount };
 }

@@ -11,7 +11,10 @@ export const hasLogicalNetwork = (view: LabView): boolean =>
   // `nb`.
   view.request.recipeVersion === undefined && view.databases.some(({ id }) => id === 'nb');
 
-/** A pill below a node in the Cluster view. It shows one workload port, or the number of ports if they do not fit. */
+/**
+ * A pill (a rounded label) below a node in the Cluster view. It shows one workload port, or the number of ports if they
+ * do not fit.
+ */
 export interface PortPillModel {
   readonly key: string;
   readonly name: string;
@@ -25,13 +28,13 @@ export interface PortPillModel {
 }
 
 /** The distances from the tunnel arcs down to the centre of the ports and of the summary, in world units. */
-const drop = { ports: 24, summary: 56 };
+const offsetBelowArcs = { ports: 24, summary: 56 };
 
 /**
  * The height of the logical layer below the arcs, in world units. It is constant, so that a change of the logical
  * network never moves the nodes.
  */
-export const logicalLayerHeight = drop.summary + 14;
+export const logicalLayerHeight = offsetBelowArcs.summary + 14;
 
 /** Ports are only drawn if all nodes are in one row, so that each port is under its node. */
 const drawsPorts = (layout: CanvasLayout): boolean =>
@@ -44,12 +47,13 @@ const drawsPorts = (layout: CanvasLayout): boolean =>
  * @param scale world units per CSS pixel
  */
 export const getLogicalSummaryY = (floor: number, scale: number): number =>
-  floor + Math.max(drop.summary, drop.ports + 22 * scale);
+  floor + Math.max(offsetBelowArcs.summary, offsetBelowArcs.ports + 22 * scale);
 
-/** The layout of the nodes under which the ports are drawn. `runs` tells whether a node is running. */
+/** The layout of the nodes under which the ports are drawn. */
 export interface PortLayoutContext {
   readonly layout: CanvasLayout;
   readonly places: ReadonlyMap<string, WorldPoint>;
+  /** The y coordinate at which the tunnel arcs below the nodes end. */
   readonly floor: number;
   runs(node: string): boolean;
 }
@@ -63,10 +67,11 @@ export function buildPortPills(
   logical: LogicalView,
 ): readonly PortPillModel[] {
   if (!drawsPorts(layout)) return [];
-  const down = networkWords.states['node-down'];
+  const downText = networkWords.states['node-down'];
   const maxPills = layout.base === 'card' ? 2 : 1;
-  const y = floor + drop.ports;
+  const y = floor + offsetBelowArcs.ports;
   return [...places].flatMap(([node, at]) => {
+    // In OVN, the port of a workload has an empty type.
     const nodePorts = logical.ports.filter((port) => port.node === node && port.type === '');
     const isOff = (port: LogicalPortView) => port.up === false || !runs(node);
     const downCount = nodePorts.filter(isOff).length;
@@ -75,13 +80,13 @@ export function buildPortPills(
         ? [
             {
               name: formatCountWithNoun(nodePorts.length, 'port'),
-              detail: downCount === 0 ? '' : `${downCount} ${down}`,
+              detail: downCount === 0 ? '' : `${downCount} ${downText}`,
               isOff: downCount > 0,
             },
           ]
         : nodePorts.map((port) => ({
             name: port.alias ?? port.name,
-            detail: isOff(port) ? down : findFirstIpv4(port.addresses),
+            detail: isOff(port) ? downText : findFirstIpv4(port.addresses),
             isOff: isOff(port),
           }));
     return pills.map((pill, index): PortPillModel => {
@@ -104,7 +109,7 @@ export function summariseLogicalNetwork({ switches, routers }: LogicalView, maxC
     [switches, networkWords.switches],
     [routers, networkWords.routers],
   ] as const;
-  const withNames = (maxNames: number) =>
+  const formatWithNames = (maxNames: number) =>
     kinds
       .filter(([objects]) => objects.length > 0)
       .map(([objects, formatCount]) => {
@@ -116,7 +121,7 @@ export function summariseLogicalNetwork({ switches, routers }: LogicalView, maxC
         return names.length === 0 ? formatCount(objects.length) : `${formatCount(objects.length)}: ${list}`;
       })
       .join(' · ');
-  return [8, 7, 6, 5, 4, 3, 2, 1].map(withNames).find((text) => text.length <= maxChars) ?? withNames(0);
+  return [8, 7, 6, 5, 4, 3, 2, 1].map(formatWithNames).find((text) => text.length <= maxChars) ?? formatWithNames(0);
 }
 
 /**

@@ -11,13 +11,14 @@ const words = labWords.node.service;
 export function describeOvnService(name: string, view: LabView, node: string): string | null {
   if (name === 'chassis') {
     const chassis = view.logical.chassis.find((one) => one.hostname === node || one.name === node);
-    const bound = view.logical.ports.filter((port) => port.node === node).length;
-    return chassis === undefined ? null : words.chassis(chassis.encapType, chassis.encapIp, bound);
+    const boundPortCount = view.logical.ports.filter((port) => port.node === node).length;
+    return chassis === undefined ? null : words.chassis(chassis.encapType, chassis.encapIp, boundPortCount);
   }
   if (name === 'switch') {
     const tunnels = view.tunnels.filter((one) => one.from === node || one.to === node);
     return words.tunnels(tunnels.filter((one) => one.state === 'up').length, tunnels.length);
   }
+  // The central service runs OVN's databases. The database `cluster` is not one of them, and is left out.
   const roles = (name === 'central' ? view.databases : []).flatMap((database) => {
     const replica = database.replicas.find((one) => one.node === node && one.kind !== 'none');
     return replica === undefined || database.id === 'cluster'

@@ -12,8 +12,12 @@
    * The drawing order. The arrows from one source share their first segment, so the healthiest is drawn last, on top:
    * that segment works if any of them does.
    */
-  const rank = ({ key, state, synchronous }: ReplicationLink): number =>
-    key === lab.link ? 3 : synchronous ? 2 : state === 'up' ? 1 : 0;
+  function rank({ key, state, synchronous }: ReplicationLink): number {
+    const isSelected = key === lab.link;
+    if (isSelected) return 3;
+    if (synchronous) return 2;
+    return state === 'up' ? 1 : 0;
+  }
   const arrows = $derived(canvas.arrows.toSorted((a, b) => rank(a.link) - rank(b.link)));
   const isFaded = ({ from, to }: ReplicationLink): boolean =>
     canvas.hovered !== null && from !== canvas.hovered && to !== canvas.hovered;

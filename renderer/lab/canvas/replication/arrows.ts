@@ -4,7 +4,10 @@ import type { ReplicationEnds } from './links.ts';
 
 /** The gap between the columns of a replication tree, in world units. */
 export const treeGap = 136;
-/** The height for labels between a row of nodes and the lowest lane of arrows above it, in world units. */
+/**
+ * The height for labels between a row of nodes and the lowest lane above it, in world units. A lane is a level on which
+ * arrows run horizontally.
+ */
 export const arrowLabelSpace = 44;
 /** The gap between two lanes of arrows, in world units. */
 export const laneGap = 8;
@@ -27,14 +30,16 @@ export interface ReplicationArrow<Link> {
  */
 export function assignArrowLanes(
   links: readonly ReplicationEnds[],
-  places: ReadonlyMap<string, WorldPoint>,
+  positions: ReadonlyMap<string, WorldPoint>,
 ): ReadonlyMap<string, number> {
   const spans = [...new Set(links.flatMap(({ from }) => from ?? []))].map((source) => {
     const ends = [source, ...links.filter(({ from }) => from === source).map(({ to }) => to)];
-    const xs = ends.map((name) => places.get(name)?.x ?? 0);
+    const xs = ends.map((name) => positions.get(name)?.x ?? 0);
     return { source, left: Math.min(...xs), right: Math.max(...xs), lane: -1 };
   });
-  for (const span of spans.toSorted((a, b) => a.right - a.left - (b.right - b.left))) {
+  // The narrowest spans get the lowest lanes. A lane of -1 is not assigned yet.
+  const narrowestFirst = spans.toSorted((a, b) => a.right - a.left - (b.right - b.left));
+  for (const span of narrowestFirst) {
     const taken = spans.filter(({ left, right }) => left <= span.right && span.left <= right).map(({ lane }) => lane);
     span.lane = 0;
     while (taken.includes(span.lane)) span.lane += 1;
@@ -49,31 +54,37 @@ export function assignArrowLanes(
  */
 export function routeReplicationArrows<Link extends ReplicationEnds>(
   links: readonly Link[],
-  places: ReadonlyMap<string, WorldPoint>,
+  positions: ReadonlyMap<string, WorldPoint>,
   box: BoxSize,
   { shape, clear, outAt }: LinkRouting,
 ): readonly ReplicationArrow<Link>[] {
-  const lanes = assignArrowLanes(links, places);
+  const lanes = assignArrowLanes(links, positions);
   const half = { x: box.width / 2, y: box.height / 2 };
-  const out = Math.min(outAt, half.x - 4);
+  const startOffsetX = Math.min(outAt, half.x - 4);
   return links.flatMap((link): ReplicationArrow<Link>[] => {
-    const from = link.from === null ? undefined : places.get(link.from);
-    const to = places.get(link.to);
+    const from = link.from === null ? undefined : positions.get(link.from);
+    const to = positions.get(link.to);
     if (to === undefined) return [];
     if (shape === 'tree' && from !== undefined && to.x - from.x >= box.width + treeGap / 2) {
       const tip = { x: to.x - half.x, y: to.y };
-      const trunk = Math.max(from.x + half.x + 16, tip.x - treeGap + 16);
-      const points = [{ x: from.x + half.x, y: from.y }, { x: trunk, y: from.y }, { x: trunk, y: to.y }, tip];
-      return [{ link, points, label: { x: trunk + 4, y: to.y, width: tip.x - trunk - 16, is: 'across' } }];
+      const trunkX = Math.max(from.x + half.x + 16, tip.x - treeGap + 16);
+      const points = [{ x: from.x + half.x, y: from.y }, { x: trunkX, y: from.y }, { x: trunkX, y: to.y }, tip];
+      return [{ link, points, label: { x: trunkX + 4, y: to.y, width: tip.x - trunkX - 16, is: 'across' } }];
     }
     // The databases of a node can have different sources, so the incoming arrows divide its upper edge.
     const incoming = links.filter((other) => other.to === link.to);
-    const width = (out + half.x - 10) / incoming.length;
-    const tip = { x: to.x - half.x + 10 + incoming.indexOf(link) * width, y: to.y - half.y };
-    const label = { x: tip.x + 6, y: tip.y - clear - arrowLabelSpace / 2 + 2, width: width - 9, is: 'beside' } as const;
+    const widthPerArrow = (startOffsetX + half.x - 10) / incoming.length;
+    const tip = { x: to.x - half.x + 10 + incoming.indexOf(link) * widthPerArrow, y: to.y - half.y };
+    const label = {
+      x: tip.x + 6,
+      y: tip.y - clear - arrowLabelSpace / 2 + 2,
+      width: widthPerArrow - 9,
+      is: 'beside',
+    } as const;
+    // Without a known source, draw a short arrow that comes from above.
     if (from === undefined)
       return [{ link, points: [{ x: tip.x, y: tip.y - clear - arrowLabelHeightPx }, tip], label }];
-    const start = { x: from.x + out, y: from.y - half.y };
+    const start = { x: from.x + startOffsetX, y: from.y - half.y };
     const y = Math.min(start.y, tip.y) - clear - arrowLabelSpace - (lanes.get(link.from ?? '') ?? 0) * laneGap;
     return [{ link, points: [start, { x: start.x, y }, { x: tip.x, y }, tip], label }];
   });

@@ -79,10 +79,12 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
     const detail = appliesToAll
       ? worstDetail
       : [worst.database.short, worstDetail].filter((part) => part !== '').join(': ');
-    const how = [head, detail, worst.why].filter((part) => part !== '').join(', ');
+    const description = [head, detail, worst.why].filter((part) => part !== '').join(', ');
     const synchronous = state === 'up' && worst.sync.synchronous === true;
     const isOdd = state === 'up' && isPausedOrImpaired(worst);
-    return [{ key, from, to, streams, state, synchronous, isOdd, head, detail, label: words.spoken(from, to, how) }];
+    return [
+      { key, from, to, streams, state, synchronous, isOdd, head, detail, label: words.spoken(from, to, description) },
+    ];
   });
 }
 
@@ -96,16 +98,17 @@ function findSourceNode(
   view: LabView,
 ): string | null {
   if (replicas.some((one) => one.node === node)) return node;
-  const hosts = from.split(':');
-  const moving = listMovingAddresses(view).find(({ address }) => hosts.includes(address));
-  const isBalanced = view.nodes.some(
-    ({ entry, addresses }) => entry === true && addresses.some(({ address }) => hosts.includes(address)),
+  // `from` is the source's address as the product prints it, e.g. `tcp:172.28.31.100:6641`.
+  const addressParts = from.split(':');
+  const virtualIp = listMovingAddresses(view).find(({ address }) => addressParts.includes(address));
+  const isLoadBalancer = view.nodes.some(
+    ({ entry, addresses }) => entry === true && addresses.some(({ address }) => addressParts.includes(address)),
   );
-  const active = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
+  const primaries = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
   // While the cluster manager does not report where a virtual IP is, a standby that is connected to it is taken to
   // replicate from the primary.
-  const leadsToActive = moving === undefined ? isBalanced : !moving.isKnown && connected === true;
-  const nodes = leadsToActive ? active.map((one) => one.node) : (moving?.nodes ?? []);
+  const leadsToPrimary = virtualIp === undefined ? isLoadBalancer : !virtualIp.isKnown && connected === true;
+  const nodes = leadsToPrimary ? primaries.map((one) => one.node) : (virtualIp?.nodes ?? []);
   return nodes.length === 1 ? (nodes[0] ?? null) : null;
 }
 
@@ -115,15 +118,15 @@ function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<Repl
   const source = replicas.find((one) => one.node === sync?.node && one !== replica);
   // In cascading replication, a link works whatever happens upstream of its source, so treat that source as a primary.
   const isCascading = sync?.cascades === true && source?.kind === 'standby';
-  const following = getReplicationStatus(replica, {
+  const status = getReplicationStatus(replica, {
     replicas: replicas.map((one) => (isCascading && one === source ? { ...one, leads: true } : one)),
   });
-  if (following === null) return { state: 'unknown', why: words.silent(node) };
-  if (following.state === 'unknown') return { state: 'unknown', why: following.why };
-  if (following.state !== 'outOfSync') return { state: 'up', why: '' };
+  if (status === null) return { state: 'unknown', why: words.silent(node) };
+  if (status.state === 'unknown') return { state: 'unknown', why: status.why };
+  if (status.state !== 'outOfSync') return { state: 'up', why: '' };
   const isConnected =
     sync?.connected === true && source?.answers === true && source.cut !== true && replica.cut !== true;
-  return { state: isConnected ? 'ignored' : 'down', why: following.why };
+  return { state: isConnected ? 'ignored' : 'down', why: status.why };
 }
 
 const isPausedOrImpaired = ({ sync, replica }: ReplicationStream): boolean =>
@@ -132,7 +135,9 @@ const isPausedOrImpaired = ({ sync, replica }: ReplicationStream): boolean =>
 function getSeverity(stream: ReplicationStream): number {
   const { state, sync } = stream;
   if (state !== 'up') return { unknown: 3, ignored: 4, down: 5 }[state];
-  return isPausedOrImpaired(stream) ? 2 : (sync.lag?.bytes ?? sync.behind ?? 0) > 0 ? 1 : 0;
+  if (isPausedOrImpaired(stream)) return 2;
+  const isLagging = (sync.lag?.bytes ?? sync.behind ?? 0) > 0;
+  return isLagging ? 1 : 0;
 }
 
 /** Returns the two lines of a stream's label. The mode and the lag are only current while the stream is up. */
@@ -142,7 +147,8 @@ function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [h
   if (replica.impaired !== undefined) return [head, words.impaired[replica.impaired.cause]];
   if (sync.paused === true) return [head, labWords.sync.replayPaused];
   const { lag, behind } = sync;
-  if ((lag === undefined ? behind : lag?.bytes) === 0) return [head, words.noLag];
+  const lagAmount = lag === undefined ? behind : lag?.bytes;
+  if (lagAmount === 0) return [head, words.noLag];
   // Omit the lag in seconds, which the side panel shows.
   const amount = formatReplicationLag(lag ? { ...sync, lag: { ...lag, seconds: null } } : sync);
   return [head, amount === null ? '' : words.behind(amount)];

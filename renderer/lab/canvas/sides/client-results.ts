@@ -11,12 +11,9 @@ const readMarks = { current: 'ok', stale: 'warn', failed: 'danger' } as const;
 export function describeClientResults(client: WritingClient): Omit<SideForecast, 'has'> | null {
   if (client.writes === null) return null;
   const counts = words.counts(client.acknowledged, client.failed);
-  const writes: ClientAbility =
-    client.writes === 'failed'
-      ? { mark: 'danger', text: words.cannotWrite, why: client.error ?? counts }
-      : (client.atRisk ?? 0) > 0
-        ? { mark: 'warn', text: words.atRisk, why: counts }
-        : { mark: 'ok', text: words.canWrite, why: counts };
+  let writes: ClientAbility = { mark: 'ok', text: words.canWrite, why: counts };
+  if (client.writes === 'failed') writes = { mark: 'danger', text: words.cannotWrite, why: client.error ?? counts };
+  else if ((client.atRisk ?? 0) > 0) writes = { mark: 'warn', text: words.atRisk, why: counts };
   if (client.reads === null) return { writes, reads: { mark: 'todo', text: words.noRead, why: '' } };
   const why = client.reads === 'failed' ? (client.readError ?? '') : '';
   return { writes, reads: { mark: readMarks[client.reads], text: words.reads[client.reads], why } };

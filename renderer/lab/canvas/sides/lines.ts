@@ -2,30 +2,35 @@ import type { BoxSize } from '../form.ts';
 import type { WorldPoint, PartitionZone } from '../layout.ts';
 
 /**
- * Builds the SVG path of the network when the canvas depicts a partition. Each side has its own vertical line, with a
- * stub that ends before the cut. Only the nodes between two sides are connected to both. Lines run to the centres of
- * nodes, which hide their ends.
+ * Builds the SVG path of the network when the canvas depicts a partition. A zone is the area of one side, or of the
+ * nodes between two sides.
+ * Each side has a vertical line (its trunk) to which its nodes are connected. Nodes between two sides are connected to
+ * both trunks. Without such nodes, the trunk has a stub that ends before the cut. Lines run to the centres of nodes,
+ * which hide their ends.
  */
 export function buildPartitionNetworkPath(
   zones: readonly PartitionZone[],
-  places: ReadonlyMap<string, WorldPoint>,
+  positions: ReadonlyMap<string, WorldPoint>,
 ): string {
-  const getPositions = (zone: PartitionZone | undefined) => zone?.nodes.flatMap((node) => places.get(node) ?? []) ?? [];
+  const getPositions = (zone: PartitionZone | undefined) =>
+    zone?.nodes.flatMap((node) => positions.get(node) ?? []) ?? [];
   return zones
     .flatMap((zone, index) => {
       if (zone.side === null) return [];
       const sidePositions = getPositions(zone);
-      const towards = index === 0 ? 1 : -1;
+      // The cut is at the right of the first side, and at the left of all other sides.
+      const directionToCut = index === 0 ? 1 : -1;
       const edge = index === 0 ? zone.right : zone.left;
-      const trunk = edge - towards * 10;
-      const neighbour = zones[index + towards];
-      const shared = neighbour?.side === null ? getPositions(neighbour) : [];
-      const ys = [...sidePositions, ...shared].map(({ y }) => y);
+      const trunkX = edge - directionToCut * 10;
+      const neighbour = zones[index + directionToCut];
+      const betweenPositions = neighbour?.side === null ? getPositions(neighbour) : [];
+      const ys = [...sidePositions, ...betweenPositions].map(({ y }) => y);
       const [top, bottom] = [Math.min(...ys), Math.max(...ys)];
-      const stub = shared.length > 0 ? '' : `M${trunk} ${(top + bottom) / 2}H${edge + towards * 14}m0 -6v12`;
+      const stub =
+        betweenPositions.length > 0 ? '' : `M${trunkX} ${(top + bottom) / 2}H${edge + directionToCut * 14}m0 -6v12`;
       return [
-        ...[...sidePositions, ...shared].map(({ x, y }) => `M${x} ${y}H${trunk}`),
-        `M${trunk} ${top}V${bottom}`,
+        ...[...sidePositions, ...betweenPositions].map(({ x, y }) => `M${x} ${y}H${trunkX}`),
+        `M${trunkX} ${top}V${bottom}`,
         stub,
       ];
     })

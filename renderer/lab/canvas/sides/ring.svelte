@@ -24,18 +24,14 @@
     );
     return members.flatMap((a, at) => members.slice(0, at).flatMap((b) => (cuts.has(`${a} ${b}`) ? [] : [[a, b]])));
   });
-  const buildPath = (pairs: readonly (readonly string[])[]): string =>
-    pairs
-      .map(
-        (pair) =>
-          `M${pair
-            .flatMap((node) => canvas.places.get(node) ?? [])
-            .map(({ x, y }) => `${x} ${y}`)
-            .join('L')}`,
-      )
-      .join('');
+  function buildLine(pair: readonly string[]): string {
+    const ends = pair.flatMap((node) => canvas.places.get(node) ?? []);
+    return `M${ends.map(({ x, y }) => `${x} ${y}`).join('L')}`;
+  }
+  const buildPath = (pairs: readonly (readonly string[])[]): string => pairs.map(buildLine).join('');
   const focusedNode = $derived(canvas.hovered ?? lab.node ?? '');
-  const note = $derived(words.ringNote((2 * workingPairs.length) / members.length));
+  const neighboursPerMember = $derived((2 * workingPairs.length) / members.length);
+  const note = $derived(words.ringNote(neighboursPerMember));
   /**
    * The largest ring that gets a forecast. Computing one per node for every new view would take too long in a larger
    * ring.
@@ -45,9 +41,12 @@
     const { view } = lab;
     const database = view === null ? undefined : findForecastDatabase(view, lab.recipe?.drills?.database);
     if (view === null || database === undefined || members.length > maxForecastMembers) return '';
-    const marks = members.map((node) => forecastPartitionSide(view, database, [node]).writes);
-    if (marks.some(({ mark }) => mark === 'todo')) return '';
-    const writers = members.filter((_node, at) => marks[at]?.mark !== 'danger' && marks[at]?.isLater !== true);
+    const writeForecasts = members.map((node) => forecastPartitionSide(view, database, [node]).writes);
+    // The mark `todo` means that the forecast is unknown, and `danger` that writes fail.
+    if (writeForecasts.some(({ mark }) => mark === 'todo')) return '';
+    const writers = members.filter(
+      (_node, at) => writeForecasts[at]?.mark !== 'danger' && writeForecasts[at]?.isLater !== true,
+    );
     return `${words.forecast(database.short)}: ${writers.length === 0 ? words.ringNoWrites : words.ringWrites(formatNodeList(writers))}`;
   });
 </script>

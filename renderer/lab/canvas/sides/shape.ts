@@ -4,8 +4,8 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { listBusNetworks } from '../wires.ts';
 
 /**
- * How the canvas depicts a partition: as separate sides, or as a ring. `between` lists the nodes that reach all sides,
- * which are bridges and auxiliary nodes.
+ * How the canvas depicts a partition: as separate sides, or as a ring. `between` lists the nodes that reach all sides:
+ * auxiliary nodes, and members that bridge the partition.
  */
 export type PartitionPicture =
   | { readonly is: 'sides'; readonly groups: readonly (readonly string[])[]; readonly between: readonly string[] }
@@ -21,11 +21,16 @@ export function findPartitionPicture(view: LabView, faults: LinkOverview): Parti
   if (faults.ring !== undefined) return { is: 'ring', members: faults.ring, between: listOtherNodes(faults.ring) };
   const sides = faults.sides ?? findBridgedSides(view, faults);
   if (sides === null) return null;
-  if (sides.only.length > 0 && !sides.only.includes(listBusNetworks(view.networks)[0]?.title ?? '')) return null;
+  // `only` has the titles of the partitioned networks, and is empty if all networks are partitioned.
+  const managementTitle = listBusNetworks(view.networks)[0]?.title ?? '';
+  if (sides.only.length > 0 && !sides.only.includes(managementTitle)) return null;
   return { is: 'sides', groups: sides.groups, between: listOtherNodes(sides.groups.flat()) };
 }
 
-/** Removes the full cuts from the faults. The picture of a ring or a small bridge shows the working links instead. */
+/**
+ * Removes the full cuts from the faults. The picture of a ring, or of a bridged partition with few cuts, shows the
+ * working links instead.
+ */
 export const omitFullCuts = (faults: LinkOverview): LinkOverview => ({
   ...faults,
   others: faults.others.filter((link) => !isWholeCut(link)),

@@ -23,6 +23,7 @@
   const canvas = getCanvas();
 
   const incidentState = hasIncident() ? getIncident() : null;
+  /** The number that the incident card gives the link faults, counted from 1. It is 0 if the card lists none. */
   const faultNumber = $derived((incidentState?.incident?.faults.findIndex(({ kind }) => kind === 'links') ?? -1) + 1);
   /** The positions of the cuts. A cut runs between two sides, or behind the nodes that reach both. */
   const cuts = $derived(
@@ -57,6 +58,7 @@
   <b class="label t12" style="left:{x}px;top:{zone.top + 15}px">
     {#if faultNumber > 0}<FaultNumber number={faultNumber} />{/if}{words.cut}
   </b>
+  <!-- Label the nodes between the sides, if their zone is wide enough and has space above its first node. -->
   {#if zone.side === null && zone.right - zone.left > 140}
     {@const y = Math.min(...zone.nodes.map((node) => canvas.places.get(node)?.y ?? 0)) - canvas.drawnBox.height / 2}
     {#if y > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{y - 22}px">{words.between}</span>{/if}

@@ -12,7 +12,10 @@ import {
   diagramZoomRange,
 } from './viewports.ts';
 
-/** The zooms below which the names of boxes and the rows of ports are not drawn (see `getTextScale`). */
+/**
+ * The zooms below which the diagram stops drawing the names of its boxes (switches and routers), and their rows of
+ * ports.
+ */
 const minZoom = { names: 0.3, rows: 0.58 };
 /** The margins that keep the picture clear of the controls, in CSS pixels. */
 const margin = { top: 44, bottom: 48, side: 16 };
@@ -25,8 +28,9 @@ export class DiagramCamera {
   height = $state(0);
   /** Whether the user is dragging or zooming at this moment. */
   isMoving = $state(false);
+  /** Whether the viewport stays where it is, rather than fitting the diagram automatically. */
   isMoved = false;
-  #lastDrawn: RenderedRegion | null = null;
+  #lastRenderedRegion: RenderedRegion | null = null;
   #previousLayout: DiagramLayout | null = null;
 
   /**
@@ -46,7 +50,8 @@ export class DiagramCamera {
 
   readonly drawn: RenderedRegion = $derived.by(() => {
     const screen = { x: 0, y: 0, width: this.width, height: this.height };
-    return (this.#lastDrawn = chooseRenderedRegion(this.#lastDrawn, screen, this.viewport, this.isMoving));
+    this.#lastRenderedRegion = chooseRenderedRegion(this.#lastRenderedRegion, screen, this.viewport, this.isMoving);
+    return this.#lastRenderedRegion;
   });
 
   get #freeArea(): DiagramRect {
@@ -62,19 +67,24 @@ export class DiagramCamera {
 
   /** Adjusts the viewport to a new layout or a new size of the canvas. Call it in an `$effect`. */
   readonly follow = (): void => {
-    const [free, whole, { layout }] = [this.#freeArea, this.#diagramBounds, this.getFraming()];
-    const before = this.#previousLayout;
+    const freeArea = this.#freeArea;
+    const diagramBounds = this.#diagramBounds;
+    const { layout } = this.getFraming();
+    const previousLayout = this.#previousLayout;
     this.#previousLayout = layout;
     untrack(() => {
       if (!this.isMoved)
-        this.#show(getCentredViewport(whole, free, Math.max(minZoom.names, getFittingZoom(whole, free))));
-      else if (before !== null && before !== layout)
-        this.#show(getAnchoredViewport(this.viewport, free, before, layout));
+        this.#show(
+          getCentredViewport(diagramBounds, freeArea, Math.max(minZoom.names, getFittingZoom(diagramBounds, freeArea))),
+        );
+      else if (previousLayout !== null && previousLayout !== layout)
+        this.#show(getAnchoredViewport(this.viewport, freeArea, previousLayout, layout));
     });
   };
 
   fit(): void {
     const zoom = getFittingZoom(this.#diagramBounds, this.#freeArea);
+    // Automatic fitting never zooms out this far, so it must stay off if the diagram needs a smaller zoom.
     this.isMoved = zoom < minZoom.names;
     this.#show(getCentredViewport(this.#diagramBounds, this.#freeArea, zoom));
   }
@@ -93,18 +103,18 @@ export class DiagramCamera {
    * Pans a rectangle (in world units) into view.
    * @param needsRows whether to zoom in too, if the rows of ports are not drawn
    */
-  reveal(part: DiagramRect, needsRows: boolean): void {
+  reveal(rect: DiagramRect, needsRows: boolean): void {
     const zoom = needsRows && this.viewport.zoom < minZoom.rows ? 1 : this.viewport.zoom;
-    if (zoom === this.viewport.zoom && isWithinRect(part, screenToWorldRect(this.#freeArea, this.viewport))) return;
-    this.#move(getCentredViewport({ ...getRectCentre(part), width: 0, height: 0 }, this.#freeArea, zoom));
+    if (zoom === this.viewport.zoom && isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport))) return;
+    this.#move(getCentredViewport({ ...getRectCentre(rect), width: 0, height: 0 }, this.#freeArea, zoom));
   }
 
   /** Zooms a rectangle (in world units) as large as possible, unless all of it is already visible and readable. */
-  frame(part: DiagramRect): void {
-    const zoom = getFittingZoom(part, this.#freeArea);
+  frame(rect: DiagramRect): void {
+    const zoom = getFittingZoom(rect, this.#freeArea);
     const isReadable = this.viewport.zoom >= Math.min(zoom, minZoom.rows);
-    if (!isReadable || !isWithinRect(part, screenToWorldRect(this.#freeArea, this.viewport)))
-      this.#move(getCentredViewport(part, this.#freeArea, zoom));
+    if (!isReadable || !isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport)))
+      this.#move(getCentredViewport(rect, this.#freeArea, zoom));
   }
 
   #move(viewport: Viewport): void {

@@ -22,9 +22,10 @@ export class DiagramLayoutState {
   /** ELK's last result, with the newest diagram for which it is valid. */
   #result = $state.raw<{ readonly of: LayoutRequest; readonly graph: DiagramLayoutPlan['graph'] } | null>(null);
   #failure = $state.raw<string | null>(null);
-  #next: LayoutRequest | null = null;
+  #pendingRequest: LayoutRequest | null = null;
   #isRunning = false;
   readonly #key = $derived(this.#result?.of.key);
+  // Depend only on the key, so that a new diagram with the same key reuses the layout.
   readonly #layout = $derived(
     this.#key === undefined
       ? null
@@ -59,21 +60,26 @@ export class DiagramLayoutState {
 
   /** Starts a layout whenever the diagram changes. Call it in an `$effect`. */
   readonly follow = (): (() => void) => {
-    this.#next = this.#failure === null ? this.#request : null;
+    this.#pendingRequest = this.#failure === null ? this.#request : null;
     if (this.#request === null) this.#result = null;
     if (!this.#isRunning) untrack(() => void this.#arrange());
-    return () => (this.#next = null);
+    return () => (this.#pendingRequest = null);
   };
 
   /** Lays out the pending diagram. Of the diagrams that arrive while ELK is working, only the last is laid out next. */
   async #arrange(): Promise<void> {
     this.#isRunning = true;
     try {
-      for (let request = this.#next; request !== null && request !== this.#result?.of; request = this.#next) {
+      for (
+        let request = this.#pendingRequest;
+        request !== null && request !== this.#result?.of;
+        request = this.#pendingRequest
+      ) {
         const reusableGraph = request.graphKey === this.#result?.of.graphKey ? this.#result.graph : null;
         const isEmpty = request.plan.graph.children?.length === 0;
         const graph = reusableGraph ?? (isEmpty ? request.plan.graph : await this.elk.layout(request.plan.graph));
-        if (this.#next !== null) this.#result = { of: request, graph };
+        // Discard the result if no diagram is wanted any more.
+        if (this.#pendingRequest !== null) this.#result = { of: request, graph };
       }
     } catch (error) {
       this.#failure = error instanceof Error ? error.message : String(error);

@@ -20,7 +20,10 @@ export interface NetworkDiagram {
   readonly lines: readonly DiagramLine[];
 }
 
-/** A hop of the traced packet, as marked in the diagram. Hops are numbered from 1. */
+/**
+ * A hop of the traced packet (one port, switch or router on its path), as marked in the diagram. Hops are numbered from
+ * 1.
+ */
 export interface DiagramHop {
   readonly number: number;
   readonly state: TraceHop['state'];
@@ -71,7 +74,7 @@ export interface DiagramLine {
    * layout.
    */
   readonly statusTexts: readonly string[];
-  /** For each end, the number of the hop that sends the traced packet over this line from there, or null. */
+  /** For each end, the number of the hop at which the traced packet leaves that end over this line, or null. */
   readonly leaves: readonly [number | null, number | null];
   readonly isFound: boolean;
 }
@@ -85,8 +88,8 @@ export interface DiagramHighlights {
 }
 
 /**
- * A box with more ports than this has rows only for the selected, traced, found and faulty ones. This is also the limit
- * for those rows, unless more ports are traced.
+ * The maximum number of port rows in a box. A box with more ports shows only the traced and selected ones, and then
+ * search matches and faulty ports up to this limit.
  */
 export const maxPortRows = 6;
 
@@ -105,10 +108,10 @@ export function buildNetworkDiagram(
   network: IndexedNetwork,
   { trace, found, selected }: DiagramHighlights,
 ): NetworkDiagram {
-  const { hops: outbound = [], answer = [] } = trace ?? {};
-  const hops = [...outbound, ...answer].flatMap((hop, index) => {
-    const isAnswer = index >= outbound.length;
-    return isAnswer && hop !== findStoppingHop(answer) ? [] : { ...hop, number: index + 1, isAnswer };
+  const { hops: outbound = [], answer: reply = [] } = trace ?? {};
+  const hops = [...outbound, ...reply].flatMap((hop, index) => {
+    const isReply = index >= outbound.length;
+    return isReply && hop !== findStoppingHop(reply) ? [] : { ...hop, number: index + 1, isAnswer: isReply };
   });
   const context = { network, hops, found: new Set(found), selected };
   return {
@@ -129,7 +132,7 @@ function findHop({ hops }: Context, id: string) {
   return objectHops.find(({ state }) => state === 'dropped' || state === 'unknown') ?? objectHops[0] ?? null;
 }
 
-const summaryRow = (icon: NetworkIconName, name: string, status: NetworkObjectStatus): DiagramRow => ({
+const buildSummaryRow = (icon: NetworkIconName, name: string, status: NetworkObjectStatus): DiagramRow => ({
   id: null,
   icon,
   name,
@@ -162,9 +165,10 @@ function buildSwitchBox(context: Context, owner: LogicalSwitch): DiagramBox {
 function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
   const { pinnedTo, enabled, routes, nat } = owner;
   const node = pinnedTo === null ? null : getChassisLabel(pinnedTo);
+  const formatPinnedNode = (name: string) => (pinnedTo?.runs === true ? words.on(name) : networkWords.isDown(name));
   const parts = [
     enabled ? '' : networkWords.states.disabled,
-    node === null ? '' : pinnedTo?.runs === true ? words.on(node) : networkWords.isDown(node),
+    node === null ? '' : formatPinnedNode(node),
     networkWords.ports(owner.ports.length),
     routes.length === 0 ? '' : words.routes(routes.length),
     nat.length === 0 ? '' : words.nat(nat.length),
@@ -194,17 +198,19 @@ function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwi
   if (counts.length === 0) return [];
   const hop = findHop(context, id);
   const matched = filterByIds(context.network.acls, hop?.matched ?? []);
-  const decidingAcl = matched.findLast(({ action }) =>
-    hop?.state === 'passed' ? action.startsWith('allow') : hop?.state === 'dropped' && /^(drop|reject)$/.test(action),
-  );
+  // The deciding ACL is the last match whose action agrees with what happened to the packet.
+  const decidingAcl = matched.findLast(({ action }) => {
+    if (hop?.state === 'passed') return action.startsWith('allow');
+    return hop?.state === 'dropped' && /^(drop|reject)$/.test(action);
+  });
   if (hop === null || decidingAcl === undefined)
-    return [summaryRow('rules', counts.join(' · '), { text: '', tone: 'idle' })];
+    return [buildSummaryRow('rules', counts.join(' · '), { text: '', tone: 'idle' })];
   const name = decidingAcl.name === '' ? words.acl(decidingAcl.priority) : decidingAcl.name;
   const status = { text: words.acls(acls.length), tone: 'plain' } as const;
   const row =
     hop.state === 'dropped'
-      ? summaryRow('dropped', words.droppedBy(name), status)
-      : summaryRow('allowed', words.allowedBy(name), status);
+      ? buildSummaryRow('dropped', words.droppedBy(name), status)
+      : buildSummaryRow('allowed', words.allowedBy(name), status);
   return [{ ...row, shortName: name, step: hop }];
 }
 
@@ -215,29 +221,38 @@ function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readon
   const ports = allPorts.filter(({ port }) => !context.network.peers.has(port.id));
   const rows = ports.map((one) => buildPortRow(context, one));
   if (rows.length <= maxPortRows) return rows;
-  const chosen = new Set(rows.filter(({ id, step }) => step !== null || id === context.selected));
-  const ranked = [...rows.filter(({ isFound }) => isFound), ...rows.filter(({ status }) => status.tone === 'fault')];
-  for (const row of ranked) if (chosen.size < maxPortRows) chosen.add(row);
-  const ids = new Set([...chosen].map(({ id }) => id));
+  const shownRows = new Set(rows.filter(({ id, step }) => step !== null || id === context.selected));
+  const candidateRows = [
+    ...rows.filter(({ isFound }) => isFound),
+    ...rows.filter(({ status }) => status.tone === 'fault'),
+  ];
+  for (const row of candidateRows) if (shownRows.size < maxPortRows) shownRows.add(row);
+  const ids = new Set([...shownRows].map(({ id }) => id));
   const hidden = ports.filter(({ port }) => !ids.has(port.id));
-  const name = chosen.size === 0 ? networkWords.ports(hidden.length) : words.morePorts(hidden.length);
-  const more = summaryRow(
+  const name = shownRows.size === 0 ? networkWords.ports(hidden.length) : words.morePorts(hidden.length);
+  const hiddenPortsRow = buildSummaryRow(
     'more',
     name,
     summarisePortProblems(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))),
   );
   const isFound = hidden.some(({ port }) => context.found.has(port.id));
-  return [...rows.filter((row) => chosen.has(row)), ...(hidden.length === 0 ? [] : [{ ...more, isFound }])];
+  return [
+    ...rows.filter((row) => shownRows.has(row)),
+    ...(hidden.length === 0 ? [] : [{ ...hiddenPortsRow, isFound }]),
+  ];
 }
 
 function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {
   const { kind, port } = owned;
   const status = getPortStatus(context.network, owned);
   const isUplink = kind === 'switch' && port.type === 'localnet';
-  const addresses = kind === 'router' ? port.networks : isUplink ? [port.options['network_name'] ?? ''] : port.ips;
+  // An uplink shows the name of its physical network instead of an address.
+  let addresses = kind === 'router' ? port.networks : port.ips;
+  if (isUplink) addresses = [port.options['network_name'] ?? ''];
+  const healthyIcon = isUplink ? 'uplink' : 'port';
   return {
     id: port.id,
-    icon: status.tone !== 'plain' ? status.tone : isUplink ? 'uplink' : 'port',
+    icon: status.tone === 'plain' ? healthyIcon : status.tone,
     name: getRowTitle(port),
     address: addresses[0] ?? '',
     status,
@@ -250,13 +265,10 @@ function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnecti
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? one.port : []));
   const gateway = routerPorts.find(({ gateways }) => gateways.length > 0);
   const disabled = { text: networkWords.states.disabled, tone: 'fault' } as const;
-  const status = [a, b].some(isPortDisabled)
-    ? disabled
-    : gateway === undefined
-      ? null
-      : getGatewayStatus(network, gateway);
+  const gatewayStatus = gateway === undefined ? null : getGatewayStatus(network, gateway);
+  const status = [a, b].some(isPortDisabled) ? disabled : gatewayStatus;
   const addresses = routerPorts.flatMap(({ networks }) => networks[0]?.replace(/\/\d+$/, '') ?? []);
-  const leaves = ({ owner, port }: OwnedPort) =>
+  const findLeavingHopNumber = ({ owner, port }: OwnedPort) =>
     hops.find((hop) => hop.state === 'passed' && hop.id === owner.id && hop.outPort === port.name)?.number ?? null;
   return {
     id,
@@ -270,7 +282,7 @@ function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnecti
       ...(status === null ? [] : [status.text]),
       ...(gateway?.gateways.map((one) => networkWords.gatewayOn(getChassisLabel(one))) ?? []),
     ],
-    leaves: [leaves(a), leaves(b)],
+    leaves: [findLeavingHopNumber(a), findLeavingHopNumber(b)],
     isFound: found.has(a.port.id) || found.has(b.port.id),
   };
 }

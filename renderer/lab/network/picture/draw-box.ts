@@ -15,12 +15,12 @@ import { diagramFonts, boxMeasures, getMaxTextWidth } from './sizes.ts';
 import { truncateMiddle, estimateTextWidth, type DiagramFont } from './text.ts';
 
 const words = networkWords.picture;
-const { side, gap } = boxMeasures;
+const { side: padding, gap } = boxMeasures;
 
 /** The largest text scale at which texts fit into rows. Above it, a box shows only its name. */
 export const maxRowScale = 1.6;
 
-const inks = { plain: 'ink-2', idle: 'ink-3', fault: 'danger' } satisfies Record<
+const colourByTone = { plain: 'ink-2', idle: 'ink-3', fault: 'danger' } satisfies Record<
   NetworkObjectStatus['tone'],
   ColourToken
 >;
@@ -28,7 +28,8 @@ const scaled = (font: DiagramFont, scale: number): DiagramFont => ({ ...font, si
 const joinParts = (...parts: string[]) => parts.filter(Boolean).join(', ');
 
 /**
- * Draws a switch or router of the Network view as SVG shapes: its frame, its header and its port rows.
+ * Draws a box of the Network view (a switch or router) as SVG shapes: its frame, its header and its port rows. The
+ * header and each port row are also targets, which the user can select.
  * @param scale the factor for texts and lines, which keep their size on the screen when the picture is zoomed out.
  *   Infinity omits texts.
  */
@@ -39,15 +40,15 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
   const rows = hasRows ? drawRows(box, bounds, scale) : [];
   const detail = getDetail(box);
   const name = joinParts(`${words.box[box.kind]} ${box.name}`, detail.text);
-  const rule = { d: `M${bounds.x} ${head.y + head.height}h${bounds.width}`, stroke: toPaint('line') };
-  const shapes = !hasRows
-    ? drawNameOnly(box, bounds, scale)
-    : (box.kind === 'router' ? drawRouterHead : drawSwitchHead)({ ...box, detail }, head, scale);
+  const divider = { d: `M${bounds.x} ${head.y + head.height}h${bounds.width}`, stroke: toPaint('line') };
+  const drawHead = box.kind === 'router' ? drawRouterHead : drawSwitchHead;
+  const shapes = hasRows ? drawHead({ ...box, detail }, head, scale) : drawNameOnly(box, bounds, scale);
+  // Only port rows have a `key` and become targets. Summary rows are plain shapes.
   return {
     outline,
     shapes: [
       drawFrame(box, outline, hasRows, scale),
-      ...(rows.length === 0 ? [] : [{ tag: 'path', attributes: rule } as const]),
+      ...(rows.length === 0 ? [] : [{ tag: 'path', attributes: divider } as const]),
       ...rows.flatMap((row) => ('key' in row ? [] : row.shapes)),
     ],
     targets: [{ key: box.id, ids: [box.id], name, bounds: head, shapes }, ...rows.filter((row) => 'key' in row)],
@@ -75,14 +76,12 @@ function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number):
     !hasRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault');
   // Do not colour a faulty box red if the trace passes it, because that would suggest that the packet was dropped here.
   const isFaulty = parts.some(({ step }) => step?.state === 'dropped') || (hasFault && !isPassed);
-  const isLit = isPassed || parts.some(({ isFound }) => isFound);
-  const [fill, stroke] = isFaulty
-    ? ['danger-soft', 'danger-line']
-    : parts.some(({ step }) => step?.state === 'unknown')
-      ? ['warn-soft', 'warn']
-      : isLit
-        ? ['accent-soft', 'accent']
-        : ['surface', 'edge'];
+  const isHighlighted = isPassed || parts.some(({ isFound }) => isFound);
+  const isUnknown = parts.some(({ step }) => step?.state === 'unknown');
+  let [fill, stroke] = ['surface', 'edge'];
+  if (isFaulty) [fill, stroke] = ['danger-soft', 'danger-line'];
+  else if (isUnknown) [fill, stroke] = ['warn-soft', 'warn'];
+  else if (isHighlighted) [fill, stroke] = ['accent-soft', 'accent'];
   return {
     tag: 'path',
     attributes: { d, fill: toPaint(fill), stroke: toPaint(stroke), 'stroke-width': Math.min(scale, 8) },
@@ -92,29 +91,31 @@ function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number):
 function drawNameOnly({ kind, name }: DiagramBox, bounds: DiagramRect, scale: number): readonly SvgShape[] {
   const font = scaled(kind === 'router' ? diagramFonts.bold : diagramFonts.plain, scale);
   if (font.size > bounds.height + 8) return [];
-  return [textShape(truncateMiddle(name, font, bounds.width - 2 * side), getRectCentre(bounds), font, 'ink', 'middle')];
+  return [
+    textShape(truncateMiddle(name, font, bounds.width - 2 * padding), getRectCentre(bounds), font, 'ink', 'middle'),
+  ];
 }
 
 /** Draws the numbered circle of a trace hop or, without one, the icon. */
 function drawMark(
-  step: DiagramHop | null,
+  hop: DiagramHop | null,
   name: NetworkIconName,
   at: DiagramPoint,
   size: number,
   colour: ColourToken,
 ): readonly SvgShape[] {
-  if (step === null) return [iconShape(name, at, size, colour)];
+  if (hop === null) return [iconShape(name, at, size, colour)];
   const [fill, ink] = {
     passed: ['accent', 'on-accent'],
     dropped: ['danger', 'surface'],
     unknown: ['warn', 'surface'],
     unreached: ['surface', 'ink-3'],
-  }[step.state] as [ColourToken, ColourToken];
-  const stroke = toPaint(step.state === 'unreached' ? 'edge' : fill);
+  }[hop.state] as [ColourToken, ColourToken];
+  const stroke = toPaint(hop.state === 'unreached' ? 'edge' : fill);
   return [
     { tag: 'circle', attributes: { cx: at.x, cy: at.y, r: size / 2 + 1, fill: toPaint(fill), stroke } } as const,
-    textShape(String(step.number), at, { size: size * 0.79, isBold: true }, ink, 'middle'),
-  ].map((shape) => ({ ...shape, hop: step.number }));
+    textShape(String(hop.number), at, { size: size * 0.79, isBold: true }, ink, 'middle'),
+  ].map((shape) => ({ ...shape, hop: hop.number }));
 }
 
 const inset = ({ x, y, width, height }: DiagramRect, across: number, down: number): DiagramRect => ({
@@ -127,7 +128,7 @@ const inset = ({ x, y, width, height }: DiagramRect, across: number, down: numbe
 /** Returns a row's icon size, the x coordinate of the icon's centre, and the x coordinate at which its text starts. */
 function getColumns(x: number, scale: number) {
   const size = 14 * Math.min(scale, 1.4);
-  return { size, icon: x + side + 1 + size / 2, text: x + boxMeasures.text - 14 + size };
+  return { size, icon: x + padding + 1 + size / 2, text: x + boxMeasures.text - 14 + size };
 }
 
 function drawSwitchHead(
@@ -137,18 +138,18 @@ function drawSwitchHead(
 ): readonly SvgShape[] {
   const { y } = getRectCentre(head);
   const columns = getColumns(head.x, scale);
-  const end = head.x + head.width - side;
-  const [font, detailFont] = [
-    scaled(diagramFonts.switch, scale),
-    scaled(/\d/.test(detail.text) ? diagramFonts.mono : diagramFonts.plain, scale),
-  ];
-  const title = truncateMiddle(name, font, end - columns.text);
-  const fits = columns.text + estimateTextWidth(title, font) + gap + estimateTextWidth(detail.text, detailFont) <= end;
+  const rightEdge = head.x + head.width - padding;
+  const font = scaled(diagramFonts.switch, scale);
+  const isDetailAnAddress = /\d/.test(detail.text);
+  const detailFont = scaled(isDetailAnAddress ? diagramFonts.mono : diagramFonts.plain, scale);
+  const title = truncateMiddle(name, font, rightEdge - columns.text);
+  const fits =
+    columns.text + estimateTextWidth(title, font) + gap + estimateTextWidth(detail.text, detailFont) <= rightEdge;
   return [
     ...(isFound ? [rectShape(inset(head, 3, 3), 5, 'accent-soft')] : []),
     ...drawMark(step, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
     textShape(title, { x: columns.text, y }, font, 'ink'),
-    ...(fits ? [textShape(detail.text, { x: end, y }, detailFont, inks[detail.tone], 'end')] : []),
+    ...(fits ? [textShape(detail.text, { x: rightEdge, y }, detailFont, colourByTone[detail.tone], 'end')] : []),
   ];
 }
 
@@ -159,22 +160,24 @@ function drawRouterHead(
 ): readonly SvgShape[] {
   const { y } = getRectCentre(head);
   const [disc, x] = [{ x: head.x + 27, y }, head.x + boxMeasures.head.router];
-  const room = head.x + head.width - side - x;
+  const textWidth = head.x + head.width - padding - x;
   const [font, detailFont] = [
     scaled(diagramFonts.router, Math.max(1, scale * 0.85)),
     scaled(diagramFonts.plain, scale),
   ];
+  // Drop parts from the end of the detail text until it fits.
   const parts = detail.text.split(' · ');
-  const fitting = parts.map((_, omitted) => parts.slice(0, parts.length - omitted).join(' · '));
+  const shortenedTexts = parts.map((_, omitted) => parts.slice(0, parts.length - omitted).join(' · '));
   const text =
-    fitting.find((one) => estimateTextWidth(one, detailFont) <= room) ?? truncateMiddle(detail.text, detailFont, room);
+    shortenedTexts.find((one) => estimateTextWidth(one, detailFont) <= textWidth) ??
+    truncateMiddle(detail.text, detailFont, textWidth);
   const lineOffset = 7 + 2.5 * scale;
   return [
     ...(isFound ? [rectShape(inset(head, 3, 3), 21, 'accent-soft')] : []),
     { tag: 'circle', attributes: { cx: disc.x, cy: y, r: 18, fill: toPaint('hover') } },
     ...drawMark(step, 'router', disc, 20, 'ink-2'),
-    textShape(truncateMiddle(name, font, room), { x, y: y - lineOffset }, font, 'ink'),
-    textShape(text, { x, y: y + lineOffset }, detailFont, inks[detail.tone]),
+    textShape(truncateMiddle(name, font, textWidth), { x, y: y - lineOffset }, font, 'ink'),
+    textShape(text, { x, y: y + lineOffset }, detailFont, colourByTone[detail.tone]),
   ];
 }
 
@@ -190,19 +193,21 @@ function drawRows(
     scaled(diagramFonts.mono, scale),
   ];
   const columns = getColumns(bounds.x, scale);
-  const end = bounds.x + bounds.width - side;
+  const rightEdge = bounds.x + bounds.width - padding;
   const ports = rows.filter(({ id }) => id !== null);
   const getColumnWidth = (textOf: (row: DiagramRow) => string, font: DiagramFont) =>
     getMaxTextWidth(ports.map(textOf), font);
   const namesWidth = getColumnWidth(({ name }) => name, bold);
   // The status gets the width that short names leave, because shortening `node-2 down` would cut out the number.
-  const statusRoom = Math.max((end - columns.text) * 0.55, end - columns.text - namesWidth - gap);
+  const maxStatusWidth = Math.max((rightEdge - columns.text) * 0.55, rightEdge - columns.text - namesWidth - gap);
   const getStatusText = ({ id, status }: DiagramRow) =>
-    truncateMiddle(status.text, plain, id === null ? (end - columns.text) * 0.55 : statusRoom);
-  const room = end - columns.text - getColumnWidth(getStatusText, plain) - gap;
+    truncateMiddle(status.text, plain, id === null ? (rightEdge - columns.text) * 0.55 : maxStatusWidth);
+  const widthLeftOfStatus = rightEdge - columns.text - getColumnWidth(getStatusText, plain) - gap;
   const addressesWidth = getColumnWidth(({ address }) => address, mono);
-  const hasAddresses = addressesWidth > 0 && (scale === 1 || namesWidth + gap + addressesWidth <= room);
-  const nameRoom = hasAddresses ? Math.min(namesWidth, Math.max(room - gap - addressesWidth, room / 3)) : room;
+  const hasAddresses = addressesWidth > 0 && (scale === 1 || namesWidth + gap + addressesWidth <= widthLeftOfStatus);
+  const maxNameWidth = hasAddresses
+    ? Math.min(namesWidth, Math.max(widthLeftOfStatus - gap - addressesWidth, widthLeftOfStatus / 3))
+    : widthLeftOfStatus;
 
   return rows.map((row, index) => {
     const { id, name, address, status, step } = row;
@@ -212,34 +217,35 @@ function drawRows(
       height: boxMeasures.row,
     };
     const { y } = getRectCentre(rowRect);
-    const highlight = step?.state === 'dropped' ? 'danger' : step?.state === 'passed' ? 'accent' : null;
+    const isSummaryRow = id === null;
+    let highlight: 'danger' | 'accent' | null = null;
+    if (step?.state === 'dropped') highlight = 'danger';
+    else if (step?.state === 'passed') highlight = 'accent';
     const font = step === null ? plain : bold;
-    const widthBesideStatus = end - columns.text - estimateTextWidth(getStatusText(row), plain) - gap;
+    const widthBesideStatus = rightEdge - columns.text - estimateTextWidth(getStatusText(row), plain) - gap;
     // If both do not fit, the name of the deciding ACL takes the place of the number of ACLs.
-    const hidesStatus = id === null && step !== null && estimateTextWidth(name, font) > widthBesideStatus;
-    const titleRoom = id !== null ? nameRoom : hidesStatus ? end - columns.text : widthBesideStatus;
-    const title = estimateTextWidth(name, font) > titleRoom ? (row.shortName ?? name) : name;
-    const ink = highlight ?? (id === null || status.tone === 'idle' ? 'ink-2' : 'ink');
+    const hidesStatus = isSummaryRow && step !== null && estimateTextWidth(name, font) > widthBesideStatus;
+    const summaryTitleWidth = hidesStatus ? rightEdge - columns.text : widthBesideStatus;
+    const maxTitleWidth = isSummaryRow ? summaryTitleWidth : maxNameWidth;
+    const title = estimateTextWidth(name, font) > maxTitleWidth ? (row.shortName ?? name) : name;
+    const ink = highlight ?? (isSummaryRow || status.tone === 'idle' ? 'ink-2' : 'ink');
     const background = rectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
-    const addressAt = { x: columns.text + nameRoom + gap, y };
+    const addressAt = { x: columns.text + maxNameWidth + gap, y };
+    const searchBackground = row.isFound ? [background] : [];
     const shapes = [
-      ...(step !== null && highlight !== null
-        ? [{ ...background, hop: step.number }]
-        : row.isFound
-          ? [background]
-          : []),
+      ...(step !== null && highlight !== null ? [{ ...background, hop: step.number }] : searchBackground),
       ...drawMark(
-        id === null ? null : step,
+        isSummaryRow ? null : step,
         row.icon,
         { x: columns.icon, y },
         columns.size,
-        highlight ?? inks[row.icon === 'fault' ? 'fault' : 'idle'],
+        highlight ?? colourByTone[row.icon === 'fault' ? 'fault' : 'idle'],
       ),
-      textShape(truncateMiddle(title, font, titleRoom), { x: columns.text, y }, font, ink),
+      textShape(truncateMiddle(title, font, maxTitleWidth), { x: columns.text, y }, font, ink),
       ...(hasAddresses
-        ? [textShape(truncateMiddle(address, mono, room - gap - nameRoom), addressAt, mono, 'ink-3')]
+        ? [textShape(truncateMiddle(address, mono, widthLeftOfStatus - gap - maxNameWidth), addressAt, mono, 'ink-3')]
         : []),
-      textShape(hidesStatus ? '' : getStatusText(row), { x: end, y }, plain, inks[status.tone], 'end'),
+      textShape(hidesStatus ? '' : getStatusText(row), { x: rightEdge, y }, plain, colourByTone[status.tone], 'end'),
     ].filter(({ text }) => text !== '');
     if (id === null) return { shapes };
     const accessibleName = joinParts(`${words.port} ${name}`, address, status.text);

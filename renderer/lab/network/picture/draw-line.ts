@@ -25,22 +25,23 @@ export function drawDiagramLine(
   scale: number,
 ): DiagramFigure {
   const strokeScale = Math.min(scale, 8);
-  const d = roundedPath(points);
-  const reach = roundedPath(own);
+  const wholePath = roundedPath(points);
+  // Lines can run together for a stretch. Only a traced line is drawn whole; otherwise each draws its unshared part.
+  const unsharedPath = roundedPath(own);
   const hasTexts = scale <= maxLabelScale;
-  const plain = {
-    d: reach,
+  const plainAttributes = {
+    d: unsharedPath,
     fill: 'none',
     stroke: toPaint(line.status?.tone === 'fault' ? 'danger-line' : 'edge'),
     'stroke-width': (hasTexts ? 1.5 : 1) * strokeScale,
     'stroke-dasharray': hasTexts ? `${2 * strokeScale} ${4 * strokeScale}` : 'none',
   };
-  const solid = { d, fill: 'none', stroke: toPaint('accent'), 'stroke-width': 2.5 * strokeScale };
-  const traced = line.leaves.flatMap((hop, end): readonly SvgShape[] =>
+  const tracedAttributes = { d: wholePath, fill: 'none', stroke: toPaint('accent'), 'stroke-width': 2.5 * strokeScale };
+  const tracedShapes = line.leaves.flatMap((hop, end): readonly SvgShape[] =>
     hop === null
       ? []
       : [
-          { tag: 'path', attributes: solid, hop },
+          { tag: 'path', attributes: tracedAttributes, hop },
           { ...drawArrowhead(end === 0 ? points : points.toReversed(), Math.min(scale, 2)), hop },
         ],
   );
@@ -50,9 +51,9 @@ export function drawDiagramLine(
     ...(hasTexts ? drawLabel(line, points, bounds, scale) : []),
   ];
   return {
-    outline: d,
-    reach,
-    shapes: [{ tag: 'path', attributes: plain }, ...traced],
+    outline: wholePath,
+    reach: unsharedPath,
+    shapes: [{ tag: 'path', attributes: plainAttributes }, ...tracedShapes],
     targets: [{ key: line.id, ids: line.ports, name, bounds, shapes }],
   };
 }
@@ -65,28 +66,30 @@ function drawLabel(
   scale: number,
 ): readonly SvgShape[] {
   const { y } = getRectCentre(bounds);
-  const room = bounds.width - 8;
+  const maxWidth = bounds.width - 8;
   const font = { ...diagramFonts.small, size: diagramFonts.small.size * scale };
   const mono = { ...diagramFonts.smallMono, size: font.size };
-  const state = truncateMiddle(status?.text ?? '', font, room);
-  const statusWidth = state === '' ? 0 : estimateTextWidth(state, font) + boxMeasures.gap;
+  const statusText = truncateMiddle(status?.text ?? '', font, maxWidth);
+  const statusWidth = statusText === '' ? 0 : estimateTextWidth(statusText, font) + boxMeasures.gap;
   const addressText =
-    state === '' || statusWidth + estimateTextWidth(address, mono) <= room ? truncateMiddle(address, mono, room) : '';
+    statusText === '' || statusWidth + estimateTextWidth(address, mono) <= maxWidth
+      ? truncateMiddle(address, mono, maxWidth)
+      : '';
   const addressWidth =
-    addressText === '' ? 0 : estimateTextWidth(addressText, mono) + (state === '' ? 0 : boxMeasures.gap);
+    addressText === '' ? 0 : estimateTextWidth(addressText, mono) + (statusText === '' ? 0 : boxMeasures.gap);
   // The label's rectangle is sized for larger texts, so align the text to the side next to its line.
   const isLeftOfLine = points.some((at) => Math.abs(at.x - bounds.x - bounds.width) <= 6 && Math.abs(at.y - y) < 400);
-  const x = bounds.x + 4 + (isLeftOfLine ? room - addressWidth - estimateTextWidth(state, font) : 0);
+  const x = bounds.x + 4 + (isLeftOfLine ? maxWidth - addressWidth - estimateTextWidth(statusText, font) : 0);
   return [
     textShape(addressText, { x, y }, mono, 'ink-3'),
-    textShape(state, { x: x + addressWidth, y }, font, status?.tone === 'fault' ? 'danger' : 'ink'),
+    textShape(statusText, { x: x + addressWidth, y }, font, status?.tone === 'fault' ? 'danger' : 'ink'),
   ].filter(({ text }) => text !== '');
 }
 
 /** Returns the point at a distance from `from`, in the direction of `to`. */
 function getPointTowards(from: DiagramPoint, to: DiagramPoint, distance: number): DiagramPoint {
-  const part = distance / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
-  return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
+  const fraction = distance / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
+  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
 function roundedPath(points: readonly DiagramPoint[]): string {

@@ -2,7 +2,10 @@
   import type { PlacedFigure } from './figures.ts';
   import type { SvgShape } from './shapes.ts';
 
-  /** One box or line of the Network view's diagram in SVG, with a focusable button for each selectable part. */
+  /**
+   * One figure of the Network view's diagram in SVG: a box (a switch or router) or a line. Each target (a selectable
+   * part, such as the header or a port's row) gets a focusable button.
+   */
   interface Props {
     placed: PlacedFigure;
     scale: number;
@@ -14,12 +17,12 @@
   let { placed, scale, selected, focused }: Props = $props();
 
   const figure = $derived(placed.draw(scale));
-  const first = $derived(figure.targets[0]);
+  const mainTarget = $derived(figure.targets[0]);
   /**
    * Whether to outline the whole figure as selected. A box without its rows is also outlined if one of its ports is
    * selected.
    */
-  const isOutlined = $derived((figure.targets.length === 1 ? placed.ids : first.ids).includes(selected ?? ''));
+  const isOutlined = $derived((figure.targets.length === 1 ? placed.ids : mainTarget.ids).includes(selected ?? ''));
 </script>
 
 {#snippet drawn(shapes: readonly SvgShape[])}
@@ -37,14 +40,14 @@
 {/snippet}
 
 <!-- picture.svelte handles clicks and keys, using the `data-` attributes. -->
-<g class={placed.kind} data-select={first.ids[0]} data-key={first.key} style:--scale={Math.min(scale, 8)}>
+<g class={placed.kind} data-select={mainTarget.ids[0]} data-key={mainTarget.key} style:--scale={Math.min(scale, 8)}>
   {#if isOutlined}<path class="halo" d={figure.outline} />{/if}
   {#if figure.reach !== undefined}<path class="reach" d={figure.reach} />{/if}
   <g aria-hidden="true">{@render drawn([...figure.shapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}</g>
   {#if isOutlined}<path class="outline" d={figure.outline} />{/if}
   {#each figure.targets as { key, ids, name, bounds } (key)}
     <rect
-      class:row={key !== first.key}
+      class:row={key !== mainTarget.key}
       class="target"
       rx="4"
       {...bounds}

@@ -7,7 +7,10 @@ import { measureDiagramBox, measureLineLabel } from './sizes.ts';
 /** The largest network that the Network view draws as a diagram. A larger one is listed instead. */
 export const maxDiagramSize = { boxes: 600, lines: 800 } as const;
 
-/** The positions of a diagram's boxes and lines by id, in world units from the upper left corner. */
+/**
+ * The positions of a diagram's boxes (switches and routers) and lines (their connections) by id, in world units from
+ * the upper left corner. A world unit is a pixel at a zoom of 100 %.
+ */
 export interface DiagramLayout extends BoxSize {
   readonly boxes: ReadonlyMap<string, DiagramRect>;
   readonly lines: ReadonlyMap<string, DiagramLinePath>;
@@ -17,7 +20,7 @@ export interface DiagramLayout extends BoxSize {
 export interface DiagramLinePath {
   /** The whole path, from the box `from` to the box `to`. */
   readonly points: readonly DiagramPoint[];
-  /** The path without the stretch of a shared bus that shorter lines already draw. */
+  /** The path without the stretch that it shares with shorter lines, which already draw that stretch. */
   readonly own: readonly DiagramPoint[];
   readonly label: DiagramRect;
 }
@@ -44,8 +47,8 @@ export interface DiagramLayoutPlan {
  */
 const maxBoxesPerRow = 6;
 /**
- * If more lines than this leave a box, they share one bus. Side by side they would look like a hatched area, and be
- * slow to draw.
+ * If more lines than this leave a box, they share a bus: one common line from which each branches off. Side by side
+ * they would look like a hatched area, and be slow to draw.
  */
 const maxParallelLines = 6;
 const gap = 24;
@@ -73,13 +76,14 @@ const options = {
 };
 
 /**
- * Prepares a diagram for ELK. Lines are directed away from the uplinks or, in a network without one, from its first
- * router.
+ * Prepares a diagram for ELK. Lines are directed away from the uplinks (the boxes that lead out of OVN) or, in a
+ * network without one, from its first router.
  */
 export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   const { order, depths } = orderBoxes(diagram);
   const indexById = new Map(order.map(({ id }, index) => [id, index]));
   const getIndex = (id: string) => indexById.get(id) ?? 0;
+  // Ranks compare by depth first, and then by position in `order`.
   const getRank = (id: string) => (depths.get(id) ?? 0) * order.length + getIndex(id);
   const edges = diagram.lines
     .map((line) => {
@@ -129,24 +133,28 @@ function orderBoxes({ boxes, lines }: NetworkDiagram) {
   }
   const connected = boxes.filter(({ id }) => neighbours.has(id));
   const depths = new Map<string, number>();
-  const below = new Map<DiagramBox, readonly DiagramBox[]>();
-  const visitFrom = (tops: readonly DiagramBox[]): readonly DiagramBox[] => {
-    const queue = [...tops];
-    for (const { id } of tops) depths.set(id, 0);
+  const childrenByBox = new Map<DiagramBox, readonly DiagramBox[]>();
+  const visitFrom = (roots: readonly DiagramBox[]): readonly DiagramBox[] => {
+    const queue = [...roots];
+    for (const { id } of roots) depths.set(id, 0);
     for (const box of queue) {
-      const next = connected.filter(({ id }) => !depths.has(id) && neighbours.get(box.id)?.has(id));
-      for (const { id } of next) depths.set(id, (depths.get(box.id) ?? 0) + 1);
-      below.set(box, next);
-      queue.push(...next);
+      const children = connected.filter(({ id }) => !depths.has(id) && neighbours.get(box.id)?.has(id));
+      for (const { id } of children) depths.set(id, (depths.get(box.id) ?? 0) + 1);
+      childrenByBox.set(box, children);
+      queue.push(...children);
     }
-    return tops;
+    return roots;
   };
-  const tops = [
+  // Start at the uplinks. Each box that they do not reach starts a tree of its own.
+  const roots = [
     ...visitFrom(connected.filter(({ isUplink }) => isUplink)),
     ...connected.flatMap((box) => (depths.has(box.id) ? [] : visitFrom([box]))),
   ];
-  const withBelow = (box: DiagramBox): readonly DiagramBox[] => [box, ...(below.get(box) ?? []).flatMap(withBelow)];
-  return { order: tops.flatMap(withBelow), depths };
+  const listSubtree = (box: DiagramBox): readonly DiagramBox[] => [
+    box,
+    ...(childrenByBox.get(box) ?? []).flatMap(listSubtree),
+  ];
+  return { order: roots.flatMap(listSubtree), depths };
 }
 
 /** Rounds to whole numbers, so that lines are sharp. */
@@ -165,9 +173,9 @@ const toRect = (shape: Partial<DiagramRect> = {}): DiagramRect => ({
  * @param arranged ELK's result for `plan.graph`
  */
 export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): DiagramLayout {
-  const turned = new Set(plan.turned);
+  const reversedIds = new Set(plan.turned);
   const graph = toRect(arranged);
-  const alone = placeInColumns(plan.alone, graph);
+  const unconnected = placeInColumns(plan.alone, graph);
   const edges = (arranged.edges ?? []).map(({ id, sections = [], labels = [] }) => {
     const points = sections
       .flatMap((one) => [one.startPoint, ...(one.bendPoints ?? []), one.endPoint])
@@ -176,13 +184,13 @@ export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): 
   });
   const unsharedParts = findUnsharedParts(edges.map(({ points }) => points));
   const lines = edges.map(({ id, points, label }) => {
-    const directed = (path: readonly DiagramPoint[]) => (turned.has(id) ? path.toReversed() : path);
+    const directed = (path: readonly DiagramPoint[]) => (reversedIds.has(id) ? path.toReversed() : path);
     return [id, { points: directed(points), own: directed(unsharedParts.get(points) ?? points), label }] as const;
   });
   return {
-    width: Math.ceil(Math.max(graph.width, ...alone.map(([, { x, width }]) => x + width))),
-    height: Math.ceil(Math.max(graph.height, ...alone.map(([, { y, height }]) => y + height))),
-    boxes: new Map([...(arranged.children ?? []).map((box) => [box.id, toRect(box)] as const), ...alone]),
+    width: Math.ceil(Math.max(graph.width, ...unconnected.map(([, { x, width }]) => x + width))),
+    height: Math.ceil(Math.max(graph.height, ...unconnected.map(([, { y, height }]) => y + height))),
+    boxes: new Map([...(arranged.children ?? []).map((box) => [box.id, toRect(box)] as const), ...unconnected]),
     lines: new Map(lines),
   };
 }
@@ -196,15 +204,15 @@ function findUnsharedParts(
   lines: readonly (readonly DiagramPoint[])[],
 ): ReadonlyMap<readonly DiagramPoint[], readonly DiagramPoint[]> {
   const branches = lines.flatMap((points) => {
-    const [start, enters, leaves] = points;
-    if (start === undefined || enters === undefined || leaves === undefined) return [];
-    const [x, y] = [leaves.x - enters.x, leaves.y - enters.y];
+    const [start, busEntry, leaves] = points;
+    if (start === undefined || busEntry === undefined || leaves === undefined) return [];
+    const [x, y] = [leaves.x - busEntry.x, leaves.y - busEntry.y];
     const direction = { x: Math.sign(x), y: Math.sign(y) };
-    return { points, leaves, way: direction, bus: JSON.stringify([start, enters, direction]), length: Math.abs(x + y) };
+    return { points, leaves, direction, bus: JSON.stringify([start, busEntry, direction]), length: Math.abs(x + y) };
   });
   const busEnds = new Map<string, DiagramPoint>();
   const parts = new Map<readonly DiagramPoint[], readonly DiagramPoint[]>();
-  for (const { points, leaves, way: direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
+  for (const { points, leaves, direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
     const end = busEnds.get(bus);
     if (end !== undefined) parts.set(points, [end, ...points.slice(2)]);
     busEnds.set(bus, { x: leaves.x - direction.x * lineCornerRadius, y: leaves.y - direction.y * lineCornerRadius });

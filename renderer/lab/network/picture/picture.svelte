@@ -21,8 +21,9 @@
   import { isTouchingRect, diagramZoomRange } from './viewports.ts';
 
   /**
-   * The diagram in the Network view. It renders the visible boxes and lines as SVG, uses xyflow for panning and
-   * zooming, and handles selection, the keyboard and export.
+   * The diagram in the Network view. It renders the visible figures as SVG: boxes (switches and routers) and the lines
+   * between them. A figure's targets are its selectable parts, such as a port's row. xyflow does the panning and
+   * zooming, and this component handles selection, the keyboard and export.
    */
   interface Props {
     picture: LaidOutDiagram;
@@ -49,39 +50,43 @@
   $effect(camera.follow);
 
   let element = $state<HTMLElement | null>(null);
-  let lastFocused = $state<string | null>(null);
-  const placed = $derived(listPlacedFigures(picture));
+  let lastFocusedKey = $state<string | null>(null);
+  const allFigures = $derived(listPlacedFigures(picture));
   const scale = $derived(getTextScale(camera.drawn.zoom));
   const tabStopFigure = $derived(
-    placed.find(({ key, ids }) => key === lastFocused || ids.includes(lastFocused ?? '')) ??
-      placed.find(({ kind }) => kind !== 'line'),
+    allFigures.find(({ key, ids }) => key === lastFocusedKey || ids.includes(lastFocusedKey ?? '')) ??
+      allFigures.find(({ kind }) => kind !== 'line'),
   );
-  const focused = $derived(
-    tabStopFigure?.draw(scale).targets.find(({ key }) => key === lastFocused)?.key ?? tabStopFigure?.key ?? null,
+  const tabStopKey = $derived(
+    tabStopFigure?.draw(scale).targets.find(({ key }) => key === lastFocusedKey)?.key ?? tabStopFigure?.key ?? null,
   );
-  const selected = $derived(placed.find(({ ids }) => ids.includes(lab.object ?? '')));
+  const selectedFigure = $derived(allFigures.find(({ ids }) => ids.includes(lab.object ?? '')));
   const renderedFigures = $derived(
-    placed.filter(
-      (one) => one === tabStopFigure || one === selected || isTouchingRect(one.bounds, camera.drawn.bounds),
+    allFigures.filter(
+      (one) => one === tabStopFigure || one === selectedFigure || isTouchingRect(one.bounds, camera.drawn.bounds),
     ),
   );
 
-  // The selected object to pan to. A port of a large switch only gets its row in the next layout, so this waits until
-  // it has a figure.
-  const idToReveal = $derived(selected === undefined || camera.width === 0 ? null : lab.object);
+  // The selected object to pan to. A port of a large switch only gets its row in the next layout, so this stays null
+  // until a figure contains the object.
+  const idToReveal = $derived(selectedFigure === undefined || camera.width === 0 ? null : lab.object);
   $effect(() => {
     const id = idToReveal;
     if (id === null) return;
     untrack(() => {
-      const target = selected?.draw(1).targets.find(({ ids }) => ids.includes(id));
+      const target = selectedFigure?.draw(1).targets.find(({ ids }) => ids.includes(id));
       // A target that was just clicked is already in view, at least partly.
-      if (target === undefined || target.key === lastFocused) return;
-      lastFocused = target.key;
-      camera.reveal(target.bounds, target.key !== selected?.key);
+      if (target === undefined || target.key === lastFocusedKey) return;
+      lastFocusedKey = target.key;
+      const isPortRow = target.key !== selectedFigure?.key;
+      camera.reveal(target.bounds, isPortRow);
     });
   });
 
   const tracedBoxes = $derived(picture.diagram.boxes.filter(({ step }) => step !== null));
+  /**
+   * Identifies the trace that is shown, so that the camera frames each trace once. Empty if there is nothing to frame.
+   */
   const traceKey = $derived(
     camera.width === 0 || tracedBoxes.length === 0
       ? ''
@@ -98,13 +103,13 @@
   function onclick({ target }: MouseEvent): void {
     const { select, key } = (target instanceof Element && target.closest<SVGElement>('[data-select]')?.dataset) || {};
     if (select === undefined || key === undefined) return;
-    lastFocused = key;
+    lastFocusedKey = key;
     network.select(select);
   }
 
   function goTo(target: FigureTarget | undefined): void {
     if (target === undefined) return;
-    lastFocused = target.key;
+    lastFocusedKey = target.key;
     lab.selectObject(target.ids[0]);
     camera.reveal(target.bounds, false);
     void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
@@ -117,9 +122,9 @@
     if (select === undefined || key === undefined || shortcut === null || shortcut === 'menu') return;
     event.preventDefault();
     event.stopPropagation();
-    const listTargets = (figures: typeof placed) => figures.flatMap((one) => one.draw(scale).targets);
+    const listTargets = (figures: typeof allFigures) => figures.flatMap((one) => one.draw(scale).targets);
     if (shortcut === 'neighbour') {
-      const targets = listTargets(placed);
+      const targets = listTargets(allFigures);
       const next = findNearestNode(
         new Map(targets.map((one) => [one.key, getRectCentre(one.bounds)])),
         key,
@@ -127,14 +132,14 @@
       );
       goTo(targets.find((one) => one.key === next));
     } else if (shortcut === 'ends')
-      goTo(listTargets(placed.filter(({ kind }) => kind !== 'line')).at(event.key === 'Home' ? 0 : -1));
+      goTo(listTargets(allFigures.filter(({ kind }) => kind !== 'line')).at(event.key === 'Home' ? 0 : -1));
     else if (shortcut === 'pan') camera.panBy(...getPanOffset(getArrowDirection(event)));
     else if (shortcut === 'zoom') camera.zoomBy(event.key === '-' ? 0.8 : 1.25);
     else if (shortcut === 'fit') camera.fit();
     else network.select(select);
   }
 
-  const formats = (['svg', 'png'] as const).map((format) => ({
+  const exportItems = (['svg', 'png'] as const).map((format) => ({
     id: format,
     title: words[format],
     run: () =>
@@ -167,7 +172,10 @@
     deleteKey={unusedKey}
     proOptions={{ hideAttribution: true }}
     onmove={(event) => {
-      if (event !== null) camera.isMoved = camera.isMoving = true;
+      // Moves made by code have no event.
+      if (event === null) return;
+      camera.isMoving = true;
+      camera.isMoved = true;
     }}
     onmoveend={() => (camera.isMoving = false)}
     onpaneclick={() => lab.deselect()}
@@ -175,7 +183,12 @@
     <ViewportPortal target="back">
       <div class="world" style="width:{layout.width}px;height:{layout.height}px" style:scale={1 / camera.drawn.zoom}>
         <svg role="presentation" style:scale={camera.drawn.zoom}>
-          {#each renderedFigures as one (one.key)}<Figure placed={one} {scale} selected={lab.object} {focused} />{/each}
+          {#each renderedFigures as one (one.key)}<Figure
+              placed={one}
+              {scale}
+              selected={lab.object}
+              focused={tabStopKey}
+            />{/each}
         </svg>
       </div>
     </ViewportPortal>
@@ -183,7 +196,7 @@
   <div class="tools">
     <ZoomButtons zoom={camera.viewport.zoom} zoomBy={(factor) => camera.zoomBy(factor)} fit={() => camera.fit()} />
     {@render tools()}
-    <Menu items={formats} name={words.export} kind="plain" align="start">
+    <Menu items={exportItems} name={words.export} kind="plain" align="start">
       {#snippet trigger()}<Icon icon={Download} />{/snippet}
     </Menu>
   </div>

@@ -32,15 +32,19 @@ export function chooseRenderedRegion(
 ): RenderedRegion {
   const { zoom } = viewport;
   const visible = screenToWorldRect(screen, viewport);
-  const needed = expandToTiles(visible, tileSizePx * 2 ** Math.round(Math.log2(1 / zoom)));
+  // The scale is rounded to a power of two, so that the grid of tiles stays the same over a range of zooms.
+  const tileSize = tileSizePx * 2 ** Math.round(Math.log2(1 / zoom));
+  const needed = expandToTiles(visible, tileSize);
   const fresh = { bounds: needed, zoom };
   if (before === null) return fresh;
   const stretch = Math.max(zoom / before.zoom, before.zoom / zoom);
-  if (isMoving ? stretch > maxStretch : getTextScale(zoom) !== getTextScale(before.zoom)) return fresh;
-  const kept = isMoving || zoom === before.zoom ? before : { ...before, zoom };
-  if (isWithinRect(visible, before.bounds)) return kept;
+  const hasZoomedTooFar = isMoving ? stretch > maxStretch : getTextScale(zoom) !== getTextScale(before.zoom);
+  if (hasZoomedTooFar) return fresh;
+  // The region adopts a new zoom only after the gesture has ended.
+  const reused = isMoving || zoom === before.zoom ? before : { ...before, zoom };
+  if (isWithinRect(visible, before.bounds)) return reused;
   const bounds = getEnclosingRect([before.bounds, needed].flatMap((one) => [one, getFarCorner(one)]));
-  return getArea(bounds) > maxAreaRatio * getArea(needed) ? fresh : { ...kept, bounds };
+  return getArea(bounds) > maxAreaRatio * getArea(needed) ? fresh : { ...reused, bounds };
 }
 
 const getFarCorner = ({ x, y, width, height }: DiagramRect) => ({ x: x + width, y: y + height });

@@ -24,7 +24,7 @@ export interface SvgShape {
   readonly hop?: number;
 }
 
-/** A part of a figure that can be selected and focused. */
+/** A part of a figure (the drawing of a switch, a router or a connection) that can be selected and focused. */
 export interface FigureTarget {
   /** A key that is unique in the diagram. */
   readonly key: string;
