@@ -92,6 +92,7 @@ export function buildMicroovnKickCommands(
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return [];
     const { leader, voting } = getQuorum(database);
+    // The leader if possible, otherwise any voter, but never the node that is kicked.
     const executingNode = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
     if (executingNode === undefined) return [];
     return listRaftServerIds(database, node, leavesByItself ? 'old' : 'all').map((server) =>

@@ -60,23 +60,23 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   ];
   if (!form) return infrastructureSteps;
   const members = listMicroovnMembers(lab);
-  const first = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
-  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const joining = labNodes.filter(({ node }) => node !== first.node && !members.has(node));
+  const seedNode = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
+  if (seedNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
+  const joining = labNodes.filter(({ node }) => node !== seedNode.node && !members.has(node));
   // The first three members get the service `central` and the votes, so the others join in a second wave.
   const freeVoterSlots = Math.max(0, 3 - Math.max(1, members.size));
   const waves = [joining.slice(0, freeVoterSlots), joining.slice(freeVoterSlots)];
-  const tokens = joining.map(({ node }) => microovnTokenStep(first.node, node, members.size > 0));
+  const tokenSteps = joining.map(({ node }) => microovnTokenStep(seedNode.node, node, members.size > 0));
   // A new cluster gets its ports first, so that ovn-northd processes them during the joins. An existing cluster may
   // have no quorum until the joins are done.
-  const ports = microovnSwitchSteps(request, first.node, labNodes);
-  const [portStepsBeforeJoins, portStepsAfterJoins] = members.size === 0 ? [ports, []] : [[], ports];
+  const portSteps = microovnSwitchSteps(request, seedNode.node, labNodes);
+  const [portStepsBeforeJoins, portStepsAfterJoins] = members.size === 0 ? [portSteps, []] : [[], portSteps];
   const health = microovnHealthStep(labNodes, demo);
   return [
     ...infrastructureSteps,
-    ...(members.has(first.node) ? [] : [bootstrapStep(first.node)]),
+    ...(members.has(seedNode.node) ? [] : [bootstrapStep(seedNode.node)]),
     ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
-    ...runConcurrently([...tokens, ...portStepsBeforeJoins]),
+    ...runConcurrently([...tokenSteps, ...portStepsBeforeJoins]),
     ...waves.flatMap((wave) => runConcurrently(wave.map(({ node }) => microovnJoinStep(node)))),
     ...runConcurrently([...portStepsAfterJoins, microovnWorkloadStep(request, labNodes)]),
     ...healthAndPacketSteps(lab, labNodes, demo, health),
@@ -85,12 +85,13 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
 }
 
 /**
- * Plans the reset of a node that was removed by force, before it joins again. Such a node keeps its old state, and its
- * votes in OVN's databases. Those votes prove that its data belongs to this cluster, and MicroOVN moves it to a backup
- * folder.
+ * Plans the reset of a node that was removed by force, before it joins again. Such a node still has its old state, and
+ * its servers still vote in OVN's databases. The reset is only planned if those votes exist, because they prove that
+ * the node's data belongs to this cluster. MicroOVN moves the data to a backup folder.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
-  const kicks = view === null ? [] : buildMicroovnKickCommands(view, node, false);
+  const leavesByItself = false;
+  const kicks = view === null ? [] : buildMicroovnKickCommands(view, node, leavesByItself);
   if (kicks.length === 0) return [];
   const reset = on(
     node,
@@ -109,9 +110,9 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
 
 /** A step that waits for the MicroOVN daemons of these nodes, which run even before there is a cluster. */
 export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'node'>[]): Step {
-  const names = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
+  const idSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   const chains = labNodes.map(({ node }) => [waitReady(node)]);
-  return commandsStep(`ready${names}`, 'Wait for the daemons', chains, {
+  return commandsStep(`ready${idSuffix}`, 'Wait for the daemons', chains, {
     timeout: 65_000,
     asNodesStart: true,
     explain: explainMicroovnError,
@@ -135,10 +136,10 @@ const waitReady = (node: string): NodeCommand => on(node, 'microovn', 'waitready
 
 /**
  * A step that creates a join token for `node` on the member `peer`.
- * @param retry whether an earlier token for this name may still exist
+ * @param mayHaveOldToken whether an earlier token for this name may still exist
  */
-export function microovnTokenStep(peer: string, node: string, retry: boolean): CommandsStep {
-  const chain = [...(retry ? [buildRevokeTokenCommand(peer, node)] : []), buildAddMemberCommand(peer, node)];
+export function microovnTokenStep(peer: string, node: string, mayHaveOldToken: boolean): CommandsStep {
+  const chain = [...(mayHaveOldToken ? [buildRevokeTokenCommand(peer, node)] : []), buildAddMemberCommand(peer, node)];
   return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], {
     timeout: 120_000,
     explain: explainMicroovnError,
@@ -187,11 +188,10 @@ export function microovnNodeKind(request: LabRequest, image: string): NodeKind {
 }
 
 /**
- * Returns the names of the members in the cluster's own list. If all nodes are running and none has ever responded,
- * there are no members, because nothing listens on a node before it is a member. If that conclusion is wrong,
- * `cluster bootstrap` fails by itself. A node that died during its join does not count: it leaves the cluster when it
- * starts again, before its daemon is ready.
- * @throws LabError 'source/silent' if a node that has run before does not respond, since it may be a member
+ * Returns the names of the members in the cluster's own list. A node that died during its join does not count: it
+ * leaves the cluster when it starts again, before its daemon is ready.
+ * @throws LabError 'source/silent' if no members are known and a node that has run before does not respond, since that
+ *   node may be a member
  */
 export function listMicroovnMembers({ found, view }: CurrentLabState): ReadonlySet<string> {
   const startedNodes = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
@@ -200,9 +200,11 @@ export function listMicroovnMembers({ found, view }: CurrentLabState): ReadonlyS
     .map(({ name }) => name);
   const hasJoined = (node: string) =>
     view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
+  // There is no cluster if every node runs, and either has never responded or responds without having joined. No
+  // database listens on a node before it is a member. If this conclusion is wrong, `cluster bootstrap` fails by itself.
   const isUnformed = view?.nodes.every(
-    ({ name, state, answers }) =>
-      state === 'running' && (answers.observedAt === null || (answers.answers && !hasJoined(name))),
+    ({ name, state, answers: observed }) =>
+      state === 'running' && (observed.observedAt === null || (observed.answers && !hasJoined(name))),
   );
   if (unresponsive !== undefined && unresponsive.length > 0 && view?.members.length === 0 && isUnformed !== true) {
     throw new LabError(

@@ -6,7 +6,7 @@ import type { FailureExplanation, NodeCommand } from '../../../core/steps/step.t
  * unknown and a deleted token.
  */
 export function explainMicroovnError(output: string, { node }: NodeCommand): FailureExplanation | null {
-  const known: readonly (readonly [RegExp, FailureExplanation])[] = [
+  const explanations: readonly (readonly [RegExp, FailureExplanation])[] = [
     [
       /CoreTokenRecord not found|Token expired/,
       { message: `The token for ${node} was used or has expired.`, fix: 'Retry. This creates a new token.' },
@@ -51,5 +51,5 @@ export function explainMicroovnError(output: string, { node }: NodeCommand): Fai
       { message: `${node} could not reach any member at the addresses in its token.` },
     ],
   ];
-  return known.find(([pattern]) => pattern.test(output))?.[1] ?? null;
+  return explanations.find(([pattern]) => pattern.test(output))?.[1] ?? null;
 }

@@ -58,11 +58,11 @@ const buildWaitCommands = (node: string, demo: boolean): readonly NodeCommand[] 
  * database, and a member with the service `central` has OVN's databases.
  */
 function describeMissingServers(view: LabView, node: string): string | null {
-  const votes = listMembersWithRole(view, 'voter').includes(node);
-  const central = view.nodes.some(({ name, services }) => name === node && services.includes('central'));
+  const isVoter = listMembersWithRole(view, 'voter').includes(node);
+  const isCentral = view.nodes.some(({ name, services }) => name === node && services.includes('central'));
   return (
-    (votes ? describeMissingOvsdbReplicas(view, 'cluster', [node]) : null) ??
-    (central
+    (isVoter ? describeMissingOvsdbReplicas(view, 'cluster', [node]) : null) ??
+    (isCentral
       ? (describeMissingOvsdbReplicas(view, 'nb', [node]) ?? describeMissingOvsdbReplicas(view, 'sb', [node]))
       : null)
   );
@@ -74,18 +74,18 @@ function describeMissingServers(view: LabView, node: string): string | null {
  * spares.
  */
 function describeMissingMembers(view: LabView, nodes: readonly string[]): string | null {
-  const membership = checkMembership(view, nodes);
-  if (membership !== null) return membership;
+  const membershipProblem = checkMembership(view, nodes);
+  if (membershipProblem !== null) return membershipProblem;
   const pending = view.members.filter(({ role }) => role === 'PENDING').map(({ name }) => name);
   if (pending.length > 0) return `PENDING: ${pending.join(', ')}`;
-  const voters = nodes.length >= 3 ? 3 : 1;
-  const standbys = Math.min(Math.max(nodes.length - 3, 0), 3);
+  const expectedVoters = nodes.length >= 3 ? 3 : 1;
+  const expectedStandbys = Math.min(Math.max(nodes.length - 3, 0), 3);
   const counts = {
     voter: listMembersWithRole(view, 'voter').length,
     'stand-by': listMembersWithRole(view, 'stand-by').length,
   };
-  if (counts.voter !== voters) return `${counts.voter} of ${voters} voters`;
-  if (counts['stand-by'] !== standbys) return `${counts['stand-by']} of ${standbys} stand-bys`;
+  if (counts.voter !== expectedVoters) return `${counts.voter} of ${expectedVoters} voters`;
+  if (counts['stand-by'] !== expectedStandbys) return `${counts['stand-by']} of ${expectedStandbys} stand-bys`;
   return checkMemberStatuses(view, 'ONLINE');
 }
 
@@ -98,8 +98,10 @@ function listMembersWithRole(view: LabView, role: string): readonly string[] {
  * three. Otherwise returns what is missing.
  */
 function describeMissingCentral(view: LabView, nodes: readonly string[]): string | null {
-  const central = view.nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
+  const centralNodes = view.nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
   const expectedCount = Math.min(nodes.length, 3);
-  if (central.length < Math.min(expectedCount, 1)) return 'no member has the service central yet';
-  return describeMissingOvsdbReplicas(view, 'nb', central) ?? describeMissingOvsdbReplicas(view, 'sb', central);
+  if (centralNodes.length < Math.min(expectedCount, 1)) return 'no member has the service central yet';
+  return (
+    describeMissingOvsdbReplicas(view, 'nb', centralNodes) ?? describeMissingOvsdbReplicas(view, 'sb', centralNodes)
+  );
 }

@@ -14,7 +14,7 @@ const getDatabaseFile = (id: string) =>
     ? `${microovnCommonFolder}/state/database/microovn.db`
     : `${microovnCommonFolder}/data/central/db/ovn${id}_db.db`;
 
-const servers = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
+const serverServices = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
 
 /**
  * The action that recovers a MicroOVN lab from a lost quorum: it turns each database on one surviving node into a new
@@ -25,9 +25,10 @@ export const microovnRecoverAction = recoverQuorumAction({
   byFiles: [],
   madeAgain: ['cluster'],
   copies: () => createOvsdbFileComparer(getDatabaseFile),
-  steps: ({ node, view, found, request, gaveUp }, lost) => {
+  steps: ({ node, view, found, request, gaveUp }, lostNodes) => {
     const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);
-    if (databaseWithoutVote !== undefined && gaveUp === undefined)
+    const isNewRecovery = gaveUp === undefined;
+    if (databaseWithoutVote !== undefined && isNewRecovery)
       throw new LabError(
         'input/invalid',
         `${node} has no vote in ${databaseWithoutVote.short}, and so no copy of its own.`,
@@ -36,16 +37,16 @@ export const microovnRecoverAction = recoverQuorumAction({
           fix: 'Choose a voter.',
         },
       );
-    const survivors = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
-    const client = (program: string, ...args: readonly string[]) =>
+    const survivors = found.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
+    const ctlCommand = (program: string, ...args: readonly string[]) =>
       on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...args);
     return [
       commandsStep(
         'stop',
         `Stop the daemon and the servers of ${node}`,
-        [buildStopServicesCommands(node, ['daemon', ...servers])],
+        [buildStopServicesCommands(node, ['daemon', ...serverServices])],
         {
-          undo: [on(node, 'sv', 'up', ...servers, 'daemon')],
+          undo: [on(node, 'sv', 'up', ...serverServices, 'daemon')],
           undoAtOnce: true,
         },
       ),
@@ -60,14 +61,14 @@ export const microovnRecoverAction = recoverQuorumAction({
       commandsStep(
         'start',
         `Start the daemon and the servers of ${node}`,
-        [[on(node, 'sv', 'up', ...servers, 'daemon'), on(node, 'microovn', 'waitready', '--timeout', '100')]],
+        [[on(node, 'sv', 'up', ...serverServices, 'daemon'), on(node, 'microovn', 'waitready', '--timeout', '100')]],
         { timeout: 120_000 },
       ),
       commandsStep(
         'remove',
         'Remove the lost members',
         [
-          lost.map((one) =>
+          lostNodes.map((one) =>
             on(node, 'sh', '-c', `! microovn cluster list | grep -qw ${one} || microovn cluster remove ${one} --force`),
           ),
         ],
@@ -83,9 +84,9 @@ export const microovnRecoverAction = recoverQuorumAction({
         'forget',
         'Remove the lost chassis',
         [
-          lost.flatMap((one) => [
-            client('sbctl', 'chassis-del', one),
-            ...(readMicroovnSettings(request).demo ? [client('nbctl', 'lsp-del', getDemoPortName(one))] : []),
+          lostNodes.flatMap((one) => [
+            ctlCommand('sbctl', 'chassis-del', one),
+            ...(readMicroovnSettings(request).demo ? [ctlCommand('nbctl', 'lsp-del', getDemoPortName(one))] : []),
           ]),
         ],
         { timeout: 90_000, busy: hasNoLeader },

@@ -35,12 +35,13 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
   const { demo } = readMicroovnSettings(request);
   const labNode = getNodeAddresses(node, subnets);
   const peer = choosePeer(lab, node);
-  const member = listMicroovnMembers(lab).has(node);
+  const isAlreadyMember = listMicroovnMembers(lab).has(node);
+  const mayHaveOldToken = true;
   const undo = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
     nodesStep(request, [labNode], microovnNodeKind(request, image)),
     microovnReadyStep([labNode]),
-    ...(member ? [] : [microovnTokenStep(peer, node, true), microovnJoinStep(node, undo)]),
+    ...(isAlreadyMember ? [] : [microovnTokenStep(peer, node, mayHaveOldToken), microovnJoinStep(node, undo)]),
     ...microovnSwitchSteps(request, peer, [labNode]),
     microovnWorkloadStep(request, [labNode]),
     chassisOptionsStep(lab, node, 'microovn.'),
@@ -57,28 +58,30 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
  */
 export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly Step[] {
   const { request, node } = lab;
-  const force = needsForcedRemoval(lab);
+  const isForceNeeded = needsForcedRemoval(lab);
   const { demo } = readMicroovnSettings(request);
   const view = requireView(lab);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
-  const forced = force || !isRunning;
+  const usesForce = isForceNeeded || !isRunning;
   assertNotOnlyCentral(view, node, isRunning);
-  refuseQuorumLoss(view, node, !forced && canTransferVote(view, node) ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
+  // The cluster database keeps its quorum if another member takes over the vote.
+  const transfersVote = !usesForce && canTransferVote(view, node);
+  refuseQuorumLoss(view, node, transfersVote ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
   const peer = choosePeer(lab, node);
   const member = view.members.find(({ name }) => name === node);
-  const remove = on(peer, 'microovn', 'cluster', 'remove', node, ...(forced ? ['--force'] : []));
+  const remove = on(peer, 'microovn', 'cluster', 'remove', node, ...(usesForce ? ['--force'] : []));
   // A daemon that responds removes its own servers from the databases, even with `--force`.
-  const leavesByItself = !forced || (isRunning && member?.status === 'ONLINE');
+  const leavesByItself = !usesForce || (isRunning && member?.status === 'ONLINE');
   const leaveCommands = [
     ...buildKickReplacedCommands(view),
     ...buildMicroovnKickCommands(view, node, leavesByItself),
     ...(member === undefined ? [] : [remove]),
   ];
   const cleanupCommands = [
-    ...(forced ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
+    ...(usesForce ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
     ...(demo ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))] : []),
   ];
-  const step = (id: string, title: string, chain: readonly NodeCommand[]) =>
+  const stepIfAnyCommands = (id: string, title: string, chain: readonly NodeCommand[]) =>
     chain.length === 0
       ? []
       : [
@@ -89,14 +92,16 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
           }),
         ];
   const others = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
+  // If the node runs but does not leave by itself, its ovn-controller would register the chassis again.
+  const mustKillChassis = isRunning && !leavesByItself;
   return [
-    ...(isRunning && !leavesByItself
+    ...(mustKillChassis
       ? [
-          ...step('leave', `Remove ${node} from the cluster`, leaveCommands),
+          ...stepIfAnyCommands('leave', `Remove ${node} from the cluster`, leaveCommands),
           killChassisStep(node),
-          ...step('forget', `Remove ${node} from OVN`, cleanupCommands),
+          ...stepIfAnyCommands('forget', `Remove ${node} from OVN`, cleanupCommands),
         ]
-      : step('leave', `Remove ${node} from the cluster`, [...leaveCommands, ...cleanupCommands])),
+      : stepIfAnyCommands('leave', `Remove ${node} from the cluster`, [...leaveCommands, ...cleanupCommands])),
     {
       kind: 'remove-nodes',
       id: `remove:${node}`,
@@ -113,9 +118,11 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
  * without OVN's databases.
  */
 function assertNotOnlyCentral({ nodes }: LabView, node: string, isRunning: boolean): void {
-  const [holder, second] = nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
+  const [centralNode, secondCentralNode] = nodes
+    .filter(({ services }) => services.includes('central'))
+    .map(({ name }) => name);
   const other = nodes.find(({ name }) => name !== node);
-  if (holder !== node || second !== undefined || other === undefined) return;
+  if (centralNode !== node || secondCentralNode !== undefined || other === undefined) return;
   throw new LabError('input/invalid', `${node} has the only copy of OVN NB and OVN SB.`, {
     field: 'node',
     fix: `${isRunning ? 'First' : `Start ${node}, then`} run \`microovn enable central\` on another node, e.g. on ${other.name}.`,

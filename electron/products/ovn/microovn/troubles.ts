@@ -68,6 +68,10 @@ const connectionTroubles: readonly Trouble[] = [
   },
 ];
 
+/**
+ * A script that gives the cluster a new certificate authority, and prints its key so that a later step can sign with
+ * it.
+ */
 const installTestAuthority = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem
 ${replaceCertificateScript('/tmp/ca')}
 microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem >&2

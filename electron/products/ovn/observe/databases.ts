@@ -34,10 +34,11 @@ const connectionWarningCodes = [
  * node, and their contents on one chosen node.
  */
 export class OvnDatabases implements ObserverPart {
-  readonly #rafts: readonly RaftDatabaseWatch[];
-  readonly #syncs: readonly SyncWatch[];
+  readonly #raftWatches: readonly RaftDatabaseWatch[];
+  readonly #syncWatches: readonly SyncWatch[];
   readonly #watches: readonly ReplicationWatch[];
   readonly #serviceStates: ServicePoller;
+  /** Each monitor of a database's tables, with the watch of that database's servers (`of`). */
   readonly #contents: { readonly watch: TablesWatch; readonly of: ReplicationWatch }[] = [];
 
   constructor(
@@ -55,12 +56,12 @@ export class OvnDatabases implements ObserverPart {
     const options = { sockets: lab.sockets, now: lab.now, onChange: lab.changed, onConfirm: lab.confirmed };
     const surroundings = { ...baseSurroundings, isDiskFull, linkDelay: () => lab.links.slowestMs };
     const nodeAt = (address: string) => lab.nodes.findByAddress(address);
-    this.#rafts =
+    this.#raftWatches =
       sync === undefined ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, surroundings })) : [];
-    this.#syncs =
+    this.#syncWatches =
       sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt, isDiskFull }));
     this.#serviceStates = lab.add(new ServicePoller(lab, []));
-    this.#watches = [...this.#rafts, ...this.#syncs];
+    this.#watches = [...this.#raftWatches, ...this.#syncWatches];
   }
 
   /** Starts monitoring tables of a database. They stay empty if the lab does not have that database. */
@@ -84,7 +85,7 @@ export class OvnDatabases implements ObserverPart {
 
   /** Whether the Raft servers of this node were never started, and no other node has one that responds. */
   isUnformed(node: string): boolean {
-    return this.#rafts.some(
+    return this.#raftWatches.some(
       ({ sources }) =>
         sources.every(({ absent }) => absent) && sources.some((one) => one.node === node && one.files.isUnstarted),
     );
@@ -95,29 +96,29 @@ export class OvnDatabases implements ObserverPart {
     return this.#watches.some((one) => one.asking(node));
   }
 
-  warnings(lasts: HasPersisted, find: FindQuote): readonly Warning[] {
+  warnings(hasPersisted: HasPersisted, findQuote: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
-    const isMember = (node: string) => this.#rafts.some((raft) => getQuorum(raft.view()).voting.includes(node));
+    const isMember = (node: string) => this.#raftWatches.some((raft) => getQuorum(raft.view()).voting.includes(node));
     return [
       ...this.#watches.flatMap((one) =>
-        listOvsdbWarnings({ lab, database: one.view(), server: one.database, isMember }, lasts),
+        listOvsdbWarnings({ lab, database: one.view(), server: one.database, isMember }, hasPersisted),
       ),
-      ...this.#rafts.flatMap((raft) => [
+      ...this.#raftWatches.flatMap((raft) => [
         ...raft.warnings(),
         ...listStoppedServerWarnings(
-          { lab, database: raft.view(), server: raft.database, serviceStates: this.#serviceStates, find },
-          lasts,
+          { lab, database: raft.view(), server: raft.database, serviceStates: this.#serviceStates, find: findQuote },
+          hasPersisted,
         ),
       ]),
-      ...listActiveBackupWarnings({ lab, subjects: this.#syncs }, lasts),
-    ].map((warning) => this.#withQuote(warning, find));
+      ...listActiveBackupWarnings({ lab, subjects: this.#syncWatches }, hasPersisted),
+    ].map((warning) => this.#withQuote(warning, findQuote));
   }
 
   /**
    * Attaches the relevant line of the server's log to a warning about a connection, because a server logs why it cannot
    * connect to a peer.
    */
-  #withQuote(warning: Warning, find: FindQuote): Warning {
+  #withQuote(warning: Warning, findQuote: FindQuote): Warning {
     const { code, node, database: id } = warning;
     const watch = this.#watches.find(({ database }) => database.id === id);
     const log = watch?.database.log;
@@ -126,7 +127,7 @@ export class OvnDatabases implements ObserverPart {
     // The log has lines about all peers, so only those with the addresses of the affected ones are searched.
     const peers = warning.peers ?? (code === 'replica/unreachable' ? getQuorum(watch.view()).leaders : []);
     const hosts = peers.flatMap((peer) => findNodeAddress(this.lab.nodes.findByName(peer), 'mgmt') ?? []);
-    const quote = find(node, log, restrictConnectionPatterns(hosts));
+    const quote = findQuote(node, log, restrictConnectionPatterns(hosts));
     return quote === null ? warning : { ...warning, quote };
   }
 
@@ -144,9 +145,10 @@ export class OvnDatabases implements ObserverPart {
   get settled(): boolean {
     return (
       this.lab.nodes.running.every((node) => this.listServers(node).every(({ settled }) => settled)) &&
+      // The contents have loaded, or no server responds from which they could be loaded.
       this.#contents.every(({ watch, of }) => watch.loaded || of.sources.every(({ monitors }) => monitors === null)) &&
-      this.#syncs.every((sync) => sync.measured) &&
-      this.#rafts.every((raft) => raft.isJudged)
+      this.#syncWatches.every((sync) => sync.measured) &&
+      this.#raftWatches.every((raft) => raft.isJudged)
     );
   }
 

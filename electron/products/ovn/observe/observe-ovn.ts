@@ -51,7 +51,7 @@ class OvnWatch implements ProductWatch {
    * only rebuilt after a change.
    */
   #current: Observations | null = null;
-  readonly #lasting: ProblemDebouncer;
+  readonly #debouncer: ProblemDebouncer;
   readonly #delays: FaultDelays;
 
   constructor(
@@ -59,7 +59,7 @@ class OvnWatch implements ProductWatch {
     private readonly sources: OvnSources,
   ) {
     const { nodes } = lab;
-    this.#lasting = lab.add(new ProblemDebouncer(lab.changed));
+    this.#debouncer = lab.add(new ProblemDebouncer(lab.changed));
     this.#delays = lab.add(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
       nodeAt: (address) => nodes.findByAddress(address),
@@ -105,8 +105,8 @@ class OvnWatch implements ProductWatch {
   }
 
   current(): Observations {
-    this.#current ??= this.#lasting.round(this.lab.now(), (lasts) =>
-      this.#quotes.round((find) => this.#build(lasts, find)),
+    this.#current ??= this.#debouncer.round(this.lab.now(), (hasPersisted) =>
+      this.#quotes.round((findQuote) => this.#build(hasPersisted, findQuote)),
     );
     const [global] = this.#northbound.tables.table('NB_Global').values();
     // Unfinished members are added outside the cache, because they also depend on the current time.
@@ -115,84 +115,91 @@ class OvnWatch implements ProductWatch {
       : this.#current;
   }
 
-  #build(lasts: HasPersisted, find: FindQuote): Observations {
+  /**
+   * Builds the observations in stages: the databases with the results of the client probes, the logical network, northd,
+   * and the chassis with their tunnels. The warnings of all stages are then combined.
+   */
+  #build(hasPersisted: HasPersisted, findQuote: FindQuote): Observations {
     const { nodes } = this.lab;
-    const { names } = nodes;
-    const probed = this.#databases
+    const { names: nodeNames } = nodes;
+    const probedDatabases = this.#databases
       .views()
       .map((database) => this.#probes.get(database.id)?.(database) ?? { database, warnings: [] });
     const members = this.#membership?.all ?? null;
-    const { logical, network, backlog, lags, northdVersion } = this.#network.read(names);
+    const { logical, network, backlog, lags, northdVersion } = this.#network.read(nodeNames);
     const northd = this.#northd.evaluate(
-      probed.map(({ database }) => database),
+      probedDatabases.map(({ database }) => database),
       { backlog, revision: network },
-      find,
+      findQuote,
     );
     const { databases } = northd;
     const chassisNodes = logical.chassis.map((view) => ({ name: view.name, node: this.#findChassisNode(view) }));
-    const chassis = new Set(chassisNodes.map(({ node }) => node));
+    const nodesWithChassis = new Set(chassisNodes.map(({ node }) => node));
     const southbound = databases.find(({ id }) => id === 'sb');
-    const { tunnels = [], warnings = [] } =
+    const southboundWorks =
+      logical.sb.answers &&
+      southbound !== undefined &&
+      southbound.outage === undefined &&
+      getQuorum(southbound).leader !== null;
+    const { tunnels = [], warnings: chassisWarnings = [] } =
       this.#chassis?.evaluate(
         {
           listChassisNames: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
           lags,
           northdVersion,
           remotes: southbound === undefined ? null : formatAllRemotes(this.lab, this.sources.clients, southbound),
-          southboundWorks:
-            logical.sb.answers &&
-            southbound !== undefined &&
-            southbound.outage === undefined &&
-            getQuorum(southbound).leader !== null,
+          southboundWorks,
           isEnabled: (node) =>
             members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
         },
-        find,
+        findQuote,
       ) ?? {};
     const fewRemotesWarnings = this.#delays.round((isDue) =>
       databases.flatMap((one) => this.#checkRemotes(one, isDue)),
     );
     // A node whose client fails already has a warning with its error, so it gets none about too few addresses.
     const failingNodes = [
-      ...warnings.map(({ node }) => node),
-      ...probed.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
+      ...chassisWarnings.map(({ node }) => node),
+      ...probedDatabases.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
     ];
-    const northdVersions = new Map(names.map((node) => [node, this.#northd.getVersion(node)]));
-    const unformed = nodes.running.filter(
+    const northdVersions = new Map(nodeNames.map((node) => [node, this.#northd.getVersion(node)]));
+    const unformedNodes = nodes.running.filter(
       (node) => this.sources.isClient?.(node) !== true && this.#databases.isUnformed(node),
     );
     const listServices = (node: string) =>
-      members === null ? this.#listRunningServices(node, databases, chassis) : getListedServices(members, node);
+      members === null
+        ? this.#listRunningServices(node, databases, nodesWithChassis)
+        : getListedServices(members, node);
     return {
       databases,
       members: members?.map(({ member }) => member) ?? [],
       // While the Southbound is unresponsive, nothing shows that a chassis is missing, so the node stays listed.
-      clients: names.filter(
+      clients: nodeNames.filter(
         (node) =>
           this.sources.isClient?.(node) === true &&
-          (chassis.has(node) || !logical.sb.answers || nodes.getState(node) !== 'running'),
+          (nodesWithChassis.has(node) || !logical.sb.answers || nodes.getState(node) !== 'running'),
       ),
       tunnels,
       logical: { ...logical, chassis: logical.chassis.map((view) => this.#withConnection(view)) },
       network,
-      services: new Map(names.map((node) => [node, listServices(node)])),
+      services: new Map(nodeNames.map((node) => [node, listServices(node)])),
       versions: new Map(
-        names.map((node) => [
+        nodeNames.map((node) => [
           node,
           { 'ovn-northd': northdVersions.get(node), 'ovn-controller': this.#chassis?.getVersion(node) },
         ]),
       ),
-      answers: new Map(names.map((node) => [node, this.#observeNode(node)])),
-      unfinished: new Set(unformed),
+      answers: new Map(nodeNames.map((node) => [node, this.#observeNode(node)])),
+      unfinished: new Set(unformedNodes),
       warnings: [
-        ...unformed.map((node) => unformedWarning(this.lab.request.name, node)),
-        ...this.#databases.warnings(lasts, find),
-        ...probed.flatMap((one) => one.warnings),
+        ...unformedNodes.map((node) => unformedWarning(this.lab.request.name, node)),
+        ...this.#databases.warnings(hasPersisted, findQuote),
+        ...probedDatabases.flatMap((one) => one.warnings),
         ...databases
           .flatMap((one) => this.#schemas.get(one.id)?.warnings(getQuorum(one).leader) ?? [])
           .map((one) => adviseUpgradeBeforeConversion(this.lab.request.name, one, northdVersions)),
         ...northd.warnings,
-        ...warnings,
+        ...chassisWarnings,
         ...fewRemotesWarnings.filter(({ node }) => !failingNodes.includes(node)),
       ],
     };
@@ -204,6 +211,7 @@ class OvnWatch implements ProductWatch {
     return this.#chassis?.switches.of(node)?.settings?.get(remoteKeys[id]);
   }
 
+  /** Returns a warning for each node whose clients know too few of the servers of a Raft database. */
   #checkRemotes(view: DatabaseView, isDue: IsDue): readonly Warning[] {
     const { nodes, request } = this.lab;
     const database = this.sources.databases.find(({ id }) => id === view.id);
@@ -221,7 +229,8 @@ class OvnWatch implements ProductWatch {
       });
       const warning = checkClientRemotes(request.name, view, { node, id, reachedNodes, completeRemotes });
       // The warning is delayed, because the settings are updated a moment after a member is added or removed.
-      return warning !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [warning] : [];
+      const debounceKind = 'absent';
+      return warning !== null && isDue(`${node} ${id}`, debounceKind, [{ since, timeoutFactor }]) ? [warning] : [];
     });
   }
 
@@ -255,7 +264,7 @@ class OvnWatch implements ProductWatch {
   #listRunningServices(
     node: string,
     databases: readonly DatabaseView[],
-    chassis: ReadonlySet<string | null>,
+    nodesWithChassis: ReadonlySet<string | null>,
   ): readonly string[] {
     const replicas = databases.flatMap((database) => database.replicas.filter((replica) => replica.node === node));
     const services = [
@@ -263,7 +272,7 @@ class OvnWatch implements ProductWatch {
       // northd is only listed if the user starts it. In other recipes it is part of `central`, or a resource of the
       // cluster manager.
       this.sources.northd.startedBy === 'user' && this.#northd.isRunning(node) && 'northd',
-      chassis.has(node) && 'chassis',
+      nodesWithChassis.has(node) && 'chassis',
       this.#chassis?.switches.of(node)?.answers === true && 'switch',
     ];
     return services.filter((service) => service !== false);

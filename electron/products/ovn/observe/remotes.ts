@@ -16,9 +16,8 @@ export interface NodeRemotes {
 }
 
 /**
- * Returns a warning if a node's clients know so few servers that a loss which the database survives would cut them off.
- * `ovn-nbctl` needs the leader, which any server can become, so it must know all. ovn-controller can use any server, so
- * half of them suffice, and it has a warning of its own if it knows none.
+ * Returns a warning if a node's clients know so few servers that they would be cut off by a loss which the database
+ * survives.
  */
 export function checkClientRemotes(
   lab: string,
@@ -29,7 +28,10 @@ export function checkClientRemotes(
   const { members } = getQuorum(database);
   const known = members.filter((one) => reachedNodes.includes(one));
   const lacking = members.filter((one) => !known.includes(one));
-  if (id === 'nb' ? lacking.length === 0 : known.length === 0 || known.length >= lacking.length) return null;
+  // `ovn-nbctl` needs the leader, which any server can become, so it must know all servers.
+  if (id === 'nb' && lacking.length === 0) return null;
+  // ovn-controller can use any server, so half of them suffice. If it knows none, another warning reports that.
+  if (id !== 'nb' && (known.length === 0 || known.length >= lacking.length)) return null;
   const effect =
     id === 'nb'
       ? `Its clients cannot write while ${formatList(lacking, 'or')} leads.`

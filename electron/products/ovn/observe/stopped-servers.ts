@@ -25,7 +25,7 @@ export interface StoppedServerFacts {
 /** Returns the warnings about servers of a Raft database whose runit service is stopped or keeps crashing. */
 export function listStoppedServerWarnings(
   { lab, database, server, serviceStates, find }: StoppedServerFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
   const { service, log } = server;
@@ -33,12 +33,13 @@ export function listStoppedServerWarnings(
   return replicas.flatMap(({ node, kind, impaired }): readonly Warning[] => {
     if (kind !== 'stopped' || impaired !== undefined) return [];
     const state = serviceStates.request(node)?.services.get(service.name);
-    if (!lasts(`${id} stopped ${node}`, debounceMs) || state === undefined) return [];
+    if (!hasPersisted(`${id} stopped ${node}`, debounceMs) || state === undefined) return [];
     const about = { node, database: id };
     if (state.isCrashing) {
       const advice = explainError(find(node, log, exitLogPatterns), crashCauses(lab, node));
       return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...about }];
     }
+    // runit is about to start the server.
     if (state.isWanted) return [];
     const start = advise(lab, 'Start it', { do: 'type', node, command: service.start });
     return [

@@ -70,7 +70,7 @@ export function getBalancerTag({ otherImages }: Pick<LabContext, 'otherImages'>)
   return tag;
 }
 
-const config = '/etc/haproxy/haproxy.cfg';
+const configFile = '/etc/haproxy/haproxy.cfg';
 
 /**
  * A step that writes HAProxy's configuration with these nodes as servers.
@@ -85,11 +85,12 @@ export function configureHaproxyStep(
   options: { id?: string; check?: ServerCheck; reload: boolean; before?: readonly string[] },
 ): Step {
   const { id = 'balancer', check = 'transact', reload, before } = options;
-  const configured = (names: readonly string[]) => configure(listServers(names, subnets), settings, check, reload);
-  return commandsStep(id, title, [configured(nodes)], {
+  const buildCommandsFor = (names: readonly string[]) =>
+    buildInstallCommands(listServers(names, subnets), settings, check, reload);
+  return commandsStep(id, title, [buildCommandsFor(nodes)], {
     timeout: 30_000,
     note: checkNotes[check],
-    ...(before === undefined ? {} : { undo: configured(before) }),
+    ...(before === undefined ? {} : { undo: buildCommandsFor(before) }),
   });
 }
 
@@ -100,18 +101,19 @@ const listServers = (nodes: readonly string[], subnets: OvnSubnets): readonly Ba
  * Builds the commands that install a configuration. HAProxy validates it before it replaces the old one, because
  * HAProxy does not start without a configuration.
  */
-const configure = (
+const buildInstallCommands = (
   servers: readonly BalancedServer[],
   settings: PacemakerSettings,
   check: ServerCheck,
   reload: boolean,
 ): readonly NodeCommand[] => [
   {
-    ...on(balancerNode, 'dd', 'status=none', `of=${config}.new`),
+    ...on(balancerNode, 'dd', 'status=none', `of=${configFile}.new`),
     stdin: [buildHaproxyConfig(servers, settings, check)],
   },
-  on(balancerNode, 'haproxy', '-c', '-f', `${config}.new`),
-  on(balancerNode, 'mv', '-f', `${config}.new`, config),
+  on(balancerNode, 'haproxy', '-c', '-f', `${configFile}.new`),
+  on(balancerNode, 'mv', '-f', `${configFile}.new`, configFile),
+  // `sv 2` sends SIGUSR2, which makes HAProxy reload.
   ...(reload ? [on(balancerNode, 'sv', '2', 'haproxy')] : []),
 ];
 
@@ -129,16 +131,11 @@ export function assertBalancerRunning(request: LabRequest, { nodes }: FoundResou
   if (!hasBalancer(request)) return;
   const balancerFound = nodes.find(isBalancer);
   if (balancerFound?.state === 'running') return;
-  const state =
-    balancerFound === undefined ? 'is gone' : balancerFound.state === 'paused' ? 'is paused' : 'does not run';
-  throw new LabError('node/not-running', `${balancerNode} ${state}, but its configuration must be changed.`, {
-    fix:
-      balancerFound?.state === 'paused'
-        ? `Resume ${balancerNode}.`
-        : balancerFound === undefined
-          ? 'Finish the lab.'
-          : `Start ${balancerNode}.`,
-  });
+  const refuse = (state: string, fix: string) =>
+    new LabError('node/not-running', `${balancerNode} ${state}, but its configuration must be changed.`, { fix });
+  if (balancerFound === undefined) throw refuse('is gone', 'Finish the lab.');
+  if (balancerFound.state === 'paused') throw refuse('is paused', `Resume ${balancerNode}.`);
+  throw refuse('does not run', `Start ${balancerNode}.`);
 }
 
 /**

@@ -88,9 +88,9 @@ export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAd
 }
 
 /**
- * Plans the setup of a new Corosync cluster. Its configuration is created on one node and copied ("Local only mode" in
- * pcs(8)). Without `--corosync_conf`, pcsd on every node would run pcs four times, which takes 13 s of processor time
- * for three nodes. The configuration is copied last, because a node that has it is a member.
+ * Plans the setup of a new Corosync cluster. Its configuration is created on one node with `--corosync_conf` ("Local
+ * only mode" in pcs(8)), and then copied. The normal mode would run pcs four times on every node, which takes 13 s of
+ * processor time for three nodes. The configuration is copied last, because a node that has it is a member.
  * @param hasRunBefore whether the nodes have run before, so that an incomplete configuration may exist
  */
 export function corosyncSetupSteps(
@@ -101,13 +101,13 @@ export function corosyncSetupSteps(
   hasRunBefore: boolean,
 ): readonly Step[] {
   const nodes = labNodes.map(({ node }) => node);
-  const local = ['--corosync_conf', corosyncConf, ...(hasRunBefore ? ['--overwrite'] : [])];
+  const localModeOptions = ['--corosync_conf', corosyncConf, ...(hasRunBefore ? ['--overwrite'] : [])];
   return [
     ...keySteps(executingNode, labNodes),
     commandsStep(
       'setup',
       'Set up the cluster',
-      [[pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${settings.token}`, ...local)]],
+      [[pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${settings.token}`, ...localModeOptions)]],
       { ...(nodes.length > 2 ? {} : { note: 'With two nodes, pcs sets two_node: one node alone has quorum.' }) },
     ),
     ...copyCorosyncConfSteps(executingNode, nodes),

@@ -65,10 +65,9 @@ export const waitForCib = (node: string): NodeCommand =>
   );
 
 /**
- * Builds a command that makes Pacemaker on one node forget a removed node, retrying for up to 30 s. `crm_node --remove`
- * sends its request to the controller without waiting for a response (Pacemaker 2.1.5): 12 of 20 requests were lost,
- * and pcs runs the same command. A node that a controller still knows returns to the configuration with the next change
- * of membership.
+ * Builds a command that makes Pacemaker on one node forget a removed node. Otherwise that node would return to the
+ * configuration with the next change of membership. The command retries for up to 30 s, because `crm_node --remove`,
+ * which pcs also uses, does not wait for a response: 12 of 20 requests were lost with Pacemaker 2.1.5.
  */
 export const buildForgetNodeCommand = (executingNode: string, node: string): NodeCommand =>
   on(

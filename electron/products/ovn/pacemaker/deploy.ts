@@ -49,17 +49,19 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const labNodes = listNodesToDeploy(request, excludeBalancer(lab.found)).map((node) =>
     getNodeAddresses(node, subnets),
   );
-  const configured = listCorosyncNodes(lab);
-  const nodesWithoutConf = listNodesWithoutCorosyncConf(lab, configured);
-  const first = labNodes.find(({ node }) => configured.has(node) && !nodesWithoutConf.includes(node)) ?? labNodes[0];
-  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const unconfiguredNodes = labNodes.filter(({ node }) => !configured.has(node));
+  const corosyncNodes = listCorosyncNodes(lab);
+  const nodesWithoutConf = listNodesWithoutCorosyncConf(lab, corosyncNodes);
+  const executingNode =
+    labNodes.find(({ node }) => corosyncNodes.has(node) && !nodesWithoutConf.includes(node)) ?? labNodes[0];
+  if (executingNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
+  const unconfiguredNodes = labNodes.filter(({ node }) => !corosyncNodes.has(node));
   const hasRunBefore = excludeBalancer(lab.found).nodes.some(({ state }) => state !== 'created');
   const names = labNodes.map(({ node }) => node);
   const hasBalancerStarted = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
-  const prepare = (isClusterRunning: boolean) =>
+  const isNewCluster = corosyncNodes.size === 0;
+  const resourceSteps = ({ isClusterRunning }: { readonly isClusterRunning: boolean }) =>
     prepareResourcesSteps(
-      first.node,
+      executingNode.node,
       getMasterIp(subnets, settings),
       settings,
       isClusterRunning,
@@ -67,26 +69,29 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
     );
   const health = pacemakerHealthStep(names, settings.demo);
   return [
-    ...(configured.size === 0 ? [] : staleTakeoverGuardSteps(lab.view, names, noConsent)),
+    ...(isNewCluster ? [] : staleTakeoverGuardSteps(lab.view, names, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
     ...(settings.balanced ? [balancerImageStep(lab)] : []),
     allNodesStep(lab, settings, labNodes),
-    ...pacemakerTlsSteps(settings, unconfiguredNodes, configured.size === 0),
-    ...(unconfiguredNodes.length === 0 || configured.size === 0 ? [] : pcsAuthSteps(first.node, unconfiguredNodes)),
-    ...(configured.size === 0
+    ...pacemakerTlsSteps(settings, unconfiguredNodes, isNewCluster),
+    ...(unconfiguredNodes.length === 0 || isNewCluster ? [] : pcsAuthSteps(executingNode.node, unconfiguredNodes)),
+    ...(isNewCluster
       ? [
-          ...corosyncSetupSteps(request, first.node, labNodes, settings, hasRunBefore),
-          ...prepare(false),
+          ...corosyncSetupSteps(request, executingNode.node, labNodes, settings, hasRunBefore),
+          ...resourceSteps({ isClusterRunning: false }),
           startPacemakerStep(names),
         ]
       : [
-          ...copyCorosyncConfSteps(first.node, nodesWithoutConf),
-          startPacemakerStep(names.filter((node) => configured.has(node))),
+          ...copyCorosyncConfSteps(executingNode.node, nodesWithoutConf),
+          startPacemakerStep(names.filter((node) => corosyncNodes.has(node))),
         ]),
-    clusterPropertiesStep(first.node, settings),
-    ...(configured.size === 0
+    clusterPropertiesStep(executingNode.node, settings),
+    ...(isNewCluster
       ? []
-      : [...unconfiguredNodes.map((labNode) => pacemakerJoinStep(first.node, labNode)), ...prepare(true)]),
+      : [
+          ...unconfiguredNodes.map((labNode) => pacemakerJoinStep(executingNode.node, labNode)),
+          ...resourceSteps({ isClusterRunning: true }),
+        ]),
     ...(settings.balanced
       ? [
           configureHaproxyStep('Configure the servers in HAProxy', names, subnets, settings, {
@@ -94,11 +99,11 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
           }),
         ]
       : []),
-    pushCibStep(first.node),
-    waitForPromotionStep(first.node, names, getMasterIp(subnets, settings), settings),
+    pushCibStep(executingNode.node),
+    waitForPromotionStep(executingNode.node, names, getMasterIp(subnets, settings), settings),
     startOvnClientsStep(labNodes, getMasterIp(subnets, settings), settings),
     health,
-    ...balancerWriteSteps(first.node, getMasterIp(subnets, settings), settings),
+    ...balancerWriteSteps(executingNode.node, getMasterIp(subnets, settings), settings),
     ...packetSteps(lab, labNodes, settings.demo, health),
   ];
 }
@@ -135,8 +140,8 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readon
  */
 export function listCorosyncNodes({ found, view }: CurrentLabState): ReadonlySet<string> {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
-  const configured = new Set(replicas.flatMap(({ servers }) => servers.flatMap(({ node }) => node ?? [])));
-  if (configured.size > 0 || view === null) return configured;
+  const corosyncNodes = new Set(replicas.flatMap(({ servers }) => servers.flatMap(({ node }) => node ?? [])));
+  if (corosyncNodes.size > 0 || view === null) return corosyncNodes;
   const runningNodes = excludeBalancer(found)
     .nodes.filter(({ state }) => state === 'running')
     .map(({ node }) => node);
@@ -146,7 +151,7 @@ export function listCorosyncNodes({ found, view }: CurrentLabState): ReadonlySet
       // A node's databases may respond before it reports whether there is a cluster.
       replicas.some(({ node, kind, answers }) => node === name && kind === 'unknown' && !answers),
   );
-  if (unresponsive.length === 0) return configured;
+  if (unresponsive.length === 0) return corosyncNodes;
   throw new LabError(
     'source/silent',
     `It is unknown whether there is a cluster, because ${unresponsive.join(', ')} did not respond.`,
@@ -163,7 +168,7 @@ export function startOvnClientsStep(
   settings: PacemakerSettings,
 ): Step {
   const [first] = labNodes;
-  const demo = (labNode: OvnNodeAddresses): readonly NodeCommand[] =>
+  const demoCommands = (labNode: OvnNodeAddresses): readonly NodeCommand[] =>
     settings.demo
       ? [on(labNode.node, 'workload-ports'), ...(labNode === first ? [createLogicalPorts(labNode.node, labNodes)] : [])]
       : [];
@@ -175,7 +180,7 @@ export function startOvnClientsStep(
       buildPacemakerChassisCommand(labNode, ip, settings),
       on(labNode.node, 'sv', 'up', ...listClientServices(settings)),
       buildWorkloadMtuCommand(labNode.node),
-      ...demo(labNode),
+      ...demoCommands(labNode),
     ]),
   );
 }

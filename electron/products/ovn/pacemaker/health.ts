@@ -22,7 +22,7 @@ export function waitForPromotionStep(
   settings: PacemakerSettings,
 ): StepOf<'wait'> {
   // Unlike `ovn-nbctl --timeout`, `ovsdb-client wait` retries if the connection is refused.
-  const listens = (remote: string, schema: string) =>
+  const waitForListener = (remote: string, schema: string) =>
     on(
       executingNode,
       'ovsdb-client',
@@ -44,8 +44,8 @@ export function waitForPromotionStep(
     tells: (view) => `${listPromotedNodes(view).join(', ')} is promoted`,
     script: [
       on(executingNode, 'crm_resource', '--wait', '--timeout=180'),
-      listens(nb, 'OVN_Northbound'),
-      listens(sb, 'OVN_Southbound'),
+      waitForListener(nb, 'OVN_Northbound'),
+      waitForListener(sb, 'OVN_Southbound'),
     ],
   };
 }
@@ -154,9 +154,9 @@ export function describeUnsyncedServers(view: LabView, nodes: readonly string[])
       const expected = node === promoted ? 'active' : 'backup';
       if (replica.role !== expected)
         return `${database.short} on ${node} is ${replica.role ?? 'not known'}, not ${expected} yet`;
-      const following = getReplicationStatus(replica, database);
-      if (following !== null && following.state !== 'follows')
-        return `${database.short} on ${node}: ${following.why === '' ? (replica.status ?? following.state) : following.why}`;
+      const replication = getReplicationStatus(replica, database);
+      if (replication !== null && replication.state !== 'follows')
+        return `${database.short} on ${node}: ${replication.why === '' ? (replica.status ?? replication.state) : replication.why}`;
       if (expected === 'backup' && replica.sync?.behind == null)
         return `${database.short} on ${node} has not been compared with the active copy yet`;
     }

@@ -104,6 +104,7 @@ const canary: CanarySpec = {
   killServer: (node) => on(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 
+/** Observes Pacemaker and, within it, OVN's databases that Pacemaker manages. */
 const watchCluster: OpenWatch = (lab) =>
   watchPacemaker(lab, {
     resource: ovndbResource,
@@ -122,6 +123,7 @@ const watchCluster: OpenWatch = (lab) =>
       }),
   });
 
+/** Observes the load balancer and the cluster behind it. */
 const watchBalanced: OpenWatch = (lab) =>
   watchBalancer(lab, { node: balancerNode, backends: haproxyBackends, resource: ovndbResource, behind: watchCluster });
 

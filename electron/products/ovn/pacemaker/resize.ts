@@ -43,25 +43,26 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
   const settings = getPacemakerSettings(request);
   const labNode = getNodeAddresses(node, subnets);
   assertBalancerRunning(request, lab.found);
-  const configured = listCorosyncNodes(lab);
-  const peer = choosePacemakerPeer(lab, configured, node);
-  assertMembersReachable(lab, configured, node);
+  const corosyncNodes = listCorosyncNodes(lab);
+  const peer = choosePacemakerPeer(lab, corosyncNodes, node);
+  assertMembersReachable(lab, corosyncNodes, node);
   const { demo } = settings;
-  const names = [...new Set([...configured, node])].toSorted();
+  const names = [...new Set([...corosyncNodes, node])].toSorted();
+  const isNewCluster = false;
   return [
     // A constraint outlives the removal of its node, so an old one could promote the new, empty node of the same name.
     ...staleTakeoverGuardSteps(lab.view, [node], noConsent),
     nodesStep(request, [labNode], pacemakerNode(request, image)),
-    ...(configured.has(node)
-      ? [...copyCorosyncConfSteps(peer, listNodesWithoutCorosyncConf(lab, configured)), startPacemakerStep([node])]
+    ...(corosyncNodes.has(node)
+      ? [...copyCorosyncConfSteps(peer, listNodesWithoutCorosyncConf(lab, corosyncNodes)), startPacemakerStep([node])]
       : [
-          ...pacemakerTlsSteps(settings, [labNode], false),
+          ...pacemakerTlsSteps(settings, [labNode], isNewCluster),
           ...pcsAuthSteps(peer, [labNode]),
           {
             ...pacemakerJoinStep(peer, labNode),
             undo: [
               pcs(peer, 'cluster node remove', node, '--force', '--skip-offline'),
-              ...listConnectedMembers(lab, configured, node).map((executingNode) =>
+              ...listConnectedMembers(lab, corosyncNodes, node).map((executingNode) =>
                 buildForgetNodeCommand(executingNode, node),
               ),
             ],
@@ -71,7 +72,7 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
       ? [
           configureHaproxyStep(`Add ${node} to HAProxy`, names, subnets, settings, {
             reload: true,
-            before: [...configured].toSorted(),
+            before: [...corosyncNodes].toSorted(),
           }),
         ]
       : []),
@@ -88,13 +89,13 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
  */
 function assertMembersReachable(
   { request, found, view }: OvnLab,
-  configured: ReadonlySet<string>,
+  corosyncNodes: ReadonlySet<string>,
   joining: string,
 ): void {
   const isReachable = (member: string) =>
-    found.nodes.some(({ node, state }) => node === member && state === 'running') &&
+    found.nodes.some(({ node: unreachableMember, state }) => unreachableMember === member && state === 'running') &&
     view?.nodes.find(({ name }) => name === member)?.cut !== true;
-  const node = [...configured].find((member) => member !== joining && !isReachable(member));
+  const node = [...corosyncNodes].find((member) => member !== joining && !isReachable(member));
   if (node === undefined) return;
   throw new LabError('input/invalid', `No node can join, because pcs cannot reach ${node}.`, {
     field: 'node',
@@ -122,17 +123,18 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
   assertBalancerRunning(request, lab.found);
   const view = requireView(lab);
   assertClusterStateKnown(lab);
-  const configured = listCorosyncNodes(lab);
+  const corosyncNodes = listCorosyncNodes(lab);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
-  if (configured.has(node) || excludeBalancer(lab.found).nodes.length <= 1) refuseQuorumLoss(view, node, ['corosync']);
-  const peer = choosePacemakerPeer(lab, configured, node);
+  if (corosyncNodes.has(node) || excludeBalancer(lab.found).nodes.length <= 1)
+    refuseQuorumLoss(view, node, ['corosync']);
+  const peer = choosePacemakerPeer(lab, corosyncNodes, node);
   const settings = getPacemakerSettings(request);
   const { demo } = settings;
   assertNotCertificateAuthority(settings, node);
-  const others = [...configured].filter((name) => name !== node);
+  const others = [...corosyncNodes].filter((name) => name !== node);
   return [
     ...pacemakerSwitchoverGuardSteps(view, { from: node }, getRemovalConsent(lab)),
-    ...(configured.has(node)
+    ...(corosyncNodes.has(node)
       ? [
           commandsStep(
             `leave:${node}`,
@@ -146,7 +148,9 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
     commandsStep(
       `forget-member:${node}`,
       `Remove ${node} from Pacemaker's memory`,
-      listConnectedMembers(lab, configured, node).map((executingNode) => [buildForgetNodeCommand(executingNode, node)]),
+      listConnectedMembers(lab, corosyncNodes, node).map((executingNode) => [
+        buildForgetNodeCommand(executingNode, node),
+      ]),
       { note: 'The request of pcs can get lost. Then the node would come back.' },
     ),
     ...(settings.balanced
@@ -201,12 +205,12 @@ function describeIncompleteRemoval(view: LabView, node: string, others: readonly
 /** Lists the connected members on which Pacemaker runs, so that commands there reach the cluster. */
 function listConnectedMembers(
   { found, view }: CurrentLabState,
-  configured: ReadonlySet<string>,
+  corosyncNodes: ReadonlySet<string>,
   excludedNode: string,
 ): readonly string[] {
   return (
     found.nodes
-      .filter((one) => one.state === 'running' && one.node !== excludedNode && configured.has(one.node))
+      .filter((one) => one.state === 'running' && one.node !== excludedNode && corosyncNodes.has(one.node))
       .map((one) => one.node)
       .toSorted()
       // A disconnected node responds, but cannot reach the others.
@@ -224,11 +228,11 @@ function listConnectedMembers(
  */
 export function choosePacemakerPeer(
   lab: CurrentLabState,
-  configured: ReadonlySet<string>,
+  corosyncNodes: ReadonlySet<string>,
   excludedNode: string,
 ): string {
   assertClusterStateKnown(lab);
-  const [peer] = sortByConnectivity(lab.view, listConnectedMembers(lab, configured, excludedNode));
+  const [peer] = sortByConnectivity(lab.view, listConnectedMembers(lab, corosyncNodes, excludedNode));
   if (peer === undefined)
     throw new LabError(
       'node/not-running',

@@ -23,7 +23,7 @@ const operationsNote =
  * ({@link pushCibStep}), as pcs(8) recommends. So Pacemaker decides only once, and an interrupted plan leaves nothing
  * behind.
  * @param isClusterRunning false for a new cluster, which is configured before it starts
- * @param view the lab's state, whose existing resources are left out. Null if there are none
+ * @param view the lab's state, which shows the resources that need not be created again. Null if there are none
  */
 export function prepareResourcesSteps(
   executingNode: string,
@@ -38,24 +38,24 @@ export function prepareResourcesSteps(
     entities.find((one) => one.name === name)?.facts.find((fact) => fact.id === id);
   const addressConstraints = findFact(virtualIpResource, 'constraints')?.parts ?? {};
   const { monitor } = settings;
-  const step = (done: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
-    done ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${line}`)]], { note })];
+  const stepUnlessDone = (isDone: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
+    isDone ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${line}`)]], { note })];
   const addressSteps = () => [
-    ...step(
+    ...stepUnlessDone(
       exists(virtualIpResource),
       'address',
       'Create the resource for the address',
       `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${ip} ${operations} op monitor interval=${monitor.address}s`,
       `In the documentation: op monitor interval=30s. ${operationsNote}`,
     ),
-    ...step(
+    ...stepUnlessDone(
       addressConstraints['afterPromotion'] === ovndbClone,
       'order',
       'Promote first, then start the address',
       `constraint order promote ${ovndbClone} then ${virtualIpResource}`,
       'As in the documentation.',
     ),
-    ...step(
+    ...stepUnlessDone(
       addressConstraints['colocated'] !== undefined,
       'colocation',
       'Keep the address with the promoted server',
@@ -76,8 +76,8 @@ export function prepareResourcesSteps(
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
     ...(exists(ovndbResource)
-      ? repairSteps(step, findFact(ovndbResource, 'clone')?.value === ovndbClone)
-      : step(
+      ? repairSteps(stepUnlessDone, findFact(ovndbResource, 'clone')?.value === ovndbClone)
+      : stepUnlessDone(
           false,
           'resource',
           'Create the promotable resource for the databases',
@@ -112,17 +112,17 @@ export const pushCibStep = (executingNode: string): Step =>
  * promotable.
  */
 const repairSteps = (
-  step: (done: boolean, id: string, title: string, line: string, note: string) => readonly Step[],
+  stepUnlessDone: (isDone: boolean, id: string, title: string, line: string, note: string) => readonly Step[],
   promotable: boolean,
 ): readonly Step[] => [
-  ...step(
+  ...stepUnlessDone(
     promotable,
     'promotable',
     'Make it promotable',
     `resource promotable ${ovndbResource} ${ovndbClone} meta notify=true`,
     `In the documentation: pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". The command no longer exists, and the order of the arguments has changed.`,
   ),
-  ...step(
+  ...stepUnlessDone(
     false,
     'enable',
     'Enable it',

@@ -190,8 +190,8 @@ export const pacemakerParameters = allParameters.map((one): Parameter =>
 );
 
 /**
- * Parses the settings of an existing lab. The number of nodes is not validated, because the lab may have shrunk to one
- * node, with which none can be deployed.
+ * Parses the settings of an existing lab. The number of nodes is not validated: a new lab needs two nodes, but an
+ * existing one may have shrunk to one.
  */
 export function getPacemakerSettings(request: LabRequest): PacemakerSettings {
   return parsePacemakerSettings({ ...request, nodes: Math.max(2, request.nodes) });
@@ -266,10 +266,10 @@ function checkBalancerSettings({ settings }: LabRequest, ...ports: readonly numb
         field: `settings.${key}`,
         fix: 'Use tcp, or address=vip.',
       });
-  const taken = ports.indexOf(statsPort);
-  if (taken >= 0)
+  const conflictingPortIndex = ports.indexOf(statsPort);
+  if (conflictingPortIndex >= 0)
     throw new LabError('input/invalid', `HAProxy uses port ${statsPort} for its statistics.`, {
-      field: `settings.${taken === 0 ? 'nb' : 'sb'}_master_port`,
+      field: `settings.${conflictingPortIndex === 0 ? 'nb' : 'sb'}_master_port`,
       ...suggestValue(statsPort + 1),
     });
 }

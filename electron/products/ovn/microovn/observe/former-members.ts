@@ -17,11 +17,13 @@ const debounceMs = 2000;
  */
 export const withFormerMembers = (lab: string, watch: ProductWatch): ProductWatch => ({
   react: () => watch.react?.(),
-  current: (lasts) => {
-    const observations = watch.current(lasts);
-    const former = findLeftoverVoters(observations).filter(({ node }) => lasts(`former ${node}`, debounceMs));
-    if (former.length === 0) return observations;
-    const warnings = former.map(({ node, shorts }): Warning => ({
+  current: (hasPersisted) => {
+    const observations = watch.current(hasPersisted);
+    const formerMembers = findLeftoverVoters(observations).filter(({ node }) =>
+      hasPersisted(`former ${node}`, debounceMs),
+    );
+    if (formerMembers.length === 0) return observations;
+    const warnings = formerMembers.map(({ node, shorts }): Warning => ({
       code: 'replica/leftover',
       message: `${node} is no longer a member of MicroOVN, but ${formatList(shorts)} still ${plural(shorts.length, 'counts', 'count')} its vote.`,
       ...advise(lab, 'This kicks its servers, and removes the node', { do: 'remove-member', node, force: true }),
@@ -32,16 +34,20 @@ export const withFormerMembers = (lab: string, watch: ProductWatch): ProductWatc
   },
 });
 
+/**
+ * Lists the nodes that are not members but still have a server in OVN's databases, with the short names of those
+ * databases.
+ */
 function findLeftoverVoters({ members = [], databases }: Observations) {
   if (!members.some(({ answers }) => answers)) return [];
-  const ovn = databases.filter(({ id }) => id !== 'cluster');
-  const nonMembers = (ovn[0]?.replicas ?? []).filter(({ node }) =>
+  const ovnDatabases = databases.filter(({ id }) => id !== 'cluster');
+  const nonMembers = (ovnDatabases[0]?.replicas ?? []).filter(({ node }) =>
     members.every((one) => (one.node ?? one.name) !== node),
   );
   return nonMembers
     .map(({ node }) => ({
       node,
-      shorts: ovn.filter((one) => listRaftServerIds(one, node, 'all').length > 0).map(({ short }) => short),
+      shorts: ovnDatabases.filter((one) => listRaftServerIds(one, node, 'all').length > 0).map(({ short }) => short),
     }))
     .filter(({ shorts }) => shorts.length > 0);
 }

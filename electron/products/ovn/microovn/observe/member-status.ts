@@ -37,11 +37,11 @@ export class MemberStatusPoller {
 
   /**
    * @param path the path of the daemon's control socket in a node
-   * @param node returns a node whose daemon responds, or null if there is none
+   * @param chooseNode returns a node whose daemon responds, or null if there is none
    */
   constructor(
     private readonly path: string,
-    private readonly node: () => RespondingNode | null,
+    private readonly chooseNode: () => RespondingNode | null,
     private readonly onChange: () => void,
   ) {}
 
@@ -74,7 +74,7 @@ export class MemberStatusPoller {
     this.#isPolling = true;
     this.#stopTimer();
     this.#polledFingerprint = this.#currentFingerprint;
-    const node = this.node();
+    const node = this.chooseNode();
     const response =
       node === null ? null : await queryMicroovnDaemon(node.sockets, this.path, '/core/1.0/cluster', timingMs.timeout);
     this.#isPolling = false;

@@ -43,6 +43,7 @@ export class MembersWatch implements ProductMembership, ObserverPart {
     return readMicroovnMembers(this.#table.tables, this.#table.observed(), (member) => this.#status.getStatus(member));
   }
 
+  /** Returns the observation of a node whose daemon reports that it is in no cluster, or null for any other node. */
   unjoined(node: string): Observed | null {
     const source = this.#unjoined.of(node);
     if (source?.answers !== true || this.ovn.isResponding(node)) return null;

@@ -16,8 +16,8 @@ const timingMs = { timeout: 3000, interval: 2000, debounce: 3000 };
  * databases keep running, so nothing else would show it.
  */
 export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): ProductWatch {
-  let online: readonly string[] = [];
-  const sources = lab.sources((options) => new DaemonService(options, () => online.includes(options.node)));
+  let onlineNodes: readonly string[] = [];
+  const sources = lab.sources((options) => new DaemonService(options, () => onlineNodes.includes(options.node)));
   const buildWarning = (node: string): Warning => ({
     code: 'daemon/stopped',
     message: `The MicroOVN daemon is not running on ${node}, so its commands fail there. OVN keeps running.`,
@@ -26,13 +26,13 @@ export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): Produ
   });
   return {
     react: () => watch.react?.(),
-    current: (lasts) => {
-      const observations = watch.current(lasts);
-      online = (observations.members ?? []).flatMap(({ node, name, status }) =>
+    current: (hasPersisted) => {
+      const observations = watch.current(hasPersisted);
+      onlineNodes = (observations.members ?? []).flatMap(({ node, name, status }) =>
         status === 'ONLINE' ? (node ?? name) : [],
       );
       const stopped = lab.nodes.names.filter(
-        (node) => sources.of(node)?.isStopped === true && lasts(`daemon ${node}`, timingMs.debounce),
+        (node) => sources.of(node)?.isStopped === true && hasPersisted(`daemon ${node}`, timingMs.debounce),
       );
       return stopped.length === 0
         ? observations

@@ -34,8 +34,10 @@ export class BridgeLink implements ProbeBridge {
   #stream: Duplex | null = null;
   #nextId = 1;
   #closed = false;
-  #etherType = Math.floor(Math.random() * 0xf00);
-  readonly #calls = new Map<
+  /** A counter, with a random start, from which the EtherType of the next frame is derived. */
+  #etherTypeCounter = Math.floor(Math.random() * 0xf00);
+  /** The calls that await their barrier reply, by transaction id. */
+  readonly #pendingCalls = new Map<
     number,
     { readonly replies: OpenFlowMessage[]; readonly end: (answered: boolean) => void }
   >();
@@ -54,7 +56,7 @@ export class BridgeLink implements ProbeBridge {
   async send(ports: readonly number[]): Promise<boolean> {
     // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different, unassigned
     // EtherType, so that it matches none.
-    const etherType = 0xf000 + (this.#etherType++ % 0xf00);
+    const etherType = 0xf000 + (this.#etherTypeCounter++ % 0xf00);
     return (await this.#call(openFlowMessageType.packetOut, [buildPacketOut(ports, etherType)])) !== null;
   }
 
@@ -67,7 +69,7 @@ export class BridgeLink implements ProbeBridge {
 
   close(): void {
     this.#closed = true;
-    this.#drop(null);
+    this.#disconnect(null);
   }
 
   /**
@@ -80,13 +82,15 @@ export class BridgeLink implements ProbeBridge {
     const id = this.#nextId++;
     return new Promise((resolve) => {
       const replies: OpenFlowMessage[] = [];
-      const stop = nodeTimers.after(responseTimeoutMs * this.sockets.timeoutFactor, () => this.#drop('silent'));
+      const cancelTimer = nodeTimers.after(responseTimeoutMs * this.sockets.timeoutFactor, () =>
+        this.#disconnect('silent'),
+      );
       const end = (answered: boolean) => {
-        stop();
-        this.#calls.delete(id);
+        cancelTimer();
+        this.#pendingCalls.delete(id);
         resolve(answered ? replies : null);
       };
-      this.#calls.set(id, { replies, end });
+      this.#pendingCalls.set(id, { replies, end });
       const barrier = { type: openFlowMessageType.barrierRequest, id, body: empty };
       stream.write(Buffer.concat([...bodies.map((body) => ({ type, id, body })), barrier].map(encodeOpenFlow)));
     });
@@ -100,11 +104,11 @@ export class BridgeLink implements ProbeBridge {
       unread = rest;
       for (const message of messages) this.#receive(stream, message);
     });
-    const ended = (state: 'absent' | 'silent') => {
-      if (this.#stream === stream) this.#drop(state);
+    const onStreamEnd = (state: 'absent' | 'silent') => {
+      if (this.#stream === stream) this.#disconnect(state);
     };
-    stream.on('error', (error) => ended(toWireError(error).reason === 'no-listener' ? 'absent' : 'silent'));
-    stream.on('end', () => ended('silent'));
+    stream.on('error', (error) => onStreamEnd(toWireError(error).reason === 'no-listener' ? 'absent' : 'silent'));
+    stream.on('end', () => onStreamEnd('silent'));
     stream.write(encodeOpenFlow({ type: openFlowMessageType.hello, id: 0, body: empty }));
     return stream;
   }
@@ -114,14 +118,14 @@ export class BridgeLink implements ProbeBridge {
       stream.write(encodeOpenFlow({ ...message, type: openFlowMessageType.echoReply }));
     else if (message.type === openFlowMessageType.barrierReply) {
       this.state = 'answers';
-      this.#calls.get(message.id)?.end(true);
-    } else if (message.type !== openFlowMessageType.hello) this.#calls.get(message.id)?.replies.push(message);
+      this.#pendingCalls.get(message.id)?.end(true);
+    } else if (message.type !== openFlowMessageType.hello) this.#pendingCalls.get(message.id)?.replies.push(message);
   }
 
-  #drop(state: 'absent' | 'silent' | null): void {
+  #disconnect(state: 'absent' | 'silent' | null): void {
     this.state = state;
     this.#stream?.destroy();
     this.#stream = null;
-    for (const { end } of [...this.#calls.values()]) end(false);
+    for (const { end } of [...this.#pendingCalls.values()]) end(false);
   }
 }

@@ -47,8 +47,13 @@ export interface ChassisContext {
 }
 
 /**
- * A fault of a chassis' daemons, or a problem with its registration, settings or version. In `behind`, `has` is the
- * `nb_cfg` that it has confirmed.
+ * A problem of a chassis: a fault of its daemons, or one of the following.
+ * `unregistered`: the Southbound does not list it.
+ * `unconfigured`: its tunnel settings are missing or invalid.
+ * `older`: it runs an older release than northd.
+ * `other-bridge`: it programs a bridge other than br-int.
+ * `other-version`: it waits for a northd of its own version.
+ * `behind`: changes do not reach it. `has` is the `nb_cfg` that it has confirmed.
  */
 export type ChassisProblem =
   | ChassisFault
@@ -198,8 +203,10 @@ export function findVersionMismatchLine(
   { node, settings }: ChassisFacts,
 ): Quote | null {
   if (settings?.get('ovn-match-northd-version') !== 'true' || northdVersion == null) return null;
-  const last = find(node, daemons.controller.log, [/mismatch with northd version|OVN internal version is/]);
-  return last?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true ? last : null;
+  const lastVersionLine = find(node, daemons.controller.log, [/mismatch with northd version|OVN internal version is/]);
+  return lastVersionLine?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true
+    ? lastVersionLine
+    : null;
 }
 
 /**
@@ -218,8 +225,8 @@ function suggestSystemIdRepair(lab: string, facts: ChassisFacts): Advice | null 
  */
 function suggestRemoteRepair({ lab, chassis, remotes }: ChassisContext, facts: ChassisFacts): Advice | null {
   const works = ({ fault, registered, lag }: ChassisFacts) => fault === null && registered && lag === null;
-  const working = chassis.find(works)?.settings?.get('ovn-remote');
-  const correctValue = working ?? remotes ?? undefined;
+  const remotesOfWorkingChassis = chassis.find(works)?.settings?.get('ovn-remote');
+  const correctValue = remotesOfWorkingChassis ?? remotes ?? undefined;
   const currentRemotes = facts.settings?.get('ovn-remote')?.split(',') ?? [];
   if (
     correctValue === undefined ||
@@ -232,6 +239,8 @@ function suggestRemoteRepair({ lab, chassis, remotes }: ChassisContext, facts: C
     facts,
     'ovn-remote',
     `"${correctValue}"`,
-    working === undefined ? 'the servers of OVN SB have other addresses' : 'the chassis that work have other addresses',
+    remotesOfWorkingChassis === undefined
+      ? 'the servers of OVN SB have other addresses'
+      : 'the chassis that work have other addresses',
   );
 }

@@ -55,15 +55,18 @@ export function decodeOpenFlow(bytes: Buffer): {
 
 /** Builds the body of an `ofp_packet_out` that sends an Ethernet frame without payload out of these ports. */
 export function buildPacketOut(ports: readonly number[], etherType: number): Buffer {
+  // No buffer id; the length of the actions (set below); a match of 12 bytes with the input port (set below); padding.
   const head = Buffer.from('ffffffff' + '00000000' + '0001000c' + '80000004' + '00000000' + '00000000', 'hex');
   head.writeUInt16BE(16 * ports.length, 4);
   head.writeUInt32BE(controllerPort, 16);
   const outputs = ports.map((port) => {
+    // An `ofp_action_output`: type 0, length, port.
     const action = Buffer.alloc(16);
     action.writeUInt16BE(action.length, 2);
     action.writeUInt32BE(port, 4);
     return action;
   });
+  // Destination, source and EtherType.
   const frame = Buffer.from('ffffffffffff' + '020000000000' + '0000', 'hex');
   frame.writeUInt16BE(etherType, 12);
   return Buffer.concat([head, ...outputs, frame]);
@@ -82,6 +85,8 @@ export function buildPortStatsRequest(port: number): Buffer {
  * such port.
  */
 export function parsePortStatsReply(body: Buffer): readonly [port: number, received: number] | null {
+  // After the multipart header of 8 bytes comes an `ofp_port_stats`, with the port at its offset 4 and `rx_packets` at
+  // 16.
   if (body.length < 32 || body.readUInt16BE(0) !== portStatistics) return null;
   return [body.readUInt32BE(12), Number(body.readBigUInt64BE(24))];
 }

@@ -24,7 +24,7 @@ export interface ChassisOptions extends SourceOptions {
 /** The interval between two polls: without a fault, with one, and while a node is starting. */
 const pollIntervalMs = { healthy: 5000, fault: 1000, starting: 200 };
 /** A node counts as starting during this many initial polls. */
-const startingChecks = 25;
+const startingPolls = 25;
 
 /**
  * Polls the daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and whether ovn-controller is
@@ -35,9 +35,9 @@ export class ChassisSource extends PolledSource {
   readonly #links: Readonly<Record<ChassisDaemon, DaemonLink>>;
   #fault: ChassisFault | null = null;
   #isEnabled = false;
-  #checked = false;
-  #seenCalls = 0;
-  #checks = 0;
+  #hasBeenPolled = false;
+  #bridgeCallsAtLastPoll = 0;
+  #pollCount = 0;
 
   constructor(private readonly options: ChassisOptions) {
     super(options.now);
@@ -49,7 +49,7 @@ export class ChassisSource extends PolledSource {
 
   /** The fault that the last poll found. Null if it found none, and before the first poll. */
   get fault(): ChassisFault | null {
-    return this.#checked ? this.#fault : null;
+    return this.#hasBeenPolled ? this.#fault : null;
   }
 
   /** The version of ovn-controller (see `DaemonLink.version`). */
@@ -59,19 +59,19 @@ export class ChassisSource extends PolledSource {
 
   /** Whether the chassis has been polled and has no fault. */
   get works(): boolean {
-    return this.#checked && this.#fault === null;
+    return this.#hasBeenPolled && this.#fault === null;
   }
 
   /** Whether polling is enabled and the initial poll has not finished. */
   override get asking(): boolean {
-    return this.#isEnabled && !this.#checked && this.open;
+    return this.#isEnabled && !this.#hasBeenPolled && this.open;
   }
 
   /** Enables or disables polling. It is enabled only while the node should work as a chassis. */
   setEnabled(isEnabled: boolean): void {
     if (isEnabled === this.#isEnabled) return;
     this.#isEnabled = isEnabled;
-    this.#checked = false;
+    this.#hasBeenPolled = false;
     this.freeze(!isEnabled);
     if (isEnabled) void this.poll();
   }
@@ -83,8 +83,8 @@ export class ChassisSource extends PolledSource {
   }
 
   /**
-   * Polls all three daemons, and keeps the most fundamental fault: the other two need the database, and ovn-controller
-   * creates the bridge.
+   * Polls all three daemons, and keeps the most fundamental fault. The database comes first, because the other two need
+   * it. ovn-controller comes next, because it creates the bridge.
    */
   protected async pollOnce(): Promise<void> {
     const faults = await Promise.all([this.#checkDatabase(), this.#checkController(), this.#checkBridge()]);
@@ -93,20 +93,20 @@ export class ChassisSource extends PolledSource {
 
   protected getPollIntervalMs(): number {
     if (this.fault === null) return pollIntervalMs.healthy;
-    return this.#checks < startingChecks ? pollIntervalMs.starting : pollIntervalMs.fault;
+    return this.#pollCount < startingPolls ? pollIntervalMs.starting : pollIntervalMs.fault;
   }
 
   protected afterPoll(): void {
-    const isFirst = !this.#checked;
-    this.#checked = true;
-    this.#checks += 1;
+    const isFirst = !this.#hasBeenPolled;
+    this.#hasBeenPolled = true;
+    this.#pollCount += 1;
     if (this.hasResultChanged(this.#fault, this.version) || isFirst) this.options.onChange();
   }
 
   async #checkDatabase(): Promise<ChassisFault | null> {
     if (this.options.hasDatabase()) return null;
-    const silence = await this.#links.database.diagnose();
-    return this.options.hasDatabase() ? null : { of: 'database', is: silence };
+    const reason = await this.#links.database.diagnose();
+    return this.options.hasDatabase() ? null : { of: 'database', is: reason };
   }
 
   /**
@@ -115,20 +115,23 @@ export class ChassisSource extends PolledSource {
   async #checkController(): Promise<ChassisFault | null> {
     const responses = await this.#links.controller.query('connection-status', 'debug/status');
     if (typeof responses === 'string') return { of: 'controller', is: responses };
-    if (responses[1] === 'paused') return { of: 'controller', is: 'paused' };
-    return responses[0] === 'connected' ? null : { of: 'controller', is: 'disconnected' };
+    const [connectionStatus, debugStatus] = responses;
+    if (debugStatus === 'paused') return { of: 'controller', is: 'paused' };
+    return connectionStatus === 'connected' ? null : { of: 'controller', is: 'disconnected' };
   }
 
   async #checkBridge(): Promise<ChassisFault | null> {
     // The tunnel probe has usually just used the bridge, which makes a separate request unnecessary.
-    if (this.bridge.calls === this.#seenCalls || this.bridge.state !== 'answers')
-      await this.bridge.readReceivedCounts([]);
-    this.#seenCalls = this.bridge.calls;
+    const isUnusedSinceLastPoll = this.bridge.calls === this.#bridgeCallsAtLastPoll;
+    if (isUnusedSinceLastPoll || this.bridge.state !== 'answers') await this.bridge.readReceivedCounts([]);
+    this.#bridgeCallsAtLastPoll = this.bridge.calls;
     const { state } = this.bridge;
     if (state !== 'absent' && state !== 'silent') return null;
-    const silence = await this.#links.vswitchd.diagnose();
-    return silence === 'silent' && state === 'absent'
+    const reason = await this.#links.vswitchd.diagnose();
+    // The diagnosis `silent` means that the process runs. If the bridge's socket is absent all the same, so is the
+    // bridge.
+    return reason === 'silent' && state === 'absent'
       ? { of: 'vswitchd', is: 'no-bridge' }
-      : { of: 'vswitchd', is: silence };
+      : { of: 'vswitchd', is: reason };
   }
 }

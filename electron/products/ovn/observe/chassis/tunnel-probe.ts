@@ -41,22 +41,22 @@ interface TunnelTest {
 }
 
 /**
- * The intervals between tests. `least` is the minimum for one working tunnel. `perTunnel` separates the tests of any
+ * The intervals between tests. `working` is the minimum for one working tunnel. `perTunnel` separates the tests of any
  * two tunnels, so that the cost per second does not grow with the lab. `broken` is the minimum for a tunnel that is
  * down or unknown.
  */
-const testIntervalMs = { least: 3000, perTunnel: 200, broken: 1000 };
+const testIntervalMs = { working: 3000, perTunnel: 200, broken: 1000 };
 /**
  * A tunnel is down after this many consecutive lost tests that span at least `ms`. The first packet to an address is
  * always lost while ARP resolves it.
  */
 const toleratedLoss = { tests: 8, ms: 2000 };
 /**
- * Throttles the first tests of new tunnels: at most `most` run together, and each delays the next batch by `ms`. Every
- * tunnel adds two entries to the kernel's ARP table, which all containers share with their host, and which has room for
- * 1024.
+ * Throttles the first tests of new tunnels: at most `maxSize` run together, and each delays the next batch by
+ * `msPerTest`. Every tunnel adds two entries to the kernel's ARP table, which all containers share with their host, and
+ * which has room for 1024.
  */
-const firstTestBatch = { most: 45, ms: 50 };
+const firstTestBatch = { maxSize: 45, msPerTest: 50 };
 
 /**
  * Tests tunnels with packets. Each end sends an empty frame into OVN's own tunnel port, and the port of the other end
@@ -77,10 +77,20 @@ export class TunnelProbe {
 
   /** Sets the tunnels to test. The results of all others are forgotten. */
   set(tunnels: readonly ProbedTunnel[]): void {
-    const before = this.#tests;
-    const fresh = { crosses: null, dueAt: null, lost: 0, lostSince: 0, counters: null, busy: false, tried: false };
-    this.#tests = new Map(tunnels.map((tunnel) => [tunnel.key, before.get(tunnel.key) ?? { ...fresh, tunnel }]));
-    if (tunnels.length !== before.size || tunnels.some(({ key }) => !before.has(key))) this.#schedule();
+    const previousTests = this.#tests;
+    const initialState = {
+      crosses: null,
+      dueAt: null,
+      lost: 0,
+      lostSince: 0,
+      counters: null,
+      busy: false,
+      tried: false,
+    };
+    this.#tests = new Map(
+      tunnels.map((tunnel) => [tunnel.key, previousTests.get(tunnel.key) ?? { ...initialState, tunnel }]),
+    );
+    if (tunnels.length !== previousTests.size || tunnels.some(({ key }) => !previousTests.has(key))) this.#schedule();
   }
 
   /** Whether packets cross in both directions; null while unknown. */
@@ -97,7 +107,11 @@ export class TunnelProbe {
   get isResultPending(): boolean {
     const tests = [...this.#tests.values()];
     if (this.#nextBatchAt <= this.now() && tests.some(({ dueAt }) => dueAt === null)) return true;
-    return tests.some(({ crosses, busy, lost }) => (lost > 0 ? crosses !== false : busy && crosses === null));
+    return tests.some(({ crosses, busy, lost }) => {
+      const isLosingButNotDown = lost > 0 && crosses !== false;
+      const awaitsFirstResult = lost === 0 && busy && crosses === null;
+      return isLosingButNotDown || awaitsFirstResult;
+    });
   }
 
   close(): void {
@@ -108,22 +122,22 @@ export class TunnelProbe {
     this.#stopTimer();
     const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
     if (idle.length === 0) return;
-    const next = Math.min(...idle.map(({ dueAt }) => dueAt ?? this.#nextBatchAt));
-    this.#stopTimer = nodeTimers.after(Math.max(0, next - this.now()), () => void this.#round());
+    const nextDueAt = Math.min(...idle.map(({ dueAt }) => dueAt ?? this.#nextBatchAt));
+    this.#stopTimer = nodeTimers.after(Math.max(0, nextDueAt - this.now()), () => void this.#runDueTests());
   }
 
-  async #round(): Promise<void> {
+  async #runDueTests(): Promise<void> {
     const startedAt = this.now();
     const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
-    const waiting = startedAt < this.#nextBatchAt ? [] : idle.filter(({ dueAt }) => dueAt === null);
-    const first = waiting.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, firstTestBatch.most);
-    if (first.length > 0 && this.#tests.size > firstTestBatch.most)
-      this.#nextBatchAt = startedAt + first.length * firstTestBatch.ms;
+    const untested = startedAt < this.#nextBatchAt ? [] : idle.filter(({ dueAt }) => dueAt === null);
+    const firstTests = untested.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, firstTestBatch.maxSize);
+    if (firstTests.length > 0 && this.#tests.size > firstTestBatch.maxSize)
+      this.#nextBatchAt = startedAt + firstTests.length * firstTestBatch.msPerTest;
     // Tests that are almost due join this round, since a round costs the same with more tunnels.
     const earlyAllowanceMs = (test: TunnelTest) =>
-      test.crosses === true && test.lost === 0 ? testIntervalMs.least / 2 : 0;
+      test.crosses === true && test.lost === 0 ? testIntervalMs.working / 2 : 0;
     const due = [
-      ...first,
+      ...firstTests,
       ...idle.filter((test) => test.dueAt !== null && test.dueAt - earlyAllowanceMs(test) <= startedAt),
     ];
     for (const test of due) Object.assign(test, { busy: true, dueAt: startedAt });
@@ -136,29 +150,32 @@ export class TunnelProbe {
 
   /** Records the result of a test, and schedules the next one. @returns whether there is something new to show */
   #record(test: TunnelTest, counts: Counts | null, startedAt: Millis): boolean {
-    const { crosses, lost, counters } = test;
-    const crossed = counts?.after.every((count, end) => count > ((counters ?? counts.before)[end] ?? count)) ?? null;
+    const { crosses: previousResult, lost: previousLosses, counters: baseline } = test;
+    // True if the counters of both ends have risen, false if a packet was lost, and null if an end did not respond.
+    const crossed = counts?.after.every((count, end) => count > ((baseline ?? counts.before)[end] ?? count)) ?? null;
     test.counters = crossed === false ? (counts?.before ?? null) : null;
     const now = this.now();
     test.busy = false;
     test.tried = true;
-    test.lost = crossed === false ? lost + 1 : 0;
+    test.lost = crossed === false ? previousLosses + 1 : 0;
     if (test.lost === 1) test.lostSince = startedAt;
     const isDown =
       test.lost >= toleratedLoss.tests && now - test.lostSince >= toleratedLoss.ms * test.tunnel.timeoutFactor;
+    // A lost packet leaves the earlier result in place until the tunnel counts as down.
     if (crossed !== false || isDown) test.crosses = crossed;
     test.dueAt = this.#scheduleNextTest(test, now);
-    if (crosses !== false && test.crosses === false)
+    if (previousResult !== false && test.crosses === false)
       for (const { node } of test.tunnel.ends) this.#retestNodeTunnels(node, now);
-    return test.crosses !== crosses || (crossed !== false && (lost > 0 || crosses === null));
+    const wasUndecided = previousLosses > 0 || previousResult === null;
+    return test.crosses !== previousResult || (crossed !== false && wasUndecided);
   }
 
   #scheduleNextTest({ crosses, lost }: TunnelTest, now: Millis): Millis {
-    if (crosses === true && lost === 0)
-      return (this.#lastScheduledAt = Math.max(
-        now + testIntervalMs.least,
-        this.#lastScheduledAt + testIntervalMs.perTunnel,
-      ));
+    if (crosses === true && lost === 0) {
+      this.#lastScheduledAt = Math.max(now + testIntervalMs.working, this.#lastScheduledAt + testIntervalMs.perTunnel);
+      return this.#lastScheduledAt;
+    }
+    // A tunnel that has begun to lose packets is retried soon, with exponential backoff.
     if (crosses !== false && lost > 0) return now + Math.min(500, 5 * 2 ** lost);
     const broken = [...this.#tests.values()].filter((test) => test.crosses !== true && test.dueAt !== null);
     return now + Math.max(testIntervalMs.broken, broken.length * testIntervalMs.perTunnel);

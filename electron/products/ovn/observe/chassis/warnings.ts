@@ -33,28 +33,32 @@ export interface ChassisWarningInputs extends ChassisContext {
  */
 export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue): readonly Warning[] {
   const { chassis, tunnels, southboundWorks } = inputs;
-  const working = new Map<string, ChassisFacts>();
-  const warnings = chassis.flatMap((one): readonly Warning[] => {
-    const problem = findProblem(inputs, one);
+  const workingChassis = new Map<string, ChassisFacts>();
+  const warnings = chassis.flatMap((facts): readonly Warning[] => {
+    const problem = findProblem(inputs, facts);
     const needsSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.is ?? '');
     if (problem === null || (needsSouthbound && !southboundWorks)) {
-      working.set(one.node, one);
+      workingChassis.set(facts.node, facts);
       return [];
     }
     const kind = getDebounceKind(problem);
     // For a lagging chassis, the debounce key includes the `nb_cfg` that it has confirmed. Progress thus restarts the
     // delay, because such a chassis is only slow.
-    if (!isDue(`${one.node} ${problem.is === 'behind' ? problem.has : kind}`, kind, [one], problem.is === 'behind')) {
-      if (problem.is === 'behind') working.set(one.node, one);
+    const debounceKey = `${facts.node} ${problem.is === 'behind' ? problem.has : kind}`;
+    const isBacklog = problem.is === 'behind';
+    if (!isDue(debounceKey, kind, [facts], isBacklog)) {
+      if (isBacklog) workingChassis.set(facts.node, facts);
       return [];
     }
     const peers = needsSouthbound ? { peers: [] } : {};
-    return [{ code: 'chassis/not-working', ...explainChassis(inputs, one, problem), node: one.node, ...peers }];
+    return [{ code: 'chassis/not-working', ...explainChassis(inputs, facts, problem), node: facts.node, ...peers }];
   });
   const brokenTunnels = tunnels.filter(({ from, to, state }) => {
-    const ends = [working.get(from), working.get(to)].filter((end) => end !== undefined);
-    if (ends.length < 2 || (state !== 'down' && (state !== 'half' || !southboundWorks))) return false;
-    return isDue(`${from} ${to} ${state}`, state, ends);
+    const workingEnds = [workingChassis.get(from), workingChassis.get(to)].filter((end) => end !== undefined);
+    // A `half` tunnel exists at one end only. That is to be expected while the Southbound does not work.
+    const isBroken = state === 'down' || (state === 'half' && southboundWorks);
+    if (workingEnds.length < 2 || !isBroken) return false;
+    return isDue(`${from} ${to} ${state}`, state, workingEnds);
   });
   return [...warnings, ...tunnelWarnings(inputs, brokenTunnels)];
 }
@@ -73,7 +77,10 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
   return lag === null ? null : { is: 'behind', has: lag };
 }
 
-/** Selects how long a problem must persist before it is reported (see `FaultDelays`). */
+/**
+ * Selects the entry of `debounceMs` (daemons/delays.ts) that says how long a problem must persist before it is
+ * reported. The delays grow from `certain`, which is none, through `absent` and `busy` to `slow`.
+ */
 function getDebounceKind({ is }: ChassisProblem): Parameters<IsDue>[1] {
   if (is === 'paused' || is === 'frozen' || is === 'other-version' || is === 'older' || is === 'other-bridge')
     return 'certain';

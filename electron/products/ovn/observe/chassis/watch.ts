@@ -13,7 +13,7 @@ import { SwitchSource } from './switch-source.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 import { listTunnelPairs, buildTunnelView, type TunnelPair } from './tunnels.ts';
 
-const geneve = { network: 'underlay', port: 6081 };
+const geneveTraffic = { network: 'underlay', port: 6081 };
 
 /** Where the daemons of a chassis are in a node. */
 export type ChassisDaemons = ChassisContext['daemons'];
@@ -37,7 +37,7 @@ export interface ChassisRegistry {
  */
 export class ChassisWatch implements ObserverPart {
   readonly switches: NodeSources<SwitchSource>;
-  readonly #chassis: NodeSources<ChassisSource>;
+  readonly #chassisSources: NodeSources<ChassisSource>;
   readonly #probe: TunnelProbe;
   readonly #delays: FaultDelays;
   #closed = false;
@@ -51,7 +51,7 @@ export class ChassisWatch implements ObserverPart {
     this.switches = new NodeSources(
       (node) => new SwitchSource({ ...buildSourceOptions(node), socket: `${daemons.database.run}/db.sock` }),
     );
-    this.#chassis = new NodeSources((node) => {
+    this.#chassisSources = new NodeSources((node) => {
       const hasDatabase = () => this.switches.of(node.name)?.answers === true;
       return new ChassisSource({ ...buildSourceOptions(node), daemons, hasDatabase });
     });
@@ -61,7 +61,7 @@ export class ChassisWatch implements ObserverPart {
 
   follow(nodes: readonly WatchedNode[]): void {
     this.switches.set(nodes);
-    this.#chassis.set(nodes);
+    this.#chassisSources.set(nodes);
   }
 
   get settled(): boolean {
@@ -70,7 +70,7 @@ export class ChassisWatch implements ObserverPart {
 
   /** Whether a first result or a warning is imminent. */
   get waiting(): boolean {
-    return this.#probe.isResultPending || this.#delays.waiting || this.#chassis.all.some(({ asking }) => asking);
+    return this.#probe.isResultPending || this.#delays.waiting || this.#chassisSources.all.some(({ asking }) => asking);
   }
 
   /**
@@ -78,12 +78,12 @@ export class ChassisWatch implements ObserverPart {
    * `ChassisView.connected`).
    */
   isConnected(node: string): boolean {
-    return this.#chassis.of(node)?.works === true;
+    return this.#chassisSources.of(node)?.works === true;
   }
 
   /** Returns the version of a node's ovn-controller, or null if it is unknown. */
   getVersion(node: string): string | null {
-    return this.#chassis.of(node)?.version ?? null;
+    return this.#chassisSources.of(node)?.version ?? null;
   }
 
   /**
@@ -122,20 +122,25 @@ export class ChassisWatch implements ObserverPart {
     });
     const byName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
     const pairs = listTunnelPairs(ends, (address) => nodes.findByAddress(address));
-    const probed = pairs.map((pair) => this.#buildProbedTunnel(pair, byName));
-    if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
+    const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, byName));
+    if (!this.#closed) this.#probe.set(probedTunnels.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) =>
-      buildTunnelView(pair, this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probed[index] ?? null)),
+      buildTunnelView(
+        pair,
+        this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probedTunnels[index] ?? null),
+      ),
     );
     const chassis = nodes.all.flatMap((foundNode) => this.#collectFacts(foundNode, registry) ?? []);
     const { southboundWorks, northdVersion, remotes } = registry;
     // Tunnels over a link with injected packet loss are left out, because link faults have warnings of their own.
-    const unexplained = tunnels.filter(({ from, to }) => this.lab.links.between(from, to, geneve).loss === 0);
+    const tunnelsWithoutInjectedLoss = tunnels.filter(
+      ({ from, to }) => this.lab.links.between(from, to, geneveTraffic).loss === 0,
+    );
     const warningInputs = {
       lab: request.name,
       daemons: this.daemons,
       chassis,
-      tunnels: unexplained,
+      tunnels: tunnelsWithoutInjectedLoss,
       southboundWorks,
       northdVersion,
       remotes,
@@ -148,7 +153,7 @@ export class ChassisWatch implements ObserverPart {
     this.#closed = true;
     this.#probe.close();
     this.#delays.close();
-    this.#chassis.close();
+    this.#chassisSources.close();
     this.switches.close();
   }
 
@@ -159,22 +164,23 @@ export class ChassisWatch implements ObserverPart {
   #collectFacts(foundNode: FoundNode, { listChassisNames, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
     const settings = this.switches.of(node)?.settings ?? null;
-    const names = listChassisNames(node);
-    const isChassis = isEnabled(node) && (names.length > 0 || settings?.has('ovn-remote') === true);
+    const listedNames = listChassisNames(node);
+    const isChassis = isEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
     const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
-    const source = this.#chassis.of(node);
+    const source = this.#chassisSources.of(node);
     // Polling waits for the first response of the switch's database, because a poll needs to know whether that
     // responds.
     source?.setEnabled(shouldPoll && this.switches.of(node)?.asking !== true);
     if (!shouldPoll) return null;
-    const name = (settings === null ? names[0] : settings.get('system-id')) ?? '';
+    // The chassis's own name is its `system-id`. While the settings are unknown, the Southbound's name is assumed.
+    const name = (settings === null ? listedNames[0] : settings.get('system-id')) ?? '';
     return {
       node,
       since,
       timeoutFactor,
       fault: source?.fault ?? null,
-      registered: names.includes(name),
-      listedAs: names[0] ?? null,
+      registered: listedNames.includes(name),
+      listedAs: listedNames[0] ?? null,
       lag: lags.get(name) ?? null,
       settings,
       underlay: findNodeAddress(foundNode, 'underlay'),
@@ -183,13 +189,13 @@ export class ChassisWatch implements ObserverPart {
   }
 
   #isCut(a: string, b: string): boolean {
-    return this.lab.links.isCut(a, b, geneve);
+    return this.lab.links.isCut(a, b, geneveTraffic);
   }
 
   #crosses(tunnel: ProbedTunnel | null): boolean | null {
     if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
     // An end whose bridge is absent cannot be queried, but it certainly passes no packets.
-    const isAbsent = tunnel.ends.some(({ node }) => this.#chassis.of(node)?.bridge.state === 'absent');
+    const isAbsent = tunnel.ends.some(({ node }) => this.#chassisSources.of(node)?.bridge.state === 'absent');
     return isAbsent ? false : this.#probe.crosses(tunnel.key);
   }
 
@@ -201,9 +207,10 @@ export class ChassisWatch implements ObserverPart {
     pair: TunnelPair,
     nodes: ReadonlyMap<string, FoundNode & { readonly index: number }>,
   ): ProbedTunnel | null {
-    if (buildTunnelView(pair, true).state !== 'up' || this.#isCut(pair.from.node, pair.to.node)) return null;
+    const isUpIfPacketsCross = buildTunnelView(pair, true).state === 'up';
+    if (!isUpIfPacketsCross || this.#isCut(pair.from.node, pair.to.node)) return null;
     const [a, b] = pair.reports.flatMap(({ by, port, address }) => {
-      const [node, bridge] = [nodes.get(by), this.#chassis.of(by)?.bridge];
+      const [node, bridge] = [nodes.get(by), this.#chassisSources.of(by)?.bridge];
       if (node === undefined || bridge === undefined || port === null) return [];
       return [{ ...node, bridge, port, key: [node.id, node.since, port, address].join(' ') }];
     });

@@ -50,13 +50,13 @@ export interface UnresponsiveDaemon {
  */
 export function adviseUnresponsiveDaemon(
   { lab, node, daemon, quote }: UnresponsiveDaemon,
-  silence: UnresponsiveReason,
+  reason: UnresponsiveReason,
 ): Advice {
   const adviseCommand = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
   const { program, service } = daemon;
-  if (silence === 'frozen')
+  if (reason === 'frozen')
     return adviseCommand('It got SIGSTOP. Let it continue', `pkill -CONT -F ${daemon.run}/${program}.pid`);
-  if (silence === 'stopped' && service !== undefined)
+  if (reason === 'stopped' && service !== undefined)
     return adviseCommand('Its service is down. Start it', daemon.start ?? `sv up ${service}`);
   return explainError(quote(exitLogPatterns), []);
 }

@@ -33,7 +33,8 @@ const responseTimeoutMs = 3000;
  */
 export async function readRunitWantedState(sockets: NodeSockets, service: string, timeoutMs: number): Promise<string> {
   const status = await readNodeFile(sockets, `file:/etc/service/${service}/supervise/status`, timeoutMs);
-  return status?.toString('latin1').charAt(17) ?? '';
+  const wantedStateOffset = 17;
+  return status?.toString('latin1').charAt(wantedStateOffset) ?? '';
 }
 
 /**
@@ -80,7 +81,7 @@ export class DaemonLink {
       return responses.map((response) => (typeof response === 'string' ? response.trim() : ''));
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#drop();
+      this.#disconnect();
       return this.diagnose();
     }
   }
@@ -98,14 +99,14 @@ export class DaemonLink {
 
   close(): void {
     this.#closed = true;
-    this.#drop();
+    this.#disconnect();
   }
 
   get #timeoutMs(): number {
     return responseTimeoutMs * this.sockets.timeoutFactor;
   }
 
-  #drop(): void {
+  #disconnect(): void {
     const session = this.#session;
     this.#session = null;
     session?.close();
@@ -120,8 +121,8 @@ export class DaemonLink {
     const socket = this.sockets.open(`${run}/${program}.${pid}.ctl`);
     const session = new JsonRpcSession(program, socket, nodeTimers);
     this.#session = session;
-    // An exiting process closes its socket first. For a known process, give up at once if the socket is absent: while
-    // waiting for it, the old status would still be shown.
+    // An exiting process closes its socket first. So if a process that has responded before has no socket, the session
+    // is closed at once. Waiting for the socket would keep the old status on display.
     if (pid === this.#knownPid) socket.onAbsent(() => session.close());
     session.onClose(() => {
       if (this.#session === session) this.onEnd();
@@ -142,6 +143,8 @@ export class DaemonLink {
     const { program, run, service } = this.daemon;
     const pid = /^\d+$/m.exec(await this.#read(`${run}/${program}.pid`))?.[0];
     const stat = pid === undefined ? null : parseProcessStat(await this.#read(`/proc/${pid}/stat`));
+    // The kernel truncates process names to 15 characters. The state T is stopped by a signal, X is dead, and Z is a
+    // zombie.
     const state = stat?.name === program.slice(0, 15) ? stat.state : 'X';
     if (state === 'T') return 'frozen';
     if (state !== 'X' && state !== 'Z') return Number(pid);
@@ -151,8 +154,9 @@ export class DaemonLink {
       return 'stopped';
     }
     const runitState = await readRunitWantedState(this.sockets, service, this.#timeoutMs);
-    // A service that is down without the file `down` was stopped after it had run. This only holds on the first check:
-    // later, a missing file can also mean that the first start has just begun.
+    // runit starts a service unless it has the file `down`. So a service that is down without that file was stopped
+    // after it had run. This only holds on the first check: later, a missing file can also mean that the first start
+    // has just begun.
     if (runitState === 'd' && !this.#hasSeenService)
       this.hasRun ||= (await readNodeFile(this.sockets, `file:/etc/service/${service}/down`, this.#timeoutMs)) === null;
     this.#hasSeenService = true;

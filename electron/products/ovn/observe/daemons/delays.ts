@@ -8,14 +8,16 @@ import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
  */
 const windowsMs = { start: 15_000, initialPoll: 5000 };
 /**
- * How long each kind of problem must persist before it is reported. `found` applies if it already existed at the
- * initial poll, where `inspect` waits for it. `begun` applies if it was seen to begin, e.g. during a run.
+ * How long each kind of problem must persist before it is reported. `found` applies if the problem already existed at
+ * the initial poll, and `inspect` waits for that delay. `begun` applies if the problem was seen to begin, e.g. during a
+ * run.
  */
 const debounceMs = {
   /** A state that only a person causes, e.g. a paused daemon. */
   certain: { found: 0, begun: 0 },
   /** A state that only a person causes, unless an action is restarting the daemon. */
   ended: { found: 0, begun: 2000 },
+  /** Something is missing that may be about to appear, e.g. a daemon that has not started. */
   absent: { found: 3000, begun: 15_000 },
   /** A daemon that has already missed a response. */
   busy: { found: 4000, begun: 25_000 },
@@ -25,11 +27,16 @@ const debounceMs = {
   slow: { found: 6000, begun: 25_000 },
   /** No progress. A server takes 10 s to drop a dead client, and with it that client's lock. */
   stalled: { found: 6000, begun: 15_000 },
+  /** A tunnel that passes no packets. */
   down: { found: 0, begun: 5000 },
+  /** A tunnel that exists at one end only. */
   half: { found: 5000, begun: 25_000 },
 };
 
-/** How long an election can hide a backlog. After that, a backlog with the same key counts as new. */
+/**
+ * How long a backlog (work that a daemon has not processed) is remembered while it is not seen, as during an election.
+ * After that, a backlog with the same key counts as new.
+ */
 const maxHiddenBacklogMs = 60_000;
 
 /** The facts about a node on which the delay of its warnings depends. */
@@ -41,7 +48,7 @@ export interface TimedNode {
 
 /**
  * Reports that a problem of these nodes exists at present.
- * @param key identifies the problem across rounds
+ * @param key identifies the problem from one evaluation (round) to the next
  * @param isBacklog whether the key names unprocessed work. If the same work is seen again, e.g. after an election has
  *   hidden it, the problem counts as having persisted throughout
  * @returns whether the problem has persisted long enough for a warning
@@ -59,7 +66,7 @@ export type IsDue = (
  */
 export class FaultDelays {
   readonly #openedAt: Millis;
-  readonly #lasting: ProblemDebouncer;
+  readonly #debouncer: ProblemDebouncer;
   /** The problems of the last round, and whether each already existed at the initial poll. */
   #problems = new Map<string, boolean>();
   /**
@@ -67,12 +74,12 @@ export class FaultDelays {
    * times of their nodes.
    */
   readonly #backlogs = new Map<string, Millis>();
-  #roundAt = 0;
+  #lastRoundAt = 0;
   #waiting = false;
 
   constructor(private readonly lab: Pick<ObservedLab, 'now' | 'settledFor' | 'changed'>) {
     this.#openedAt = lab.now();
-    this.#lasting = new ProblemDebouncer(lab.changed);
+    this.#debouncer = new ProblemDebouncer(lab.changed);
   }
 
   /** Whether a problem that existed at the initial poll will get its warning within seconds. */
@@ -81,7 +88,7 @@ export class FaultDelays {
   }
 
   close(): void {
-    this.#lasting.close();
+    this.#debouncer.close();
   }
 
   /** Runs one evaluation. Problems that `check` does not report again are forgotten (see `ProblemDebouncer.round`). */
@@ -90,17 +97,18 @@ export class FaultDelays {
     const previousProblems = this.#problems;
     this.#problems = new Map();
     this.#waiting = false;
-    for (const [backlog, at] of this.#backlogs)
-      if (at < this.#roundAt && now - at > maxHiddenBacklogMs) this.#backlogs.delete(backlog);
-    this.#roundAt = now;
-    return this.#lasting.round(now, (lasts) =>
+    for (const [backlogKey, at] of this.#backlogs)
+      if (at < this.#lastRoundAt && now - at > maxHiddenBacklogMs) this.#backlogs.delete(backlogKey);
+    this.#lastRoundAt = now;
+    return this.#debouncer.round(now, (hasPersisted) =>
       check((key, kind, nodes, isBacklog = false) => {
-        const backlog = `${key} ${nodes.map(({ since }) => since).join()}`;
-        if (this.#backlogs.has(backlog)) {
-          this.#backlogs.set(backlog, now);
+        const backlogKey = `${key} ${nodes.map(({ since }) => since).join()}`;
+        if (this.#backlogs.has(backlogKey)) {
+          this.#backlogs.set(backlogKey, now);
           return true;
         }
         const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
+        // A starting node does not cause the kinds `certain` and `ended`, so they get no grace period.
         const isPastStartup = (at: Millis) =>
           kind === 'certain' ||
           kind === 'ended' ||
@@ -109,12 +117,11 @@ export class FaultDelays {
           previousProblems.get(key) ??
           (isPastStartup(this.#openedAt) && this.lab.settledFor() < windowsMs.initialPoll * timeoutFactor);
         this.#problems.set(key, isPreexisting);
-        const delayMs = isPreexisting
-          ? debounceMs[kind].found
-          : Math.max(debounceMs[kind].begun, isPastStartup(now) ? 0 : windowsMs.start);
-        const due = lasts(key, delayMs * timeoutFactor);
+        const startupGraceMs = isPastStartup(now) ? 0 : windowsMs.start;
+        const delayMs = isPreexisting ? debounceMs[kind].found : Math.max(debounceMs[kind].begun, startupGraceMs);
+        const due = hasPersisted(key, delayMs * timeoutFactor);
         if (!due && isPreexisting) this.#waiting = true;
-        if (due && isBacklog) this.#backlogs.set(backlog, now);
+        if (due && isBacklog) this.#backlogs.set(backlogKey, now);
         return due;
       }),
     );

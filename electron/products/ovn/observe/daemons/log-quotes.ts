@@ -29,28 +29,28 @@ interface LogTail {
  * Polls the tails of the logs from which warnings quote lines. A log is only read for as long as a warning searches it.
  */
 export class LogQuotes implements ObserverPart {
-  #readings = new Map<string, LogTail>();
+  #tails = new Map<string, LogTail>();
   #closed = false;
 
   constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'sockets' | 'changed'>) {}
 
   get waiting(): boolean {
-    return [...this.#readings.values()].some(({ lines }) => lines === null);
+    return [...this.#tails.values()].some(({ lines }) => lines === null);
   }
 
   /** Runs one evaluation of the warnings. Logs that `build` does not search are no longer read. */
   round<T>(build: (find: FindQuote) => T): T {
-    const used = new Map<string, LogTail>();
+    const usedTails = new Map<string, LogTail>();
     const result = build((node, path, patterns) => {
       const id = this.lab.nodes.findByName(node)?.id;
       if (id === undefined || this.#closed) return null;
       const key = `${id} ${path}`;
-      const reading = used.get(key) ?? this.#readings.get(key) ?? this.#open(id, node, path);
-      used.set(key, reading);
-      return findBestLogLine(reading.lines ?? [], patterns);
+      const tail = usedTails.get(key) ?? this.#tails.get(key) ?? this.#open(id, node, path);
+      usedTails.set(key, tail);
+      return findBestLogLine(tail.lines ?? [], patterns);
     });
-    for (const [key, reading] of this.#readings) if (!used.has(key)) reading.stop();
-    this.#readings = used;
+    for (const [key, tail] of this.#tails) if (!usedTails.has(key)) tail.stop();
+    this.#tails = usedTails;
     return result;
   }
 
@@ -62,7 +62,7 @@ export class LogQuotes implements ObserverPart {
   #open(id: string, node: string, path: string): LogTail {
     let isStopped = false;
     let stopTimer = () => {};
-    const reading: LogTail = {
+    const tail: LogTail = {
       lines: null,
       stop: () => {
         isStopped = true;
@@ -72,13 +72,13 @@ export class LogQuotes implements ObserverPart {
     const read = async () => {
       const lines = (await readLastLogLines(this.lab.sockets(id), node, ovsLogFile(path))) ?? [];
       if (isStopped) return;
-      const hasChanged = reading.lines === null || reading.lines.at(-1)?.text !== lines.at(-1)?.text;
-      reading.lines = lines;
+      const hasChanged = tail.lines === null || tail.lines.at(-1)?.text !== lines.at(-1)?.text;
+      tail.lines = lines;
       stopTimer = nodeTimers.after(pollIntervalMs, () => void read());
       if (hasChanged) this.lab.changed();
     };
     void read();
-    return reading;
+    return tail;
   }
 }
 

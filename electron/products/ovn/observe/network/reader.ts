@@ -26,7 +26,7 @@ interface DerivedNetwork {
  */
 export class NetworkReader {
   #inputs: readonly unknown[] = [];
-  #last: (DerivedNetwork & { readonly outline: Omit<LogicalView, 'nb' | 'sb'> }) | null = null;
+  #cached: (DerivedNetwork & { readonly outline: Omit<LogicalView, 'nb' | 'sb'> }) | null = null;
 
   constructor(
     private readonly nb: Contents,
@@ -45,11 +45,11 @@ export class NetworkReader {
       ...[nb, sb].flatMap(({ watch }) => [watch.tables, watch.tables.revision]),
       JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
     ];
-    if (this.#last === null || inputs.some((input, index) => input !== this.#inputs[index])) {
+    if (this.#cached === null || inputs.some((input, index) => input !== this.#inputs[index])) {
       const southboundIndex = new SouthboundIndex(sb.watch.tables, facts);
       this.#inputs = inputs;
       const network = readNetwork(nb.watch.tables, southboundIndex, sources);
-      this.#last = {
+      this.#cached = {
         outline: { ...buildLogicalOutline(nb.watch.tables, southboundIndex), ...summariseGateways(network) },
         network,
         backlog:
@@ -60,8 +60,8 @@ export class NetworkReader {
         northdVersion: readNorthdVersion(sb.watch.tables),
       };
     }
-    const { outline, ...reading } = this.#last;
-    return { logical: { ...outline, nb: nb.watch.observed(), sb: sb.watch.observed() }, ...reading };
+    const { outline, ...derived } = this.#cached;
+    return { logical: { ...outline, nb: nb.watch.observed(), sb: sb.watch.observed() }, ...derived };
   }
 }
 
@@ -71,15 +71,16 @@ const describeSource = ({ watch, socket }: Contents): NetworkSource => ({
   socket,
 });
 
+/** Lists each gateway port with the node on which it is active, and the running nodes that could take it over. */
 function summariseGateways({ routers }: LogicalNetwork): Pick<LogicalView, 'gateways'> {
   const gateways = routers
     .flatMap(({ ports }) => ports.filter((port) => port.gateways.length > 0))
-    .map(({ name, activeOn, gateways: all }) => {
+    .map(({ name, activeOn, gateways: gatewayChassis }) => {
       const node = activeOn?.runs === true ? activeOn.node : null;
       return {
         port: name,
         node,
-        standby: all.flatMap((one) => (one.runs && one.node !== node ? (one.node ?? []) : [])),
+        standby: gatewayChassis.flatMap((one) => (one.runs && one.node !== node ? (one.node ?? []) : [])),
       };
     });
   return gateways.length === 0 ? {} : { gateways };

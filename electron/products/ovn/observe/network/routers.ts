@@ -78,6 +78,7 @@ function readPort(
         southboundIndex.gateway(readStringColumn(one['chassis_name']), readIntegerColumn(one['priority'])),
       )
       .toSorted((a, b) => b.priority - a.priority || compareNames(a.chassis, b.chassis)),
+    // The gateway is active where its chassis-redirect port `cr-NAME` is bound.
     activeOn: southboundIndex.binding(`cr-${name}`)?.place ?? null,
   };
 }

@@ -39,7 +39,7 @@ export interface SwitchReadContext {
  */
 export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext): readonly LogicalSwitch[] {
   const routerPorts = new Map(context.routers.flatMap(({ ports }) => ports.map((port) => [port.name, port])));
-  const rank = new Map(context.acls.map(({ id }, index) => [id, index]));
+  const aclOrder = new Map(context.acls.map(({ id }, index) => [id, index]));
   const groups = groupsByPort(northbound);
   return sortRowsByName(
     [...northbound.table('Logical_Switch')].map(([id, row]): LogicalSwitch => {
@@ -47,20 +47,22 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
         resolveReferences(northbound, 'Logical_Switch_Port', row['ports']).map((one) => readPort(one, context)),
       );
       const configuredSubnet = readMapColumn(row['other_config']).get('subnet');
-      const routed = ports.flatMap(({ peer }) => routerPorts.get(peer ?? '')?.networks ?? []);
-      const withAcls = new Set([row, ...ports.flatMap((port) => groups.get(port.id) ?? [])]);
-      const acls = new Set([...withAcls].flatMap((one) => readUuidColumn(one['acls'])));
+      const routerNetworks = ports.flatMap(({ peer }) => routerPorts.get(peer ?? '')?.networks ?? []);
+      const rowsWithAcls = new Set([row, ...ports.flatMap((port) => groups.get(port.id) ?? [])]);
+      const acls = new Set([...rowsWithAcls].flatMap((one) => readUuidColumn(one['acls'])));
       return {
         id,
         name: readStringColumn(row['name']),
         ...readRowAlias('Logical_Switch', row),
         subnets: [
           ...new Set(
-            (configuredSubnet === undefined ? routed : [configuredSubnet]).flatMap((one) => getSubnet(one) ?? []),
+            (configuredSubnet === undefined ? routerNetworks : [configuredSubnet]).flatMap(
+              (one) => getSubnet(one) ?? [],
+            ),
           ),
         ],
         ports,
-        acls: [...acls].toSorted((a, b) => (rank.get(a) ?? 0) - (rank.get(b) ?? 0)),
+        acls: [...acls].toSorted((a, b) => (aclOrder.get(a) ?? 0) - (aclOrder.get(b) ?? 0)),
         loadBalancers: listLoadBalancerIds(northbound, row),
       };
     }),
@@ -88,6 +90,9 @@ function readPort(
     one.split(/[\s,]+/),
   );
   const binding = boundTypes.has(type) ? (places.binding(name) ?? { place: null, up: null }) : null;
+  let peer: string | undefined;
+  if (type === 'router') peer = options.get('router-port');
+  else if (type === 'switch') peer = readStringColumn(row['peer']);
   return {
     id,
     name,
@@ -98,9 +103,7 @@ function readPort(
     ips: [...new Set(addressTokens.map(stripPrefixLength).filter(isIpAddress))],
     portSecurity: readStringsColumn(row['port_security']),
     options: Object.fromEntries(options),
-    peer:
-      (type === 'router' ? options.get('router-port') : type === 'switch' ? readStringColumn(row['peer']) : null) ||
-      null,
+    peer: peer || null,
     ...(parent === '' ? {} : { trunk: { parent, tag: readIntegerColumn(row['tag']) } }),
     ...(type === 'localnet' && { mappedOn: places.listMappedNodes(options.get('network_name') ?? '') }),
     boundTo: binding?.place ?? null,

@@ -20,9 +20,9 @@ export interface ContentSource {
 }
 
 /**
- * Monitors the contents of one replicated database on a single node: the leader if possible, otherwise one that is
- * connected to a majority, otherwise any that responds. The last kind has no quorum and may be stale, so `observed`
- * then reports no response. The node only changes if necessary.
+ * Monitors the contents of one replicated database on a single node. It prefers the leader, then a replica that is in
+ * sync, then any that responds. A replica of the last kind may be stale, so `observed` then reports no response. The
+ * node only changes if necessary.
  */
 export class TablesWatch {
   #tables = new OvsdbTables();
@@ -52,12 +52,12 @@ export class TablesWatch {
   }
 
   observed(): Observed {
-    const live = this.#loaded && this.#source?.answers === true && this.#source.monitors === this.#monitors;
-    if (live) this.#observedAt = this.#source?.lastAnswerAt ?? null;
+    const isLive = this.#loaded && this.#source?.answers === true && this.#source.monitors === this.#monitors;
+    if (isLive) this.#observedAt = this.#source?.lastAnswerAt ?? null;
     return {
       source: this.#source === null ? this.name : `${this.name} on ${this.#source.node}`,
       observedAt: this.#observedAt,
-      answers: live && (this.#source?.rank ?? 0) > 0,
+      answers: isLive && (this.#source?.rank ?? 0) > 0,
     };
   }
 
@@ -75,6 +75,7 @@ export class TablesWatch {
   async #monitor(source: ContentSource): Promise<void> {
     const monitors = source.monitors;
     if (monitors === null) return;
+    // Called for its side effect: it records when the previous source last responded.
     this.observed();
     if (this.#monitors !== monitors) this.#monitors?.cancel(this.name);
     this.#source = source;

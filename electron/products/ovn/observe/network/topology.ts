@@ -28,10 +28,10 @@ export function buildLogicalOutline(
     ...routers.flatMap((parent) => listPorts(parent, northbound, 'Logical_Router_Port', southboundIndex)),
   ];
   return {
-    switches: byName(switches.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Switch', row) }))),
-    routers: byName(routers.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Router', row) }))),
-    ports: byName(ports),
-    chassis: byName(southboundIndex.chassis),
+    switches: sortByName(switches.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Switch', row) }))),
+    routers: sortByName(routers.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Router', row) }))),
+    ports: sortByName(ports),
+    chassis: sortByName(southboundIndex.chassis),
   };
 }
 
@@ -51,7 +51,9 @@ function listPorts(
     const isSwitchPort = table === 'Logical_Switch_Port';
     const node = place?.node ?? null;
     // Both databases still report a port as `up` after its node has died, so the node's state takes precedence.
-    const up = node !== null && place?.runs === false ? false : isSwitchPort ? readBooleanColumn(row['up']) : isBoundUp;
+    const isNodeDown = node !== null && place?.runs === false;
+    const reportedUp = isSwitchPort ? readBooleanColumn(row['up']) : isBoundUp;
+    const up = isNodeDown ? false : reportedUp;
     const addresses = isSwitchPort
       ? readStringsColumn(row['addresses'])
       : [readStringColumn(row['mac']), ...readStringsColumn(row['networks'])];
@@ -75,6 +77,6 @@ function listPorts(
   });
 }
 
-function byName<T extends { readonly name: string }>(items: readonly T[]): readonly T[] {
+function sortByName<T extends { readonly name: string }>(items: readonly T[]): readonly T[] {
   return items.toSorted((a, b) => compareNames(a.name, b.name));
 }

@@ -26,32 +26,32 @@ export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTabl
   const appliedSeqno = readGlobalCounter(northbound, 'NB_Global', 'sb_cfg');
   // Missing rows take precedence over the counter: northd also raises `sb_cfg` when its commit has failed, which would
   // look like progress.
-  const behind =
+  const counterBacklog =
     appliedSeqno < requestedSeqno
       ? { key: `sb_cfg ${appliedSeqno}`, words: `sb_cfg stays at ${appliedSeqno}, behind nb_cfg` }
       : null;
-  return findMissingRow(northbound, southbound) ?? behind;
+  return findMissingRow(northbound, southbound) ?? counterBacklog;
 }
 
 function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
   const switches = northbound.table('Logical_Switch');
-  const datapaths = new Map(
+  const southboundSwitchNames = new Map(
     [...southbound.table('Datapath_Binding').values()].flatMap((row) => {
       const ids = readMapColumn(row['external_ids']);
       const uuid = ids.get('logical-switch');
       return uuid === undefined ? [] : [[uuid, ids.get('name') ?? uuid] as const];
     }),
   );
-  for (const [uuid, name] of datapaths)
+  for (const [uuid, name] of southboundSwitchNames)
     if (!switches.has(uuid)) return { key: `deleted ${uuid}`, words: `the deleted switch ${name} is still there` };
-  const bound = new Set(
+  const southboundPorts = new Set(
     [...southbound.table('Port_Binding').values()].map((row) => readStringColumn(row['logical_port'])),
   );
   const routerPorts = new Set(
     [...northbound.table('Logical_Router_Port').values()].map((row) => readStringColumn(row['name'])),
   );
   for (const [uuid, row] of switches) {
-    if (!datapaths.has(uuid))
+    if (!southboundSwitchNames.has(uuid))
       return { key: uuid, words: `the switch ${readStringColumn(row['name'])} is missing there` };
     for (const id of readUuidColumn(row['ports'])) {
       const port = northbound.table('Logical_Switch_Port').get(id);
@@ -62,7 +62,7 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
         readStringColumn(port?.['type']) === '' &&
         readStringColumn(port?.['parent_name']) === '' &&
         !routerPorts.has(name);
-      if (port !== undefined && isPlain && !bound.has(name))
+      if (port !== undefined && isPlain && !southboundPorts.has(name))
         return { key: id, words: `the port ${name} is missing there` };
     }
   }

@@ -8,7 +8,7 @@ import type { IsDue, TimedNode } from '../daemons/delays.ts';
 import type { NorthdBacklog } from './backlog.ts';
 import type { NorthdStatus } from './source.ts';
 
-const ids = ['nb', 'sb'] as const;
+const databaseIds = ['nb', 'sb'] as const;
 
 /** The observed state of ovn-northd on a node that is running and connected to its networks. */
 export interface NorthdFacts extends TimedNode {
@@ -53,39 +53,48 @@ export interface NorthdJudgement {
   /** The node losses after which no northd would reach a database. */
   readonly predictions: readonly FailoverPrediction[];
   readonly faulty: readonly FaultyNorthd[];
-  /** The nodes of the standbys, if none of them has got the Southbound lock for a long time. */
+  /** The nodes of the standbys, if no standby has got the Southbound lock for a long time. Otherwise empty. */
   readonly waiting: readonly string[];
 }
 
 /**
- * Determines on which nodes ovn-northd works or could take over, and why it does not on the others.
+ * Determines on which nodes ovn-northd works or could take over, and why it does not on the others. Only the northd
+ * that holds a lock in the Southbound is active, and the others are standbys.
  * @param isDue debounces a fault: it tells whether the fault has persisted long enough to be reported
  */
 export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement {
   const { instances, databases } = inputs;
   // While clients cannot use a database, neither can northd. That outage has its own warning, so connection faults are
   // not reported.
-  const canConnect = ids.every(
+  const canConnect = databaseIds.every(
     (id) => getQuorum(databases[id]).state === 'quorum' && databases[id].outage === undefined,
   );
   const working: NorthdFacts[] = [];
   const faulty: FaultyNorthd[] = [];
   // Undecided: an expected northd has not been polled yet, or has a fault that is still being debounced.
   let isUndecided = false;
+  // Settled: both databases work, and no fault is being debounced.
   let isSettled = canConnect;
-  for (const one of instances) {
-    const { node, state, isExpected, hasRun } = one;
-    const fault = state === null ? null : findFault(one, state, inputs, canConnect);
-    if (state === null) isUndecided ||= isExpected;
-    else if (fault === null) working.push(one);
-    else if (fault.is === 'stopped' && !isExpected) continue;
-    else if (isDue(`${node} ${getDebounceKey(fault)}`, getDebounceKind(fault, hasRun), [one], fault.is === 'stuck'))
+  for (const instance of instances) {
+    const { node, state, isExpected, hasRun } = instance;
+    const fault = state === null ? null : findFault(instance, state, inputs, canConnect);
+    if (state === null) {
+      isUndecided ||= isExpected;
+      continue;
+    }
+    if (fault === null) {
+      working.push(instance);
+      continue;
+    }
+    if (fault.is === 'stopped' && !isExpected) continue;
+    const isBacklog = fault.is === 'stuck';
+    if (isDue(`${node} ${getDebounceKey(fault)}`, getDebounceKind(fault, hasRun), [instance], isBacklog))
       faulty.push({ node, fault, words: describeFault(fault, databases) });
     else {
       isSettled = false;
       // northd recovers from these faults by itself, e.g. after an election, so it counts as working until they
       // persist.
-      if (hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.is)) working.push(one);
+      if (hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.is)) working.push(instance);
       else isUndecided = true;
     }
   }
@@ -94,21 +103,22 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
   // An active northd that is stuck keeps the lock, so no standby can take over.
   const isBlocked =
     hasNoActive && (faulty.some(({ fault }) => fault.is === 'stuck') || isDue('lock', 'stalled', standbys));
-  const nodes = isBlocked ? [] : working.map(({ node }) => node);
+  const workingNodes = isBlocked ? [] : working.map(({ node }) => node);
   const why = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
   const expectedCount = instances.filter(({ isExpected }) => isExpected).length;
   return {
     part: {
       name: 'northd',
-      nodes,
+      nodes: workingNodes,
       ...(why === '' ? {} : { why }),
-      ...(isUndecided && nodes.length < Math.min(2, expectedCount) ? { asking: true } : {}),
+      // `asking` means that the result is not known yet. Two working instances are enough to survive a loss anyway.
+      ...(isUndecided && workingNodes.length < Math.min(2, expectedCount) ? { asking: true } : {}),
     },
     predictions:
-      isUndecided || nodes.length === 0
+      isUndecided || workingNodes.length === 0
         ? []
         : [
-            ...(nodes.length < 2 ? [] : predictSingleRemoteFailures(working, databases)),
+            ...(workingNodes.length < 2 ? [] : predictSingleRemoteFailures(working, databases)),
             ...predictLockTakeovers(inputs, faulty),
           ],
     faulty,
@@ -128,10 +138,12 @@ function findFault(
   if (typeof state === 'string') return { is: state };
   if (state.role === 'paused') return { is: 'paused' };
   if (!canConnect) return null;
-  const wrong = ids.find((id) => reaches[id]?.includes(getQuorum(databases[id]).leader ?? '') === false);
-  if (wrong !== undefined) return { is: 'misdirected', from: wrong };
-  const lost = ids.find((id) => !state.connected[id]);
-  if (lost !== undefined) return { is: 'disconnected', from: lost };
+  const misdirectedId = databaseIds.find(
+    (id) => reaches[id]?.includes(getQuorum(databases[id]).leader ?? '') === false,
+  );
+  if (misdirectedId !== undefined) return { is: 'misdirected', from: misdirectedId };
+  const disconnectedId = databaseIds.find((id) => !state.connected[id]);
+  if (disconnectedId !== undefined) return { is: 'disconnected', from: disconnectedId };
   return state.role === 'active' && backlog !== null ? { is: 'stuck', backlog } : null;
 }
 
@@ -139,16 +151,21 @@ function findFault(
  * Returns the key by which a fault is debounced. `failing` shares that of `stopped`, because a daemon that keeps
  * crashing is sometimes found stopped.
  */
-const getDebounceKey = (fault: NorthdFault) =>
-  fault.is === 'stuck' ? fault.backlog.key : fault.is === 'failing' ? 'stopped' : fault.is;
+const getDebounceKey = (fault: NorthdFault) => {
+  if (fault.is === 'stuck') return fault.backlog.key;
+  return fault.is === 'failing' ? 'stopped' : fault.is;
+};
 
-/** Selects how long a fault must persist before it is reported (see `FaultDelays`). */
+/**
+ * Selects the entry of `debounceMs` (daemons/delays.ts) that says how long a fault must persist before it is reported.
+ */
 function getDebounceKind({ is }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
   if (is === 'paused' || is === 'frozen') return 'certain';
   if (is === 'stopped') return hasRun ? 'ended' : 'absent';
   if (is === 'misdirected') return 'ended';
   if (is === 'stuck') return 'stalled';
-  return is === 'failing' ? 'absent' : is === 'silent' ? 'busy' : 'slow';
+  if (is === 'failing') return 'absent';
+  return is === 'silent' ? 'busy' : 'slow';
 }
 
 function describeFault(fault: NorthdFault, databases: NorthdInputs['databases']): string {
@@ -174,10 +191,10 @@ function describeFault(fault: NorthdFault, databases: NorthdInputs['databases'])
  * there are none.
  */
 function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
-  const kinds = [...new Set(faulty.map(({ words }) => words))];
+  const descriptions = [...new Set(faulty.map(({ words }) => words))];
   const formatNodes = (kind: string) =>
     formatList(faulty.filter(({ words }) => words === kind).map(({ node }) => node));
-  return kinds.map((kind) => `ovn-northd on ${formatNodes(kind)} ${kind}`).join('; ');
+  return descriptions.map((kind) => `ovn-northd on ${formatNodes(kind)} ${kind}`).join('; ');
 }
 
 /**
@@ -190,27 +207,27 @@ function predictSingleRemoteFailures(
 ): readonly FailoverPrediction[] {
   if (!hasVotes(databases.nb)) return [];
   return getQuorum(databases.nb).voting.flatMap((lost) => {
-    const knowsOther = ({ node, reaches }: NorthdFacts) =>
-      node !== lost && ids.every((id) => reaches[id]?.some((server) => server !== lost) !== false);
-    return working.some(knowsOther) ? [] : [{ without: [lost], fails: `ovn-northd only has the address of ${lost}` }];
+    const survivesLoss = ({ node, reaches }: NorthdFacts) =>
+      node !== lost && databaseIds.every((id) => reaches[id]?.some((server) => server !== lost) !== false);
+    return working.some(survivesLoss) ? [] : [{ without: [lost], fails: `ovn-northd only has the address of ${lost}` }];
   });
 }
 
 /**
- * Predicts the losses after which a standby that cannot reach the Northbound could become active. Such a standby still
- * requests the Southbound lock, which is granted anew after the loss of its holder or of the Southbound's leader.
+ * Predicts the node losses after which a standby that cannot reach the Northbound could become active. Such a standby
+ * still requests the Southbound lock. The lock is granted anew when its holder or the Southbound's leader is lost.
  */
 function predictLockTakeovers(
   { instances, databases }: NorthdInputs,
   faulty: readonly FaultyNorthd[],
 ): readonly FailoverPrediction[] {
-  const inRole = (role: NorthdStatus['role']) =>
+  const listNodesInRole = (role: NorthdStatus['role']) =>
     instances.flatMap(({ node, state }) =>
       typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],
     );
-  const losses = new Set([inRole('active'), getQuorum(databases.sb).leader ?? []].flat());
+  const losses = new Set([listNodesInRole('active'), getQuorum(databases.sb).leader ?? []].flat());
   return faulty
-    .filter(({ node, fault }) => 'from' in fault && fault.from === 'nb' && inRole('standby').includes(node))
+    .filter(({ node, fault }) => 'from' in fault && fault.from === 'nb' && listNodesInRole('standby').includes(node))
     .flatMap(({ node }) => {
       const fails = `ovn-northd on ${node} could become the active one, but does not reach ${databases.nb.short}`;
       return [...losses].filter((lost) => lost !== node).map((lost) => ({ without: [lost], fails }));

@@ -17,14 +17,14 @@ export interface NorthdStatus {
  */
 const pollIntervalMs = { healthy: 3000, fault: 1000, starting: 250 };
 /** A node counts as starting during this many initial polls. */
-const startingChecks = 40;
+const startingPolls = 40;
 
 /** Polls the status of the ovn-northd of one node. */
 export class NorthdSource extends PolledSource {
   /** Its status, or the reason why it does not respond. Null before the initial poll. */
   state: NorthdStatus | UnresponsiveReason | null = null;
   readonly #link: DaemonLink;
-  #checks = 0;
+  #pollCount = 0;
 
   constructor(
     private readonly options: SourceOptions,
@@ -63,7 +63,7 @@ export class NorthdSource extends PolledSource {
   protected async pollOnce(): Promise<void> {
     const responses = await this.#link.query('status', 'nb-connection-status', 'sb-connection-status');
     this.state = typeof responses === 'string' ? responses : parseNorthdStatus(responses, this.#link.argv);
-    this.#checks += 1;
+    this.#pollCount += 1;
   }
 
   protected afterPoll(): void {
@@ -73,7 +73,7 @@ export class NorthdSource extends PolledSource {
   protected getPollIntervalMs(): number {
     const { state } = this;
     if (typeof state === 'object' && state?.connected.nb === true && state.connected.sb) return pollIntervalMs.healthy;
-    if (this.#checks < startingChecks) return pollIntervalMs.starting;
+    if (this.#pollCount < startingPolls) return pollIntervalMs.starting;
     return state === 'stopped' ? 2 * pollIntervalMs.fault : pollIntervalMs.fault;
   }
 }
@@ -85,13 +85,17 @@ export class NorthdSource extends PolledSource {
  */
 export function parseNorthdStatus([status = '', nb, sb]: readonly string[], argv: readonly string[]): NorthdStatus {
   const parseRemotes = (option: string) => {
-    const given = argv.flatMap((word, at) =>
-      word === option ? (argv[at + 1] ?? []) : word.startsWith(`${option}=`) ? word.slice(option.length + 1) : [],
-    );
+    // An option is given as `--option VALUE` or `--option=VALUE`, and the last one wins. `cid:` names a cluster, not a
+    // server.
+    const given = argv.flatMap((arg, index) => {
+      if (arg === option) return argv[index + 1] ?? [];
+      return arg.startsWith(`${option}=`) ? arg.slice(option.length + 1) : [];
+    });
     return (given.at(-1) ?? '').split(/[, ]+/).filter((remote) => remote !== '' && !remote.startsWith('cid:'));
   };
+  const inactiveRole = status.endsWith('paused') ? 'paused' : 'standby';
   return {
-    role: status.endsWith('active') ? 'active' : status.endsWith('paused') ? 'paused' : 'standby',
+    role: status.endsWith('active') ? 'active' : inactiveRole,
     connected: { nb: nb === 'connected', sb: sb === 'connected' },
     remotes: { nb: parseRemotes('--ovnnb-db'), sb: parseRemotes('--ovnsb-db') },
   };

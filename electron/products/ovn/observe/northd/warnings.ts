@@ -51,11 +51,13 @@ export function listNorthdWarnings(
   { part, faulty, waiting }: NorthdJudgement,
   context: NorthdContext,
 ): readonly Warning[] {
-  const isDown = part.nodes.length === 0 && part.asking !== true;
-  const isAbsent = isDown && faulty.every(({ fault }) => fault.is === 'stopped');
+  const isDownEverywhere = part.nodes.length === 0 && part.asking !== true;
+  const isAbsent = isDownEverywhere && faulty.every(({ fault }) => fault.is === 'stopped');
   const nodeWarnings = faulty.map((one): Warning => {
     const { node, fault, words } = one;
-    const detail = fault.is === 'stuck' ? `: ${fault.backlog.words}.` : isDown ? `. ${effect}` : '.';
+    let detail = '.';
+    if (fault.is === 'stuck') detail = `: ${fault.backlog.words}.`;
+    else if (isDownEverywhere) detail = `. ${effect}`;
     return {
       code: isAbsent ? 'northd/absent' : 'northd/not-working',
       message: `ovn-northd on ${node} ${words}${detail}`,
@@ -67,8 +69,11 @@ export function listNorthdWarnings(
   });
   if (waiting.length === 0) return nodeWarnings;
   const message = `No ovn-northd is active: on ${formatList(waiting)} it waits for the lock in OVN SB, which another client holds. ${effect}`;
-  const holder = faulty.find(({ fault }) => fault.is === 'frozen' || fault.is === 'silent');
-  const advice = holder === undefined ? unknownCause() : { fix: `ovn-northd on ${holder.node} may still hold it.` };
+  const possibleLockHolder = faulty.find(({ fault }) => fault.is === 'frozen' || fault.is === 'silent');
+  const advice =
+    possibleLockHolder === undefined
+      ? unknownCause()
+      : { fix: `ovn-northd on ${possibleLockHolder.node} may still hold it.` };
   return [...nodeWarnings, { code: 'northd/none-active', message, ...advice, database: 'nb' }];
 }
 
@@ -87,8 +92,10 @@ function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, getCor
       const lead = `It reads ${remoteKeys[fault.from]} only when it starts. Set that, and restart it`;
       return advise(lab, lead, { do: 'type', node, command });
     }
-    case 'disconnected':
-      return explainError(quote(excludePort(fault.from === 'nb' ? 6642 : 6641)), []);
+    case 'disconnected': {
+      const otherDatabasePort = fault.from === 'nb' ? 6642 : 6641;
+      return explainError(quote(excludePort(otherDatabasePort)), []);
+    }
     case 'stuck':
       return stuckAdvice(quote([...commitLogPatterns, /commit failed/]), setup.log);
     case 'stopped':
@@ -105,8 +112,8 @@ function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, getCor
  * reason only five times a minute, so the reason is often not among the lines that were read.
  */
 function stuckAdvice(quote: Quote | null, log: string): Advice {
-  const more = `To find the error in its log: \`grep 'transaction error' ${log}\``;
-  return { ...unknownCause(more), ...(quote === null ? {} : { quote }) };
+  const searchHint = `To find the error in its log: \`grep 'transaction error' ${log}\``;
+  return { ...unknownCause(searchHint), ...(quote === null ? {} : { quote }) };
 }
 
 /**

@@ -51,7 +51,7 @@ export class NorthdWatch implements ObserverPart {
   readonly #sources: NodeSources<NorthdSource>;
   readonly #delays: FaultDelays;
   readonly #commits = new FailedCommitDetector();
-  #hasWorked = false;
+  #hasRunAnywhere = false;
   #leaders = '';
 
   constructor(
@@ -91,26 +91,29 @@ export class NorthdWatch implements ObserverPart {
     if (nb === undefined || sb === undefined) return { databases, warnings: [] };
     this.#pollOnLeaderChange(nb, sb);
     const instances = this.#collectInstances(nb);
-    const active = instances.find(({ state }) => typeof state === 'object' && state?.role === 'active')?.node;
+    const activeNode = instances.find(({ state }) => typeof state === 'object' && state?.role === 'active')?.node;
     const findInActiveLog = (patterns: readonly RegExp[]) =>
-      active === undefined ? null : find(active, this.ovn.northd.log, patterns);
-    const failing = this.#commits.check(this.lab.now(), contents.revision, findInActiveLog);
+      activeNode === undefined ? null : find(activeNode, this.ovn.northd.log, patterns);
+    const failedCommits = this.#commits.check(this.lab.now(), contents.revision, findInActiveLog);
     // While commits fail, the missing row changes with every write, which is not progress. So the backlog gets the
     // constant key of the failure.
-    const backlog = failing === null ? contents.backlog : { ...(contents.backlog ?? failing), key: failing.key };
+    const backlog =
+      failedCommits === null ? contents.backlog : { ...(contents.backlog ?? failedCommits), key: failedCommits.key };
     const inputs = { instances, databases: { nb, sb }, backlog };
-    const judged = this.#delays.round((isDue) => judgeNorthd(inputs, isDue));
+    const judgement = this.#delays.round((isDue) => judgeNorthd(inputs, isDue));
     // Without a server that accepts writes, it is unknown where northd should run.
     if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
-    const { part, predictions } = judged;
-    this.#hasWorked ||= instances.some(({ hasRun }) => hasRun);
+    const { part, predictions } = judgement;
+    this.#hasRunAnywhere ||= instances.some(({ hasRun }) => hasRun);
     const { northd: setup } = this.ovn;
     // In active-backup labs, whoever promotes another replica also starts northd there. So northd does not make the
-    // loss of the active node any worse.
+    // loss of the active node any worse, and is not listed among the Northbound's `parts` (what it needs in order to
+    // work).
     const followsPromotion = setup.startedBy !== 'runit' && part.nodes.includes(getQuorum(nb).leader ?? '');
-    const withPart: DatabaseView = {
+    // `initial` marks a northd that has not run on any node yet.
+    const northboundWithNorthd: DatabaseView = {
       ...nb,
-      ...(followsPromotion ? {} : { parts: [{ ...part, ...(this.#hasWorked ? {} : { initial: true }) }] }),
+      ...(followsPromotion ? {} : { parts: [{ ...part, ...(this.#hasRunAnywhere ? {} : { initial: true }) }] }),
       ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
     };
     const { clients } = this.ovn;
@@ -118,8 +121,8 @@ export class NorthdWatch implements ObserverPart {
       clients?.usesOvnNb === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
     const hasNeverRun = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
     return {
-      databases: databases.map((one) => (one === nb ? withPart : one)),
-      warnings: listNorthdWarnings(judged, {
+      databases: databases.map((one) => (one === nb ? northboundWithNorthd : one)),
+      warnings: listNorthdWarnings(judgement, {
         lab: this.lab.request.name,
         setup,
         find,
@@ -190,15 +193,23 @@ export function resolveRemotes(remotes: readonly string[], facts: RemoteFacts): 
     : nodesByRemote.flatMap((nodes) => nodes ?? []);
 }
 
+/**
+ * Returns the node that one remote leads to, an empty list if it certainly leads to no server, or null if that is
+ * unknown.
+ */
 function resolveRemote(
   remote: string,
   { node, database, nodeAt, hasSharedAddress }: RemoteFacts,
 ): readonly string[] | null {
   const [protocol, host = '', port = ''] = remote.split(':');
-  if (protocol === 'unix')
-    return host.startsWith('/') ? (normalisePath(host) === normalisePath(database.socket) ? [node] : []) : null;
+  if (protocol === 'unix') {
+    const socketPath = host;
+    if (!socketPath.startsWith('/')) return null;
+    return normalisePath(socketPath) === normalisePath(database.socket) ? [node] : [];
+  }
   if (!isIPv4(host)) return null;
   if (wrongPorts[database.id]?.includes(port) === true) return [];
   const server = host.startsWith('127.') ? node : nodeAt(host);
-  return server !== null ? [server] : hasSharedAddress ? null : [];
+  if (server !== null) return [server];
+  return hasSharedAddress ? null : [];
 }

@@ -61,10 +61,9 @@ export interface DatabaseServerOptions {
 }
 
 /**
- * The inactivity probe for a database server. At worst a server hangs right after a response. It then counts as alive
- * for another `idleMs + timeoutMs` = 1.8 s, which leaves 0.2 s of the 2 s within which the headline must change.
- * Responses on the unixctl socket count too: the leader of a Raft database is polled so often that it never gets an
- * `echo`.
+ * The inactivity probe for a database server. The headline must change within 2 s of a hang. At worst a server hangs
+ * right after a response, and then counts as alive for another `idleMs + timeoutMs` = 1.8 s. Responses on the unixctl
+ * socket also count as activity, so the leader of a Raft database, which is polled often, never gets an `echo`.
  */
 export const serverInactivityProbe: InactivityProbe = { idleMs: 1000, timeoutMs: 800 };
 
@@ -143,7 +142,8 @@ export class DatabaseServer {
   /** Polls at once, unless a poll is in flight. Resolves after the response or its timeout, and never rejects. */
   poll(): Promise<void> {
     const session = this.#controlSession;
-    // A new session polls by itself. A poll that waited for a session would count as in flight, and prevent that.
+    // Without a session there is nothing to do, because the next session polls as soon as it opens. Waiting for that
+    // session would count as a poll in flight, and so suppress the session's own poll.
     if (session === null || session.closed || this.#closed) return Promise.resolve();
     this.#pollInFlight ??= this.#pollOnce(session).finally(() => {
       this.#pollInFlight = null;
@@ -153,7 +153,7 @@ export class DatabaseServer {
   }
 
   /**
-   * Polls at once, or once more after the poll that is in flight, because that one's response may predate the latest
+   * Like {@link poll}, but if a poll is in flight, polls again after it, because its response may predate the latest
    * change.
    */
   pollFresh(): Promise<void> {

@@ -49,7 +49,7 @@ export class OvsdbMonitors {
     const id = ['quorate', database];
     const sets = Object.fromEntries(Object.entries(requests).map(([name, { sets }]) => [name, sets ?? []]));
     const tables = new OvsdbTables(sets);
-    const wire = Object.fromEntries(
+    const monitorRequests = Object.fromEntries(
       Object.entries(requests).map(([name, { columns, where }]) => [
         name,
         [{ ...(columns === undefined ? {} : { columns }), ...(where === undefined ? {} : { where }) }],
@@ -68,7 +68,7 @@ export class OvsdbMonitors {
       onChange(tables);
     };
     this.#listeners.set(JSON.stringify(id), { update, end: onEnd });
-    tables.apply(await this.session.call('monitor_cond', [database, id, wire], timeoutMs));
+    tables.apply(await this.session.call('monitor_cond', [database, id, monitorRequests], timeoutMs));
     for (const updates of queuedUpdates) tables.apply(updates);
     loaded = true;
     return tables;

@@ -84,7 +84,7 @@ export class OvsdbConnection {
 
   /** Notes that the same process has responded on another socket, which postpones the next `echo`. */
   noteProcessResponded(): void {
-    if (this.#answers) this.#received();
+    if (this.#answers) this.#noteActivity();
   }
 
   close(): void {
@@ -104,16 +104,17 @@ export class OvsdbConnection {
       this.#absent = true;
       this.options.onChange();
     });
-    const tapped = {
+    const monitoredStream = {
       ...stream,
       onText: (listener: (text: string) => void) => stream.onText((text) => this.#onText(text, listener)),
     };
-    const session = new JsonRpcSession(name, tapped, nodeTimers);
+    const session = new JsonRpcSession(name, monitoredStream, nodeTimers);
     this.#session = session;
-    session.onClose(() => this.#ended());
+    session.onClose(() => this.#onSessionEnd());
     this.options.onSession(session);
   }
 
+  /** Starts the timeout for the first data, once a process listens on the socket. */
   #expectData(): void {
     const { probe, sockets, onChange } = this.options;
     if (probe === null || !this.asking) return;
@@ -121,23 +122,23 @@ export class OvsdbConnection {
       this.#isOverdue = true;
       onChange();
     };
-    // The second timer lets this process first read any data that waits in its input. Such data cancels that timer.
-    this.#after(firstDataTimeoutMs * sockets.timeoutFactor, () => this.#after(0, markOverdue));
+    // The timer of 0 ms lets Quorate first read any data that waits in its input. Such data cancels that timer.
+    this.#setTimer(firstDataTimeoutMs * sockets.timeoutFactor, () => this.#setTimer(0, markOverdue));
   }
 
   #onText(text: string, listener: (text: string) => void): void {
-    const isFirst = !this.#answers;
-    this.#received();
+    const startsResponding = !this.#answers;
+    this.#noteActivity();
     this.#answers = true;
     this.#absent = false;
     this.#reconnectDelayMs = backoffMs.first;
-    if (isFirst) this.#scheduleProbe();
+    if (startsResponding) this.#scheduleProbe();
     this.options.onData?.();
     listener(text);
-    if (isFirst) this.options.onChange();
+    if (startsResponding) this.options.onChange();
   }
 
-  #received(): void {
+  #noteActivity(): void {
     const isEchoResponse = this.#echoSentAt !== null;
     this.#lastAnswerAt = this.options.now();
     this.#echoSentAt = null;
@@ -151,14 +152,16 @@ export class OvsdbConnection {
     const timeoutMs = probe.timeoutMs * sockets.timeoutFactor;
     const dueAt =
       this.#echoSentAt === null ? (this.#lastAnswerAt ?? now()) + probe.idleMs : this.#echoSentAt + timeoutMs;
-    this.#after(Math.max(1, dueAt - now()), () => {
-      // If this process was itself busy, the response may be waiting in its input, which is read before the next timer
+    this.#setTimer(Math.max(1, dueAt - now()), () => {
+      // If Quorate itself was busy, the response may be waiting in its input, which is read before a timer of 0 ms
       // fires.
       if (this.#echoSentAt !== null && now() - this.#echoSentAt >= timeoutMs)
-        this.#after(0, () => this.#onProbeTimeout());
+        this.#setTimer(0, () => this.#onProbeTimeout());
       else {
-        if (this.#echoSentAt === null && now() - (this.#lastAnswerAt ?? now()) >= probe.idleMs) {
+        const isEchoDue = this.#echoSentAt === null && now() - (this.#lastAnswerAt ?? now()) >= probe.idleMs;
+        if (isEchoDue) {
           this.#echoSentAt = now();
+          // The call's own timeout is long and its result is ignored, because any data counts as a response.
           this.#session?.call('echo', [], 600_000).catch(() => undefined);
         }
         this.#scheduleProbe();
@@ -176,18 +179,19 @@ export class OvsdbConnection {
     this.options.onChange();
   }
 
-  #after(ms: number, run: () => void): void {
+  /** Replaces the connection's only timer. */
+  #setTimer(ms: number, run: () => void): void {
     this.#stopTimer();
     this.#stopTimer = nodeTimers.after(ms, run);
   }
 
-  #ended(): void {
+  #onSessionEnd(): void {
     this.#session = null;
     if (this.#closed) return;
     this.#failed = true;
     this.#answers = false;
     this.#echoSentAt = null;
-    this.#after(this.#reconnectDelayMs, () => this.#open());
+    this.#setTimer(this.#reconnectDelayMs, () => this.#open());
     this.#reconnectDelayMs = Math.min(this.#reconnectDelayMs * 2, backoffMs.most);
     this.options.onChange();
   }

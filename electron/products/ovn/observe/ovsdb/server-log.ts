@@ -33,8 +33,9 @@ export function findOvsdbLogError(log: readonly LogLine[]): LoggedError | null {
   const isStart = ({ text }: LogLine) => text.includes('|vlog|INFO|opened log file ');
   // Skip a process that has only just started and logged nothing else: it is about to fail for the same reason as its
   // predecessor.
-  const written = log.slice(0, log.findLastIndex((line) => !isStart(line)) + 1);
-  for (const line of written.slice(written.findLastIndex(isStart) + 1).toReversed()) {
+  const withoutTrailingStarts = log.slice(0, log.findLastIndex((line) => !isStart(line)) + 1);
+  const linesOfLastProcess = withoutTrailingStarts.slice(withoutTrailingStarts.findLastIndex(isStart) + 1);
+  for (const line of linesOfLastProcess.toReversed()) {
     // A compaction writes everything to a new file, which clears earlier errors.
     if (line.text.includes('|ovsdb_server|INFO|compacting ')) return null;
     for (const { of, line: pattern } of errors) {

@@ -57,6 +57,10 @@ export const isSameStatus = (a: ClusterStatus, b: ClusterStatus): boolean => wit
 const withoutTimes = (status: ClusterStatus): string =>
   JSON.stringify({ ...status, ledFor: 0, servers: status.servers.map((server) => ({ ...server, lastMessage: 0 })) });
 
+/**
+ * Matches an indented line such as `03a5 (03a5 at tcp:172.28.31.11:6643) next_index=9 match_index=8 last msg 200 ms
+ * ago`.
+ */
 const serverLine = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
 
 /**
@@ -78,22 +82,22 @@ export function parseRaftClusterStatus(text: string): ClusterStatus {
       detail: text.slice(0, 4000),
     });
   const field = (name: string) => fields.get(name) ?? null;
-  const count = (name: string) => parseInteger(fields.get(name));
-  const end = parseInteger(/, (\d+)\]$/.exec(fields.get('Log') ?? '')?.[1]);
+  const integerField = (name: string) => parseInteger(fields.get(name));
+  const logEnd = parseInteger(/, (\d+)\]$/.exec(fields.get('Log') ?? '')?.[1]);
   return {
     serverId,
     clusterId: field('Cluster ID')?.split(' ')[0] ?? null,
     address: field('Address'),
     status: field('Status'),
     role: field('Role'),
-    term: count('Term'),
+    term: integerField('Term'),
     leader: field('Leader'),
     vote: field('Vote'),
-    electionTimer: count('Election timer'),
-    ledFor: count('Last Election won'),
+    electionTimer: integerField('Election timer'),
+    ledFor: integerField('Last Election won'),
     log: field('Log'),
-    lastIndex: end === null ? null : end - 1,
-    notCommitted: count('Entries not yet committed'),
+    lastIndex: logEnd === null ? null : logEnd - 1,
+    notCommitted: integerField('Entries not yet committed'),
     connections: (field('Connections') ?? '').split(' ').filter((token) => token !== ''),
     servers: lines.flatMap((line) => {
       const [, id, address, rest = ''] = serverLine.exec(line) ?? [];

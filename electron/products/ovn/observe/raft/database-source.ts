@@ -14,9 +14,11 @@ export interface RaftSourceOptions extends Pick<DatabaseServerOptions, 'sockets'
 }
 
 /**
- * What has changed about a server. `row`: it pushed another role, or started or stopped responding. `status`:
- * `cluster/status` shows another role, term or leader. `same`: only the elapsed times in the status differ. `facts`:
- * anything else.
+ * What has changed about a server.
+ * `row`: its `_Server` row shows another role, or it has started or stopped responding.
+ * `status`: `cluster/status` shows another role, term or leader.
+ * `same`: only the elapsed times in the status differ.
+ * `facts`: anything else.
  */
 export type SourceChange = 'row' | 'status' | 'facts' | 'same';
 
@@ -41,7 +43,7 @@ export class DatabaseSource {
   #tables: OvsdbTables | null = null;
   #row: ServerRow | null = null;
   /** Whether the row belongs to the current session. After a restart, a server may have another role. */
-  #isCurrent = false;
+  #isRowCurrent = false;
   /** The last time at which the row of an earlier session was known to be true. */
   #lastHeardAt: Millis | null = null;
   #status: ClusterStatus | null = null;
@@ -49,7 +51,7 @@ export class DatabaseSource {
   #statusAt: Millis | null = null;
   #hasLeftCluster = false;
   /** A changed row that is held back until the matching status has been read. */
-  #pending: { row: ServerRow | null } | null = null;
+  #pendingRow: { row: ServerRow | null } | null = null;
 
   constructor(private readonly options: RaftSourceOptions) {
     this.#server = new DatabaseServer({
@@ -77,7 +79,7 @@ export class DatabaseSource {
   }
 
   get answers(): boolean {
-    return this.#server.responds && this.#isCurrent && (this.#row !== null || this.#hasLeftCluster);
+    return this.#server.responds && this.#isRowCurrent && (this.#row !== null || this.#hasLeftCluster);
   }
 
   /** Whether the first response is still outstanding, and nothing has failed. */
@@ -93,7 +95,7 @@ export class DatabaseSource {
   /** When the server last responded. Null until it has sent the row of its database. */
   get lastAnswerAt(): Millis | null {
     if (this.#row === null && !this.#hasLeftCluster) return null;
-    return this.#isCurrent ? this.#server.lastAnswerAt : this.#lastHeardAt;
+    return this.#isRowCurrent ? this.#server.lastAnswerAt : this.#lastHeardAt;
   }
 
   /** The server's `_Server` row. After the session has ended, this is the last known value. */
@@ -168,9 +170,9 @@ export class DatabaseSource {
 
   #sessionChanged(): void {
     this.#lastHeardAt = this.lastAnswerAt;
-    this.#isCurrent = false;
+    this.#isRowCurrent = false;
     this.#statusAt = null;
-    this.#pending = null;
+    this.#pendingRow = null;
   }
 
   async #monitorRow(monitors: OvsdbMonitors): Promise<void> {
@@ -189,32 +191,34 @@ export class DatabaseSource {
 
   #rowChanged(row: ServerRow | null): void {
     if (row !== null && row.model !== 'clustered') this.#hasLeftCluster = false;
-    if (this.#pending !== null) {
-      this.#pending.row = row;
+    if (this.#pendingRow !== null) {
+      this.#pendingRow.row = row;
       return;
     }
-    if (this.#isCurrent && !hasServerRoleChanged(this.#row, row)) {
+    if (this.#isRowCurrent && !hasServerRoleChanged(this.#row, row)) {
       this.#row = row;
       this.options.onChange('facts');
       // A new entry may have changed the list of servers or the election timer.
       this.#server.pollWithin(newEntryPollIntervalMs);
       return;
     }
-    const pending = (this.#pending = { row });
+    // The role has changed. The row is reported after the next status has been read, or after `roleChangeDelayMs`.
+    const pending = { row };
+    this.#pendingRow = pending;
     const report = () => {
-      stop();
-      if (this.#pending !== pending) return;
+      cancelTimer();
+      if (this.#pendingRow !== pending) return;
       this.#row = pending.row;
-      this.#isCurrent = true;
-      this.#pending = null;
+      this.#isRowCurrent = true;
+      this.#pendingRow = null;
       this.options.onChange('row');
     };
-    const stop = nodeTimers.after(roleChangeDelayMs, report);
+    const cancelTimer = nodeTimers.after(roleChangeDelayMs, report);
     void this.#server.pollFresh().then(report);
   }
 
   async #pollStatus(session: JsonRpcSession): Promise<void> {
-    const row = this.#pending === null ? this.#row : this.#pending.row;
+    const row = this.#pendingRow === null ? this.#row : this.#pendingRow.row;
     // A server that has left its cluster closes the database, so it has no row.
     const hasNoRow = this.#tables !== null && this.#readRow() === null;
     if (!hasNoRow && row?.model !== 'clustered') return;
@@ -224,7 +228,7 @@ export class DatabaseSource {
         [this.options.database.name],
         (this.#statusAt === null ? firstResponseTimeoutMs : statusTimeoutMs) * this.options.sockets.timeoutFactor,
       );
-      const before = this.#status;
+      const previousStatus = this.#status;
       const wasCurrent = this.#statusAt !== null && this.status !== null;
       this.#status = parseRaftClusterStatus(typeof response === 'string' ? response : '');
       this.#statusAt = this.options.now();
@@ -233,10 +237,10 @@ export class DatabaseSource {
       // If the row and the status disagree about leadership, report nothing yet: the matching row arrives in a moment,
       // over the other socket.
       if (row?.leads !== (this.#status.role === 'leader')) return;
-      const hasRoleChanged = term !== before?.term || role !== before.role || leader !== before.leader;
-      this.options.onChange(
-        hasRoleChanged ? 'status' : wasCurrent && isSameStatus(before, this.#status) ? 'same' : 'facts',
-      );
+      const hasRoleChanged =
+        term !== previousStatus?.term || role !== previousStatus.role || leader !== previousStatus.leader;
+      if (hasRoleChanged) this.options.onChange('status');
+      else this.options.onChange(wasCurrent && isSameStatus(previousStatus, this.#status) ? 'same' : 'facts');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // oxlint-disable-next-line quorate/own-words -- the words of ovsdb-server

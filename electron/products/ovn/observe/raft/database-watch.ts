@@ -81,6 +81,7 @@ export class RaftDatabaseWatch {
     return this.#sources.all;
   }
 
+  /** Sets the nodes whose servers are observed. */
   nodes(nodes: readonly WatchedNode[]): void {
     this.#sources.set(nodes);
     this.#changed('row');
@@ -133,10 +134,10 @@ export class RaftDatabaseWatch {
 
   #changed(change: SourceChange): void {
     this.#view = null;
-    const wasCalm = this.#leaderView.hasNoProblems;
+    const hadNoProblems = this.#leaderView.hasNoProblems;
     this.#readLeader();
-    if (change === 'same' && wasCalm && this.#leaderView.hasNoProblems && this.#electingSince === null)
-      return this.options.onConfirm();
+    const isStillHealthy = hadNoProblems && this.#leaderView.hasNoProblems && this.#electingSince === null;
+    if (change === 'same' && isStillHealthy) return this.options.onConfirm();
     if (change === 'row' || change === 'status') this.#followElection();
     if (change === 'row') for (const source of this.sources) void source.poll();
     this.options.onChange();
@@ -151,11 +152,14 @@ export class RaftDatabaseWatch {
       ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
     );
     // Servers of a foreign cluster are excluded, because the terms of two clusters cannot be compared.
-    const foreign = selfDeclaredLeaders.length < 2 ? [] : listForeignReplicas(this.#build()).map(({ node }) => node);
-    const claims = selfDeclaredLeaders.filter(({ node }) => !foreign.includes(node));
+    const foreignNodes =
+      selfDeclaredLeaders.length < 2 ? [] : listForeignReplicas(this.#build()).map(({ node }) => node);
+    const leadersOfOwnCluster = selfDeclaredLeaders.filter(({ node }) => !foreignNodes.includes(node));
     // A leader that is cut off is ignored. It receives no messages until it steps down, which says nothing about the
     // others.
-    const workingLeaders = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
+    const workingLeaders = leadersOfOwnCluster.filter(
+      (source) => source.status?.status !== 'failed' && !this.#isCut(source),
+    );
     const leader = workingLeaders.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
     if (leader?.status == null || leader.statusAt === null) this.#leaderView.forget();
     else this.#leaderView.record(leader.status, leader.statusAt, this.options.surroundings.linkDelay?.());
@@ -166,10 +170,10 @@ export class RaftDatabaseWatch {
     if (this.#electingSince === null) leader?.setPollInterval(this.#leaderView.nextPollDelayMs);
     for (const source of this.sources) {
       // A server's response to the observer shows whether it hangs, or only cannot reach the leader.
-      if (this.#isMissing(source)) void source.poll();
+      if (this.#isSuspectedHung(source)) void source.poll();
       // Only the log shows that a file has been rewritten after a failed write.
-      const isInDoubt = source.status?.status === 'failed' || source.files.error?.of === 'write';
-      if (isInDoubt || this.#getProblem(source) !== null) source.files.refresh();
+      const hasFailedWrite = source.status?.status === 'failed' || source.files.error?.of === 'write';
+      if (hasFailedWrite || this.#getProblem(source) !== null) source.files.refresh();
     }
   }
 
@@ -182,7 +186,10 @@ export class RaftDatabaseWatch {
     return serverId === null ? null : this.#leaderView.getProblem(serverId);
   }
 
-  #isMissing({ serverId, lastAnswerAt }: DatabaseSource): boolean {
+  /**
+   * Whether the leader receives nothing from this server, and the server has not responded to the observer since then.
+   */
+  #isSuspectedHung({ serverId, lastAnswerAt }: DatabaseSource): boolean {
     return serverId !== null && this.#leaderView.isMissing(serverId, lastAnswerAt ?? 0);
   }
 
@@ -193,16 +200,16 @@ export class RaftDatabaseWatch {
   #followElection(): void {
     const { now } = this.options;
     const quorum = getQuorum(this.view());
-    const before = this.#leaderless.since;
+    const previousLeaderlessSince = this.#leaderless.since;
     this.#leaderless.record(quorum.leader !== null, now());
-    if (before !== this.#leaderless.since) this.#view = null;
+    if (previousLeaderlessSince !== this.#leaderless.since) this.#view = null;
 
     const hasVoterWithoutLeader = this.view().replicas.some(
       (replica) =>
         replica.answers && replica.votes === true && (replica.leads ? replica.node : replica.leader) === null,
     );
-    const settled = quorum.leader !== null && quorum.disagreement === null && !hasVoterWithoutLeader;
-    if (settled || quorum.state === 'unknown') {
+    const isElectionOver = quorum.leader !== null && quorum.disagreement === null && !hasVoterWithoutLeader;
+    if (isElectionOver || quorum.state === 'unknown') {
       this.#electingSince = null;
       this.#cancelSlowdown();
       this.#setPollInterval(pollIntervalMs.stable);
@@ -230,9 +237,9 @@ export class RaftDatabaseWatch {
       const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
       // A node that is in no cluster ignores its source, whose values belong to a cluster that the node has left.
       const source = isUnjoined ? undefined : this.#sources.of(node.name);
-      const hangs = source !== undefined && this.#isMissing(source) && this.#getProblem(source) !== null;
+      const hangs = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !hangs;
-      const isListed = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
+      const isListedAsCentral = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
       return buildRaftReplica({
         node: node.name,
         state: node.state,
@@ -244,7 +251,7 @@ export class RaftDatabaseWatch {
         lastAnswerAt: source?.lastAnswerAt ?? null,
         row: source?.row ?? null,
         status: source?.status ?? null,
-        isExpected: source?.files.hasDatabase ?? (isListed ? true : null),
+        isExpected: source?.files.hasDatabase ?? (isListedAsCentral ? true : null),
         impaired:
           source?.files.settled === true && node.state === 'running'
             ? diagnoseRaftImpairment({
@@ -264,7 +271,7 @@ export class RaftDatabaseWatch {
         nodeAt: (address) => surroundings.nodeAt(address),
       });
     });
-    const timers = this.sources.flatMap((source) => source.status?.electionTimer ?? []);
+    const electionTimers = this.sources.flatMap((source) => source.status?.electionTimer ?? []);
     const view = {
       id,
       title,
@@ -272,13 +279,15 @@ export class RaftDatabaseWatch {
       protocol,
       traits,
       ...(ports === undefined ? {} : { ports }),
-      electionTimer: timers[0] ?? null,
+      electionTimer: electionTimers[0] ?? null,
       replicas,
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
     };
     const leaderWithFullDisk = this.#findLeaderWithFullDisk();
-    const linked = predictBrokenRaftLinks(markForeignReplicas(view));
-    return leaderWithFullDisk === null ? linked : predictFullLeaderDisk(linked, leaderWithFullDisk);
+    const viewWithLinkPredictions = predictBrokenRaftLinks(markForeignReplicas(view));
+    return leaderWithFullDisk === null
+      ? viewWithLinkPredictions
+      : predictFullLeaderDisk(viewWithLinkPredictions, leaderWithFullDisk);
   }
 
   #findLeaderWithFullDisk(): string | null {

@@ -31,13 +31,13 @@ export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | n
   const { node, database, leader, answers, status, problem, error, isDiskFull } = problems;
   const { short } = database;
   if (!answers) return error?.of === 'open' ? cannotStart(problems, error) : null;
-  const failed = error?.of === 'write' ? error : null;
-  const isFull = isDiskFull || failed?.reason === noSpaceReason;
-  const cannotWrite = (repair: Advice): Impairment => ({
+  const writeError = error?.of === 'write' ? error : null;
+  const isFull = isDiskFull || writeError?.reason === noSpaceReason;
+  const cannotWrite = (adviceIfFull: Advice): Impairment => ({
     cause: 'cannot-write',
     message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
-    ...(isFull ? repair : unknownCause()),
-    ...(failed === null ? {} : { quote: failed.quote }),
+    ...(isFull ? adviceIfFull : unknownCause()),
+    ...(writeError === null ? {} : { quote: writeError.quote }),
   });
   if (status === 'failed')
     return cannotWrite({
@@ -46,7 +46,7 @@ export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | n
   // A leader with a full disk keeps its role until a write fails, so it is not impaired yet (see `predictions.ts`).
   if (leader === null || leader === node) return null;
   if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
-  if (failed !== null || isDiskFull)
+  if (writeError !== null || isDiskFull)
     return cannotWrite(adviseCompaction(`Free disk space on ${node}.`, node, database));
   if (error?.of === 'sync') return cannotSync(problems, error);
   return problem === 'unreachable'

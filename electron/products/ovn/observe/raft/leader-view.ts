@@ -15,15 +15,15 @@ const confirmationDelayMs: Readonly<Record<FollowerProblem, Millis>> = { unreach
 /**
  * The interval between two polls of the leader: while all is well, and while a problem is unconfirmed.
  *
- * At worst a follower stops responding right after a message. If a poll finds it later than {@link getLateThresholdMs},
- * the next poll is timed for {@link getUnreachableThresholdMs}. Otherwise that moment has passed by the next poll: 400
- * + 900 = 1.3 s with an election timer of 1 s. The problem is confirmed 0.3 s later, after 1.6 s. This leaves 0.4 s of
- * the 2 s within which the headline must change. A longer election timer makes this longer, since followers then send
- * less often. A server that hangs is still noticed in time, by `serverInactivityProbe` in `database-server.ts`.
+ * The values let the headline change within 2 s after a follower fails. With an election timer of 1 s, a follower is
+ * late after 0.4 s without a message, and unreachable after 1 s. If a poll finds it late, the next poll is timed for
+ * the 1 s mark. At worst a poll just misses that, and the next one comes at 0.4 + 0.9 = 1.3 s. The problem is then
+ * confirmed at 1.6 s. A longer election timer takes longer, but a server that hangs is still noticed in time, by
+ * `serverInactivityProbe` in `database-server.ts`.
  */
-const leaderPollIntervalMs = { calm: 900, doubt: 320 };
+const leaderPollIntervalMs = { healthy: 900, unconfirmed: 320 };
 
-interface Reported {
+interface ReportedProblem {
   readonly problem: FollowerProblem;
   readonly since: Millis;
   /** The index of the server's last log entry at that time. If it increases, the server is not stuck. */
@@ -39,8 +39,8 @@ export class LeaderView {
   #leadership = '';
   #seenAt: Millis = 0;
   #linkDelayMs = 0;
-  #nextPollDelayMs = leaderPollIntervalMs.calm;
-  readonly #reported = new Map<string, Reported>();
+  #nextPollDelayMs = leaderPollIntervalMs.healthy;
+  readonly #problemsByServer = new Map<string, ReportedProblem>();
 
   /**
    * Records a status of the leader.
@@ -57,14 +57,14 @@ export class LeaderView {
     const followers = status.servers.filter(({ id }) => id !== status.serverId);
     for (const server of followers) {
       const problem = findProblem(server, status);
-      const before = this.#reported.get(server.id);
-      if (problem === null) this.#reported.delete(server.id);
+      const before = this.#problemsByServer.get(server.id);
+      if (problem === null) this.#problemsByServer.delete(server.id);
       else if (before?.problem !== problem || before.index !== server.matchIndex)
-        this.#reported.set(server.id, { problem, since: readAt, index: server.matchIndex });
+        this.#problemsByServer.set(server.id, { problem, since: readAt, index: server.matchIndex });
     }
     const deadlinesMs = followers.map((server) => getTimeUntilUnreachableMs(server, status));
     this.#nextPollDelayMs = Math.min(
-      this.isUnconfirmed ? leaderPollIntervalMs.doubt : leaderPollIntervalMs.calm,
+      this.isUnconfirmed ? leaderPollIntervalMs.unconfirmed : leaderPollIntervalMs.healthy,
       ...deadlinesMs,
     );
   }
@@ -73,13 +73,13 @@ export class LeaderView {
   forget(): void {
     this.#leadership = '';
     this.#seenAt = 0;
-    this.#nextPollDelayMs = leaderPollIntervalMs.calm;
-    this.#reported.clear();
+    this.#nextPollDelayMs = leaderPollIntervalMs.healthy;
+    this.#problemsByServer.clear();
   }
 
   /** Returns the confirmed problem of a server, or null if there is none. */
   getProblem(serverId: string): FollowerProblem | null {
-    const reported = this.#reported.get(serverId);
+    const reported = this.#problemsByServer.get(serverId);
     return reported !== undefined && this.#isConfirmed(reported) ? reported.problem : null;
   }
 
@@ -89,18 +89,18 @@ export class LeaderView {
    * @param respondedAt when it last responded to Quorate
    */
   isMissing(serverId: string, respondedAt: Millis): boolean {
-    const reported = this.#reported.get(serverId);
+    const reported = this.#problemsByServer.get(serverId);
     return reported?.problem === 'unreachable' && respondedAt < reported.since;
   }
 
   /** Whether the leader reports no problem, not even an unconfirmed one. */
   get hasNoProblems(): boolean {
-    return this.#reported.size === 0;
+    return this.#problemsByServer.size === 0;
   }
 
   /** Whether a problem is new and may still pass. */
   get isUnconfirmed(): boolean {
-    return [...this.#reported.values()].some((reported) => !this.#isConfirmed(reported));
+    return [...this.#problemsByServer.values()].some((reported) => !this.#isConfirmed(reported));
   }
 
   /** The time from the last status to the next poll. */
@@ -108,7 +108,7 @@ export class LeaderView {
     return this.#nextPollDelayMs;
   }
 
-  #isConfirmed({ problem, since }: Reported): boolean {
+  #isConfirmed({ problem, since }: ReportedProblem): boolean {
     // Allow for two round trips over slow links, because TCP can need a second one before it sends more.
     return this.#seenAt - since >= confirmationDelayMs[problem] + 2 * this.#linkDelayMs;
   }
@@ -136,7 +136,10 @@ function getTimeSinceMessageMs({ lastMessage }: ListedServer, { ledFor }: Cluste
 function getTimeUntilUnreachableMs(server: ListedServer, status: ClusterStatus): number {
   const sinceMessageMs = getTimeSinceMessageMs(server, status);
   const remainingMs = getUnreachableThresholdMs(status) - sinceMessageMs;
-  return sinceMessageMs > getLateThresholdMs(status) && remainingMs >= 0 ? remainingMs + 10 : Number.POSITIVE_INFINITY;
+  const marginMs = 10;
+  return sinceMessageMs > getLateThresholdMs(status) && remainingMs >= 0
+    ? remainingMs + marginMs
+    : Number.POSITIVE_INFINITY;
 }
 
 function findProblem(server: ListedServer, status: ClusterStatus): FollowerProblem | null {

@@ -12,6 +12,7 @@ export function predictFullLeaderDisk(database: DatabaseView, node: string): Dat
   const others = voting.filter((one) => one !== node);
   const why = `${node} is about to lose its vote in ${database.short}: disk full`;
   if (others.length < needed) return { ...database, outage: { why } };
+  // Every smallest set of further losses that leaves fewer voters than are needed.
   const predictions = listNodeCombinations(others, others.length - needed + 1).map((without) => ({
     without,
     fails: why,
@@ -29,6 +30,7 @@ export const predictBrokenRaftLinks = (database: DatabaseView): DatabaseView =>
  */
 function areDisconnected(a: Replica, b: Replica): boolean {
   const reaches = (one: Replica, other: Replica) => one.peers?.includes(other.serverId ?? '') !== false;
+  // `cluster/status` prints a broken outgoing connection as `(->03a5)`.
   const hasFailed = (one: Replica, other: Replica) => one.connections.includes(`(->${other.serverId})`);
   return !reaches(a, b) && !reaches(b, a) && (hasFailed(a, b) || hasFailed(b, a));
 }

@@ -94,7 +94,8 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
  * screen uses the same word.
  */
 function getRole({ row, status, answers, left, memberRole }: RaftReplicaFacts): string | null {
-  if (row === null || left) return answers || memberRole === null ? null : memberRole;
+  // A server without a replica has no role. If it does not respond, its role in the list of members is shown.
+  if (row === null || left) return answers ? null : memberRole;
   if (row.model === 'relay') return 'stand-by';
   if (row.model !== 'clustered') return row.model;
   if (row.leads) return 'leader';
@@ -110,7 +111,8 @@ function getKind(facts: RaftReplicaFacts): ReplicaKind {
     if (!nodeAnswers || !absent) return 'unknown';
     if (memberRole === 'spare') return 'spare';
     if (memberRole === 'PENDING') return 'joining';
-    return (row === null && isExpected !== true) || left ? 'none' : 'stopped';
+    const neverHadServer = row === null && isExpected !== true;
+    return neverHadServer || left ? 'none' : 'stopped';
   }
   if (row === null || left) return 'none';
   if (row.model !== 'clustered') return 'standby';
@@ -123,6 +125,6 @@ function getKind(facts: RaftReplicaFacts): ReplicaKind {
  * Whether the server is still joining: its status is `joining cluster`, or, without a status, its log is still empty.
  */
 function isJoining({ row, status }: RaftReplicaFacts): boolean {
-  if (status?.status !== null && status !== null) return status.status.startsWith('joining');
+  if (status !== null && status.status !== null) return status.status.startsWith('joining');
   return row !== null && !row.connected && row.index === null;
 }

@@ -16,10 +16,11 @@ import { formatAppctlCommand } from '../ovsdb/appctl.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 
 /**
- * How long each problem must persist before it is reported. `broken`: after a restart, the other servers need a moment
- * to reconnect. `leftover`: a node that is removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter
- * that was replaced while it was away rejoin MicroOVN's own database. `unlisted`: the leader's list is read a moment
- * after a new server has joined.
+ * How long each problem must persist before it is reported.
+ * `broken`: after a restart, the other servers need a moment to reconnect.
+ * `leftover`: a node that is removed disappears shortly before its vote.
+ * `kicked`: applies to MicroOVN's own database, which a voter can rejoin after it was replaced during its absence.
+ * `unlisted`: applies to OVN's databases, whose leader's list is read a moment after a new server has joined.
  */
 const debounceMs = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
 
@@ -37,30 +38,31 @@ export interface OvsdbWarningFacts {
  * Returns the warnings about an OVSDB database that follow from the state of its replicas: a lost quorum, leftover
  * votes, kicked servers, broken connections and others.
  */
-export function listOvsdbWarnings(facts: OvsdbWarningFacts, lasts: HasPersisted): readonly Warning[] {
+export function listOvsdbWarnings(facts: OvsdbWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { database } = facts;
   const quorum = getQuorum(database);
-  const leftoverVotes = leftoverWarnings(facts, quorum, lasts);
+  const leftoverVotes = leftoverWarnings(facts, quorum, hasPersisted);
   return [
     ...noQuorumWarnings(database, quorum),
     // A leftover vote suppresses the warning about an even number of voters, since the number may be odd without it.
     ...(leftoverVotes.length > 0 ? leftoverVotes : evenVoterWarnings(database, quorum)),
     ...foreignWarnings(facts.lab, database),
     ...listImpairmentWarnings(database),
-    ...disagreementWarnings(database, lasts),
-    ...kickedWarnings(facts, quorum, lasts),
-    ...brokenConnectionWarnings(facts, quorum, lasts),
+    ...disagreementWarnings(database, hasPersisted),
+    ...kickedWarnings(facts, quorum, hasPersisted),
+    ...brokenConnectionWarnings(facts, quorum, hasPersisted),
   ];
 }
 
+/** Returns a warning for each server that no longer exists, but whose vote the cluster still counts. */
 function leftoverWarnings(
   { database, server }: OvsdbWarningFacts,
   { leader }: Quorum,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short } = database;
   return listLeftoverServers(database)
-    .filter((one) => one.node !== null || lasts(`${id} leftover ${one.id}`, debounceMs.leftover))
+    .filter((one) => one.node !== null || hasPersisted(`${id} leftover ${one.id}`, debounceMs.leftover))
     .map((one) => ({
       code: 'replica/leftover',
       message: `${short} still counts the vote of ${formatLeftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
@@ -70,17 +72,17 @@ function leftoverWarnings(
 }
 
 /**
- * Returns the warnings about servers that are not in the leader's list but still run: with their old database, or after
- * they have closed it.
+ * Returns the warnings about servers that were removed from the cluster but still run. Such a server either still uses
+ * its old database, or has closed this database while its node still votes in others.
  */
 function kickedWarnings(
   { lab, database, isMember }: OvsdbWarningFacts,
   quorum: Quorum,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
-  const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
-  if (servers.length === 0) return [];
+  const leadersServers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
+  if (leadersServers.length === 0) return [];
   const warning = (node: string, detail: string): Warning => ({
     code: 'replica/kicked',
     message: `${node} was removed from ${short}, but ${detail}.`,
@@ -88,23 +90,25 @@ function kickedWarnings(
     node,
     database: id,
   });
-  const unaware = replicas
+  const stillVoting = replicas
     .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
     .filter(({ connected, serverId }) => connected === false && serverId !== null)
-    .filter(({ serverId }) => !servers.some((server) => server.id === serverId))
-    .filter(({ node }) => lasts(`${id} kicked ${node}`, id === 'cluster' ? debounceMs.kicked : debounceMs.unlisted))
+    .filter(({ serverId }) => !leadersServers.some((server) => server.id === serverId))
+    .filter(({ node }) =>
+      hasPersisted(`${id} kicked ${node}`, id === 'cluster' ? debounceMs.kicked : debounceMs.unlisted),
+    )
     .map(({ node }) => warning(node, 'its server still runs with the old database and keeps asking for votes'));
   const partlyRemoved = replicas
     .filter(({ node, kind, answers, status }) => kind === 'none' && answers && status !== null && isMember?.(node))
     // This counts as unfinished, because a removal takes a node out of one database after the other.
     .map(({ node }) => ({ ...warning(node, 'not from the other databases'), unfinished: true as const }));
-  return [...unaware, ...partlyRemoved];
+  return [...stillVoting, ...partlyRemoved];
 }
 
 function brokenConnectionWarnings(
   { database }: OvsdbWarningFacts,
   quorum: Quorum,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
   const voting = new Set(quorum.voting);
@@ -113,7 +117,7 @@ function brokenConnectionWarnings(
     .flatMap((replica) =>
       brokenPeers(replica)
         .filter((peer) => voting.has(peer))
-        .filter((peer) => lasts(`${id} ${replica.node} ${peer}`, debounceMs.broken))
+        .filter((peer) => hasPersisted(`${id} ${replica.node} ${peer}`, debounceMs.broken))
         .map((peer) => ({
           code: 'replica/half-connected',
           message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,

@@ -30,24 +30,26 @@ export function diagnoseSyncImpairment(
   { node, leads, sync, cut }: Replica,
   facts: SyncReplicaMeasurements,
 ): Impairment | null {
-  const { short, lagging, failedWrite } = facts;
+  const { short, lagging: laggingRows, failedWrite } = facts;
+  // `leads` is true for an active server, false for a backup, and null if the role is unknown.
   const isFull = leads !== null && facts.isDiskFull;
   // A failure for lack of space only counts while the disk is full, because it stays the last line of the log until a
   // client writes again.
-  const failed = leads === true && (isFull || failedWrite?.text.includes(noSpaceReason) === false) ? failedWrite : null;
-  if (failed !== null || isFull) {
+  const isFailureCurrent = isFull || failedWrite?.text.includes(noSpaceReason) === false;
+  const writeFailure = leads === true && isFailureCurrent ? failedWrite : null;
+  if (writeFailure !== null || isFull) {
     // A backup that cannot write stops replicating and reports itself as active.
-    const role = failed === null ? '' : ' If it was a backup before, make it a backup again.';
+    const roleAdvice = writeFailure === null ? '' : ' If it was a backup before, make it a backup again.';
     return {
       cause: 'cannot-write',
       message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
-      ...(isFull ? { fix: `Free space on ${node}.${role}` } : unknownCause()),
-      ...(failed === null ? {} : { quote: failed }),
+      ...(isFull ? { fix: `Free space on ${node}.${roleAdvice}` } : unknownCause()),
+      ...(writeFailure === null ? {} : { quote: writeFailure }),
     };
   }
   // A disconnected backup is skipped, because it has a warning with that cause.
-  if (leads !== false || lagging === 0 || cut === true) return null;
-  const rows = `${lagging} ${lagging === 1 ? 'row' : 'rows'}`;
+  if (leads !== false || laggingRows === 0 || cut === true) return null;
+  const rows = `${laggingRows} ${laggingRows === 1 ? 'row' : 'rows'}`;
   return {
     cause: 'behind',
     message: `${short} on ${node} is ${rows} behind${sync === undefined || sync.node === null ? '' : ` ${sync.node}`} and does not catch up`,

@@ -43,7 +43,10 @@ export function diffOvsdbRows(
  * {@link replicationGraceMs}.
  */
 export class RowLagMeter {
-  #since = new Map<string, Millis>();
+  /**
+   * Since when each row has differed. The key includes the source's digest, so a new change of a row restarts its time.
+   */
+  #differingSince = new Map<string, Millis>();
 
   /**
    * Compares the rows and updates how long each has differed.
@@ -60,11 +63,12 @@ export class RowLagMeter {
   ): { readonly rows: number; readonly lagging: number; readonly young: boolean } {
     const excluded = tableNames(exclude);
     const since = new Map<string, Millis>();
-    const note = (key: string) => since.set(key, this.#since.get(key) ?? now);
+    const noteDifference = (key: string) => since.set(key, this.#differingSince.get(key) ?? now);
     for (const [uuid, row] of source)
-      if (!excluded.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest) note(`${uuid} ${row.digest}`);
-    for (const [uuid, row] of replicaRows) if (!excluded.has(row.table) && !source.has(uuid)) note(uuid);
-    this.#since = since;
+      if (!excluded.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest)
+        noteDifference(`${uuid} ${row.digest}`);
+    for (const [uuid, row] of replicaRows) if (!excluded.has(row.table) && !source.has(uuid)) noteDifference(uuid);
+    this.#differingSince = since;
     const countOlderThan = (ageMs: number) => [...since.values()].filter((at) => now - at >= ageMs).length;
     const lagging = countOlderThan(catchUpTimeoutMs);
     return { rows: countOlderThan(replicationGraceMs), lagging, young: lagging < since.size };
@@ -78,8 +82,8 @@ export class RowLagMeter {
 export function describeOvsdbRows(rows: readonly OvsdbRowDigest[], maxListed = 3): string {
   const named = rows.toSorted((a, b) => Number(b.name !== '') - Number(a.name !== '')).slice(0, maxListed);
   const labels = named.map(({ table, name }) => (name === '' ? table : `${table} ${name}`));
-  const more = rows.length - named.length;
-  return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${labels.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  const unlistedCount = rows.length - named.length;
+  return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${labels.join(', ')}${unlistedCount > 0 ? ` and ${unlistedCount} more` : ''}`;
 }
 
 /** Strips the database from qualified table names, e.g. `Address_Set` from `OVN_Northbound:Address_Set`. */

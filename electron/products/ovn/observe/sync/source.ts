@@ -41,7 +41,7 @@ export class SyncSource {
   /** When its connections were last read, or null if they must be read again. */
   #connectionsAt: Millis | null = null;
   /** Whether the status belongs to the current session. After a restart, a server may have another role. */
-  #isCurrent = false;
+  #isStatusCurrent = false;
   #absentAt: Millis | null = null;
   /** Whether there is a database file on a node without a server; null while unknown. */
   #hasFile: boolean | null = null;
@@ -52,7 +52,7 @@ export class SyncSource {
       ...options,
       pollCommand: 'sync-status',
       pollIntervalMs: syncPollIntervalMs,
-      onSession: () => (this.#isCurrent = false),
+      onSession: () => (this.#isStatusCurrent = false),
       begin: async () => undefined,
       onBegun: () => void this.poll(),
       poll: (session) => this.#pollStatus(session),
@@ -66,7 +66,7 @@ export class SyncSource {
 
   /** Whether the server responds, and has reported its role. */
   get answers(): boolean {
-    return this.#server.responds && this.#isCurrent;
+    return this.#server.responds && this.#isStatusCurrent;
   }
 
   /** Whether the server responds, or the node reports that there is none. */
@@ -77,7 +77,7 @@ export class SyncSource {
   /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
     const { asking, responds } = this.#server;
-    return asking || (responds && this.#status === null) || (this.absent && !this.#isExplained);
+    return asking || (responds && this.#status === null) || (this.absent && !this.#isAbsenceExplained);
   }
 
   /** Whether no server listens on this node. */
@@ -109,7 +109,7 @@ export class SyncSource {
 
   /** Whether everything that can be known at present has been read. */
   get settled(): boolean {
-    return this.answers || (this.absent && this.#isExplained) || (!this.absent && this.#server.silent);
+    return this.answers || (this.absent && this.#isAbsenceExplained) || (!this.absent && this.#server.silent);
   }
 
   /** The monitors of the current session, for reading the contents. Null while the server does not respond. */
@@ -148,7 +148,7 @@ export class SyncSource {
   }
 
   /** Whether it is known if an absent server was stopped or never existed. */
-  get #isExplained(): boolean {
+  get #isAbsenceExplained(): boolean {
     return this.#status !== null || this.#hasFile !== null || this.options.database.file === undefined;
   }
 
@@ -190,8 +190,8 @@ export class SyncSource {
       const status = parseOvsdbSyncStatus(typeof response === 'string' ? response : '');
       const connected = await this.#isConnectedTo(status.from);
       const before = [this.#status, this.#connected];
-      const isFirst = !this.#isCurrent;
-      this.#isCurrent = true;
+      const isFirst = !this.#isStatusCurrent;
+      this.#isStatusCurrent = true;
       this.#status = status;
       this.#connected = connected;
       this.#statusAt = now();
@@ -205,8 +205,9 @@ export class SyncSource {
   async #isConnectedTo(source: string | null): Promise<boolean | null> {
     const { sockets, database, now } = this.options;
     if (source === null) return false;
-    const isKnown = this.#connected === true && source === this.#status?.from && this.#connectionsAt !== null;
-    if (isKnown && now() - (this.#connectionsAt ?? 0) < connectionCacheMs) return true;
+    const wasConnectedToSource =
+      this.#connected === true && source === this.#status?.from && this.#connectionsAt !== null;
+    if (wasConnectedToSource && now() - (this.#connectionsAt ?? 0) < connectionCacheMs) return true;
     this.#connectionsAt = now();
     const connections = await readProcessConnections(sockets, database.ctl.replace(/\.ctl$/, '.pid'), statusTimeoutMs);
     return connections === null ? null : connections.some(leadsTo(source));

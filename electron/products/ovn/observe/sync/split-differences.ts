@@ -3,7 +3,7 @@ import type { OvsdbRowDigest } from './rows.ts';
 
 /** Compares the replicas of a database on two nodes. */
 interface PairwiseComparer {
-  difference(source: string, copy: string): RowDifference | null;
+  difference(source: string, replica: string): RowDifference | null;
 }
 
 /**
@@ -13,17 +13,21 @@ interface PairwiseComparer {
  */
 export function describeSplitDifferences(comparer: PairwiseComparer, nodes: readonly string[]): string | null {
   const pairs = nodes.flatMap((a, index) =>
-    nodes.slice(index + 1).map((b) => ({ a, b, found: comparer.difference(a, b) })),
+    nodes.slice(index + 1).map((b) => ({ a, b, diff: comparer.difference(a, b) })),
   );
-  if (pairs.length === 0 || pairs.some(({ found: diff }) => diff === null)) return null;
+  if (pairs.length === 0 || pairs.some(({ diff }) => diff === null)) return null;
   /**
    * Returns the rows of `node` that are missing on `other`. A row is the same object in all comparisons, so rows can be
    * compared by identity.
    */
   const listMissingRows = (other: string, node: string): readonly OvsdbRowDigest[] =>
-    pairs.flatMap(({ a, b, found: diff }) =>
-      a === node && b === other ? (diff?.missing ?? []) : a === other && b === node ? (diff?.surplus ?? []) : [],
-    );
+    pairs.flatMap(({ a, b, diff }) => {
+      // `missing` has the rows that only `a` has, and `surplus` those that only `b` has.
+      if (a === node && b === other) return diff?.missing ?? [];
+      if (a === other && b === node) return diff?.surplus ?? [];
+      return [];
+    });
+  // The rows of each node that all other nodes lack.
   const uniqueRowsByNode = new Map(
     nodes.map((node) => {
       const [first = [], ...remaining] = nodes
@@ -32,13 +36,14 @@ export function describeSplitDifferences(comparer: PairwiseComparer, nodes: read
       return [node, first.filter((row) => remaining.every((rows) => rows.includes(row)))];
     }),
   );
+  // The rows that this node lacks although several others have them.
   const listSharedRowsMissingOn = (node: string) =>
     distinct(
       nodes.flatMap((other) =>
         listMissingRows(node, other).filter((row) => uniqueRowsByNode.get(other)?.includes(row) === false),
       ),
     );
-  const changed = distinct(pairs.flatMap(({ found: diff }) => diff?.changed ?? []));
+  const changed = distinct(pairs.flatMap(({ diff }) => diff?.changed ?? []));
   const formatSection = (label: string, rows: readonly OvsdbRowDigest[]) =>
     rows.length === 0 ? [] : [`${label}: ${describeOvsdbRows(rows)}.`];
   const parts = [

@@ -22,7 +22,7 @@ const firstComparisonTimeoutMs = 5000;
 export interface SyncSubject {
   view(): DatabaseView;
   /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
-  difference(source: string, copy: string): RowDifference | null;
+  difference(source: string, replica: string): RowDifference | null;
 }
 
 export interface SyncWarningFacts {
@@ -35,29 +35,32 @@ export interface SyncWarningFacts {
  * Returns the warnings about active-backup databases: several active servers, none, and backups that replicate nothing
  * even if they report that they do.
  */
-export function listActiveBackupWarnings({ lab, subjects }: SyncWarningFacts, lasts: HasPersisted): readonly Warning[] {
+export function listActiveBackupWarnings(
+  { lab, subjects }: SyncWarningFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
   return subjects.flatMap((subject) => {
     const database = subject.view();
     const { state } = getQuorum(database);
-    if (state === 'split') return splitWarnings(lab, subject, lasts);
-    if (state === 'no-leader') return noActiveWarnings(lab, database, lasts);
+    if (state === 'split') return splitWarnings(lab, subject, hasPersisted);
+    if (state === 'no-leader') return noActiveWarnings(lab, database, hasPersisted);
     const hung = state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
     if (hung !== undefined) return hungActiveWarnings(lab, database, hung.node);
     return database.replicas.flatMap((replica) => [
-      ...outOfSyncWarnings({ lab, database }, replica, lasts),
-      ...(state === 'quorum' ? backupDownWarnings({ lab, database }, replica, lasts) : []),
+      ...outOfSyncWarnings({ lab, database }, replica, hasPersisted),
+      ...(state === 'quorum' ? backupDownWarnings({ lab, database }, replica, hasPersisted) : []),
     ]);
   });
 }
 
-function splitWarnings(lab: string, subject: SyncSubject, lasts: HasPersisted): readonly Warning[] {
+function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersisted): readonly Warning[] {
   const database = subject.view();
   const { id, short, promotedBy } = database;
   const { leaders } = getQuorum(database);
   const differences = describeSplitDifferences(subject, leaders);
   // Registering a pending debounce makes `quorate inspect` wait for the comparison, but not forever.
-  if (differences === null) lasts(`${id} contents`, firstComparisonTimeoutMs);
-  if (!lasts(`${id} split`, debounceMs.role)) return [];
+  if (differences === null) hasPersisted(`${id} contents`, firstComparisonTimeoutMs);
+  if (!hasPersisted(`${id} split`, debounceMs.role)) return [];
   const both = leaders.length === 2 ? 'both' : 'all';
   const choices = leaders.map((node) => actionRemedy('mend', node));
   const commands = choices.map((one) => quoteRemedy(lab, one));
@@ -76,20 +79,23 @@ function splitWarnings(lab: string, subject: SyncSubject, lasts: HasPersisted): 
   ];
 }
 
-function noActiveWarnings(lab: string, database: DatabaseView, lasts: HasPersisted): readonly Warning[] {
+function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
   const { leaders, voting: backups } = getQuorum(database);
   const { id, short, replicas } = database;
-  if (!lasts(`${id} none`, debounceMs.role)) return [];
-  const [cut] = leaders;
+  if (!hasPersisted(`${id} none`, debounceMs.role)) return [];
+  // In this state, an active server can only be one that is cut off.
+  const [cutActiveNode] = leaders;
   const paused = replicas.find(({ kind }) => kind === 'frozen')?.node;
   const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
-  const message =
-    cut !== undefined
-      ? `${cut} has the active copy of ${short}, but is cut off. The other copies are read-only, so writes fail.`
-      : backups.length > 0
-        ? `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${formatList(backups)} can only be read.`
-        : `${short} has no active copy, so writes fail. Its servers on ${formatList(stopped)} are stopped.`;
-  const alternativeFix = cut !== undefined ? ` · Reconnect ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
+  let message: string;
+  if (cutActiveNode !== undefined)
+    message = `${cutActiveNode} has the active copy of ${short}, but is cut off. The other copies are read-only, so writes fail.`;
+  else if (backups.length > 0)
+    message = `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${formatList(backups)} can only be read.`;
+  else message = `${short} has no active copy, so writes fail. Its servers on ${formatList(stopped)} are stopped.`;
+  let alternativeFix = '';
+  if (cutActiveNode !== undefined) alternativeFix = ` · Reconnect ${cutActiveNode}`;
+  else if (paused !== undefined) alternativeFix = ` · Resume ${paused}`;
   const advice = suggestActivation(lab, database, backups);
   return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${alternativeFix}`, database: id }];
 }
@@ -130,7 +136,7 @@ function suggestActivation(
     .filter(({ node, leads, cut }) => responding.includes(node) && leads === false && cut !== true)
     .toSorted((a, b) => (a.sync?.behind ?? 0) - (b.sync?.behind ?? 0));
   const stopped = replicas.filter(({ kind }) => kind === 'stopped');
-  const source = stopped.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
+  const stoppedSource = stopped.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
   const [backup] = backups;
   if (backup === undefined) {
     const server = stopped.find(({ leads }) => leads === true) ?? stopped[0];
@@ -139,8 +145,12 @@ function suggestActivation(
   }
   const names = backups.map(({ node }) => node);
   const promote = advise(lab, `Promote ${formatList(names, 'or')}`, actionRemedy('promote', backup.node));
-  if (source === undefined) return promote;
-  const start = advise(lab, `Start the servers on ${source.node} again`, actionRemedy('start-servers', source.node));
+  if (stoppedSource === undefined) return promote;
+  const start = advise(
+    lab,
+    `Start the servers on ${stoppedSource.node} again`,
+    actionRemedy('start-servers', stoppedSource.node),
+  );
   return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
 }
 
@@ -151,12 +161,12 @@ function suggestActivation(
 function backupDownWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
   { node, kind, answers, asking }: Replica,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short, promotedBy } = database;
   const isStopped = kind === 'stopped';
   if (promotedBy !== undefined || answers || asking === true || !(isStopped || kind === 'unknown')) return [];
-  if (!lasts(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.silent)) return [];
+  if (!hasPersisted(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.silent)) return [];
   const restart = advise(lab, 'If it hangs', { do: 'restart', nodes: [node] });
   const advice = isStopped
     ? advise(lab, 'Start it in its last role', actionRemedy('start-servers', node))
@@ -168,17 +178,17 @@ function backupDownWarnings(
 function outOfSyncWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
   replica: Replica,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const following = getReplicationStatus(replica, database);
+  const replication = getReplicationStatus(replica, database);
   const { id, short } = database;
   const { node, sync } = replica;
-  if (following?.state !== 'outOfSync' || !lasts(`${id} ${node}`, debounceMs.connection)) return [];
+  if (replication?.state !== 'outOfSync' || !hasPersisted(`${id} ${node}`, debounceMs.connection)) return [];
   const source = database.replicas.find((one) => one.node === sync?.node);
-  const isChain = source?.answers === true && source.leads === false;
-  const code = isChain ? 'replica/backup-of-backup' : 'replica/not-in-sync';
+  const isSourceABackup = source?.answers === true && source.leads === false;
+  const code = isSourceABackup ? 'replica/backup-of-backup' : 'replica/not-in-sync';
   const status = replica.status === null ? '' : ` Its own status is \`${replica.status}\`.`;
-  const message = `The copy of ${short} on ${node} is not in sync: ${following.why}.${status}`;
+  const message = `The copy of ${short} on ${node} is not in sync: ${replication.why}.${status}`;
   const { leader } = getQuorum(database);
   // A failover manager such as Pacemaker sets the source of its backups itself, and would undo a manual change.
   const canRepointByHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;

@@ -47,13 +47,14 @@ const firstCompareDelayMs = 10;
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
   readonly #contents: NodeSources<SyncRows & { readonly asking: boolean }>;
-  readonly #lagByNode = new Map<string, { readonly over: RowLagMeter; rows: number | null; lagging: number }>();
+  /** For each backup: by how many `rows` it is behind, and how many of these have been `lagging` for too long. */
+  readonly #lagByNode = new Map<string, { readonly meter: RowLagMeter; rows: number | null; lagging: number }>();
   readonly #failedWrites = new Map<string, FailedWriteDetector>();
   readonly #leaderless = new LeaderlessTimer();
   #hasProblem = false;
   #pollIntervalMs: number = pollIntervalMs.healthy;
   #cancelSlowdown: () => void = () => {};
-  #comparing = false;
+  #isCompareScheduled = false;
   #stopCompare: () => void = () => {};
   #view: DatabaseView | null = null;
   #closed = false;
@@ -99,10 +100,13 @@ export class SyncWatch {
    */
   get readable(): readonly SyncSource[] {
     const active = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
-    const stuck = active.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
-    return stuck.length === active.length ? this.sources : this.sources.filter(({ node }) => !stuck.includes(node));
+    const impairedNodes = active.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
+    return impairedNodes.length === active.length
+      ? this.sources
+      : this.sources.filter(({ node }) => !impairedNodes.includes(node));
   }
 
+  /** Sets the nodes whose servers are observed. */
   nodes(nodes: readonly WatchedNode[]): void {
     this.#sources.set(nodes);
     this.#contents.set(nodes);
@@ -134,8 +138,8 @@ export class SyncWatch {
   }
 
   /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
-  difference(source: string, copy: string): RowDifference | null {
-    const [a, b] = [this.#rows(source), this.#rows(copy)];
+  difference(source: string, replica: string): RowDifference | null {
+    const [a, b] = [this.#rows(source), this.#rows(replica)];
     return a === null || b === null ? null : diffOvsdbRows(a, b);
   }
 
@@ -172,9 +176,11 @@ export class SyncWatch {
     this.#leaderless.record(quorum.leaders.length > 0, this.options.now());
     if (before !== this.#leaderless.since) this.#view = null;
     const view = this.view();
-    const follows = (replica: Replica) =>
+    // A replica without a replication status, such as the active one, has no problem either.
+    const isReplicationFine = (replica: Replica) =>
       ['follows', 'behind', undefined].includes(getReplicationStatus(replica, view)?.state);
-    const hasProblem = quorum.state === 'no-leader' || quorum.state === 'split' || !view.replicas.every(follows);
+    const hasProblem =
+      quorum.state === 'no-leader' || quorum.state === 'split' || !view.replicas.every(isReplicationFine);
     if (hasProblem === this.#hasProblem) {
       this.#setPollInterval(this.#pollIntervalMs);
       return;
@@ -194,10 +200,10 @@ export class SyncWatch {
   }
 
   #compareSoon(ms: number): void {
-    if (this.#comparing || this.#closed) return;
-    this.#comparing = true;
+    if (this.#isCompareScheduled || this.#closed) return;
+    this.#isCompareScheduled = true;
     this.#stopCompare = nodeTimers.after(ms, () => {
-      this.#comparing = false;
+      this.#isCompareScheduled = false;
       this.#compare();
     });
   }
@@ -212,18 +218,19 @@ export class SyncWatch {
     let changed = false;
     let needsRecheck = false;
     for (const { node, sync } of replicas) {
-      const measure = this.#lagByNode.get(node) ?? { over: new RowLagMeter(), rows: null, lagging: 0 };
-      this.#lagByNode.set(node, measure);
-      const from = sync === undefined ? null : (sync.node ?? leader);
-      const [source, copy] = [from === null ? null : this.#rows(from), this.#rows(node)];
+      const lagState = this.#lagByNode.get(node) ?? { meter: new RowLagMeter(), rows: null, lagging: 0 };
+      this.#lagByNode.set(node, lagState);
+      const sourceNode = sync === undefined ? null : (sync.node ?? leader);
+      const [sourceRows, replicaRows] = [sourceNode === null ? null : this.#rows(sourceNode), this.#rows(node)];
       const lag =
-        source === null || copy === null || sync === undefined
+        sourceRows === null || replicaRows === null || sync === undefined
           ? { rows: null, lagging: 0, young: false }
-          : measure.over.measure(source, copy, sync.exclude, this.options.now());
-      changed ||= lag.rows !== measure.rows || lag.lagging !== measure.lagging;
+          : lagState.meter.measure(sourceRows, replicaRows, sync.exclude, this.options.now());
+      changed ||= lag.rows !== lagState.rows || lag.lagging !== lagState.lagging;
+      // `young` means that some rows have only just begun to differ.
       needsRecheck ||= lag.young;
-      measure.rows = lag.rows;
-      measure.lagging = lag.lagging;
+      lagState.rows = lag.rows;
+      lagState.lagging = lag.lagging;
     }
     if (needsRecheck) this.#compareSoon(compareDelayMs);
     if (changed) this.#changed('facts');
@@ -250,18 +257,18 @@ export class SyncWatch {
     const { id, title, short, ports } = this.database;
     const { nodeAt, promotedBy } = this.options;
     const replicas = this.#sources.nodes.map((node) => {
-      const measure = this.#lagByNode.get(node.name);
+      const lagState = this.#lagByNode.get(node.name);
       const replica = buildSyncReplica({
         node,
         source: this.#sources.of(node.name) ?? null,
         asking: this.asking(node.name),
-        behind: measure?.rows ?? null,
+        behind: lagState?.rows ?? null,
         nodeAt,
       });
       const failedWrite = this.#failedWrites.get(node.id)?.reason ?? null;
       const impaired = diagnoseSyncImpairment(replica, {
         short,
-        lagging: measure?.lagging ?? 0,
+        lagging: lagState?.lagging ?? 0,
         failedWrite,
         isDiskFull: this.options.isDiskFull(node.name, this.database),
       });
