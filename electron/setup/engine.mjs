@@ -44,8 +44,9 @@ export async function ensureEngine(cli, kind) {
     const problem = health.notes?.find(({ fix }) => fix !== '');
     return await repairDocker(cli, dockerHealth, problem === undefined ? '' : `${problem.message} `);
   } catch (error) {
+    // The exit code 130 means that the user pressed Ctrl-C.
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
-    // Continue with Podman. It can still run some labs, and the others are refused with the fix.
+    // Continue with Podman. Podman can still run some labs, and Quorate refuses the other labs with the fix.
     return `${describeReady(health)}\n    ${error.message.split('\n')[0]}${error.fix ? `\n    → ${error.fix}` : ''}`;
   }
 }
@@ -54,9 +55,11 @@ export async function ensureEngine(cli, kind) {
 const describeReady = (health) => `${health.engine} ${health.version} responds`;
 
 /**
- * Whether to start the installed Docker although Podman responds. It is worth prompting the user only if Podman has a
- * problem with a known fix. Otherwise it needs `--yes`, and a Podman that has no notes and is running containers is
- * left alone, because starting Docker would change the packet filter under them.
+ * Whether to start the installed Docker although Podman responds.
+ * - If Podman has a problem with a known fix, it is worth prompting the user.
+ * - Otherwise Docker is only started with `--yes`.
+ * - Even with `--yes`, Docker is not started if Podman has no problems (`notes`) and is running containers, because
+ *   Docker would change the packet filter under those containers.
  * @param {Health} health
  */
 function prefersDocker({ engine, notes = [] }) {
@@ -72,10 +75,12 @@ function prefersDocker({ engine, notes = [] }) {
  * @param {string} [reason] text to put before the prompt
  */
 async function repairDocker(cli, health, reason = '') {
-  const refusal = new SetupError(health.message, health.fix, 3);
-  if (isEngineChosen() || !canBeRoot()) throw refusal;
+  const noEngineError = new SetupError(health.message, health.fix, 3);
+  // There are three cases: Docker denies access, Docker is installed but not running, or Docker is missing. In the
+  // last case, `askToInstallDocker` asks for permission and returns the function that installs it.
+  if (isEngineChosen() || !canBeRoot()) throw noEngineError;
   if (health.state === 'denied') {
-    if (!canJoinDockerGroup(health)) throw refusal;
+    if (!canJoinDockerGroup(health)) throw noEngineError;
     await askPermission(
       `${reason}You cannot use Docker yet. May the set-up ${docker.describeJoiningDockerGroup()}?`,
       health.fix,
@@ -85,7 +90,7 @@ async function repairDocker(cli, health, reason = '') {
     await askPermission(`${reason}Docker is installed, but it does not respond. Start it${groupText}?`, health.fix);
     await docker.startDocker();
   } else if (canInstall()) await (await docker.askToInstallDocker([]))();
-  else throw refusal;
+  else throw noEngineError;
   return waitForDocker(cli);
 }
 

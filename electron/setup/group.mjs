@@ -8,7 +8,7 @@ const cleanupTimeoutMs = 30_000;
 /** Windows has no process groups. */
 const hasGroups = process.platform !== 'win32';
 /** @type {Set<import('node:child_process').ChildProcess>} */
-const running = new Set();
+const runningChildren = new Set();
 let isStopping = false;
 
 /**
@@ -25,7 +25,7 @@ export async function runGroup([program, ...args], { keep = false, yields = fals
   if (yields && child.pid !== undefined) lowerPriority(child.pid);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', (data) => (output += data));
-  running.add(child);
+  runningChildren.add(child);
   try {
     return await new Promise((resolve, reject) => {
       child.on('error', reject);
@@ -35,7 +35,7 @@ export async function runGroup([program, ...args], { keep = false, yields = fals
       });
     });
   } finally {
-    running.delete(child);
+    runningChildren.delete(child);
   }
 }
 
@@ -60,13 +60,14 @@ function lowerPriority(pid) {
  */
 export async function stopAll(graceMs = 5000) {
   isStopping = true;
-  await Promise.all([...running].map((child) => stop(child, graceMs)));
+  await Promise.all([...runningChildren].map((child) => stop(child, graceMs)));
 }
 
 async function stop(child, graceMs) {
   // Signal only the program itself first, since it may need its children to clean up.
   child.kill('SIGINT');
   await waitUntil(() => child.exitCode !== null || child.signalCode !== null, cleanupTimeoutMs);
+  // Signal 0 only tests whether the group still has processes.
   const isGone = () => !signalGroup(child, 0);
   for (const signal of ['SIGTERM', 'SIGKILL']) {
     signalGroup(child, signal);
@@ -84,6 +85,7 @@ function signalGroup({ pid }, signal) {
   }
 }
 
+/** Polls until the condition is true. Returns false on timeout. */
 async function waitUntil(condition, timeoutMs) {
   for (const deadline = Date.now() + timeoutMs; !condition(); await delay(50)) if (Date.now() > deadline) return false;
   return true;

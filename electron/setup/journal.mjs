@@ -28,7 +28,10 @@ export function recordJournalPass(entry, journal = process.env['TEST_JOURNAL']) 
   appendFileSync(journal, `\n${entry}`);
 }
 
-/** The paths that no live test reads, so that changing them does not invalidate the journal. */
+/**
+ * The paths that no live test reads, so that changing them does not invalidate the journal: `docs/`, the recordings,
+ * and Markdown files in the top folder.
+ */
 const ignoredPaths = /^(docs\/|test\/fixtures\/recordings\/|[^/]+\.md$)/;
 
 /**
@@ -36,10 +39,12 @@ const ignoredPaths = /^(docs\/|test\/fixtures\/recordings\/|[^/]+\.md$)/;
  * @param {string} root
  */
 export function sourcesHash(root) {
-  const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  const paths = execFileSync('git', list, { cwd: root, encoding: 'utf8' }).split('\0').toSorted();
+  const listFilesArgs = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  const paths = execFileSync('git', listFilesArgs, { cwd: root, encoding: 'utf8' }).split('\0').toSorted();
   const hash = createHash('sha256');
-  for (const path of paths.filter((one) => one !== '' && !ignoredPaths.test(one) && existsSync(join(root, one))))
+  for (const path of paths.filter(
+    (candidate) => candidate !== '' && !ignoredPaths.test(candidate) && existsSync(join(root, candidate)),
+  ))
     hash.update(`${path}\0`).update(readFileSync(join(root, path)));
   return hash.digest('hex').slice(0, 8);
 }

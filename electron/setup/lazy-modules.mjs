@@ -49,16 +49,19 @@ const eagerBuiltins = ['assert', 'events', 'module', 'process', 'stream'];
 export const lazyModules = {
   name: 'lazy-modules',
   setup(build) {
-    const names = [
+    const lazyNames = [
       ...Object.values(lazyPackages).flat(),
       ...builtinModules.filter((name) => !eagerBuiltins.includes(name)),
     ];
+    // Each import of these names is redirected to a stand-in module in the namespace `lazy`. The `require` inside a
+    // stand-in is left out of the bundle.
     build.onResolve({ filter: /./, namespace: 'lazy' }, ({ path }) => ({ path, external: true }));
-    build.onResolve({ filter: new RegExp(`^(node:)?(${names.join('|')})$`) }, ({ path }) => ({
+    build.onResolve({ filter: new RegExp(`^(node:)?(${lazyNames.join('|')})$`) }, ({ path }) => ({
       path: path.replace(/^node:/, ''),
       namespace: 'lazy',
     }));
-    // The proxy is the prototype, because esbuild copies a module's own properties at once, but keeps its prototype.
+    // The stand-in loads the real module when a property is first read. Its proxy is the prototype rather than the
+    // exports object, because esbuild copies a module's own properties at once, but keeps its prototype.
     build.onLoad({ filter: /./, namespace: 'lazy' }, ({ path }) => ({
       contents: `let loaded;
         const get = (_, name) => (name === '__esModule' ? undefined : (loaded ??= ${buildRequireExpression(path)})[name]);

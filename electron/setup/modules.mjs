@@ -32,6 +32,7 @@ export function checkNode() {
  * @throws SetupError if npm fails, or if this user may not write to the folder
  */
 export async function ensureModules(root, run = (_title, work) => work()) {
+  // The stamp file holds the hash of the lockfile that was last installed.
   const stamp = join(root, 'node_modules', '.quorate-lock');
   const lockfileHash = createHash('sha256')
     .update(readFileSync(join(root, 'package-lock.json')))

@@ -8,7 +8,7 @@ import { isOnPath, SetupError } from './say.mjs';
  * The apt command. It waits for the dpkg lock, which unattended-upgrades often holds on a machine that has just booted.
  */
 const apt = ['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '-o', 'DPkg::Lock::Timeout=600'];
-const install = ['install', '-y', '--no-install-recommends'];
+const installArgs = ['install', '-y', '--no-install-recommends'];
 /**
  * The one `apt-get update` of this run. Resolves to apt's error message if it failed. @type {Promise<string> |
  * undefined}
@@ -78,7 +78,7 @@ export async function installPackages(missing) {
   aptUpdate ??= runAsRoot([...apt, 'update', '-qq']).catch((error) => error.message);
   const updateError = await aptUpdate;
   try {
-    await runAsRoot([...apt, ...install, '--no-remove', '-qq', ...missing]);
+    await runAsRoot([...apt, ...installArgs, '--no-remove', '-qq', ...missing]);
   } catch (error) {
     // Simulate again, because with the updated lists apt may want to remove packages.
     assertNoRemovals(missing);
@@ -90,7 +90,7 @@ export async function installPackages(missing) {
 /** Simulates the installation. @throws SetupError if apt would remove packages */
 function assertNoRemovals(missing) {
   // The exit code is ignored, because the simulation fails if there are no package lists yet.
-  const { stdout } = spawnSync('apt-get', ['-s', ...install, ...missing], { encoding: 'utf8' });
+  const { stdout } = spawnSync('apt-get', ['-s', ...installArgs, ...missing], { encoding: 'utf8' });
   // E.g. `Remv docker-desktop [4.38.0]`
   const removed = [...stdout.matchAll(/^(?:Remv|Purg) (\S+)/gm)].map(([, name]) => name);
   if (removed.length === 0) return;

@@ -7,7 +7,7 @@ export const yesFlags = ['--yes', '-y'];
 /** Whether the user has agreed to every change beforehand: `--yes` or `-y`, before or after `--`, or `CI=true`. */
 export const isPreapproved = () =>
   process.env.npm_config_yes === 'true' ||
-  process.argv.slice(2).some((word) => yesFlags.includes(word)) ||
+  process.argv.slice(2).some((arg) => yesFlags.includes(arg)) ||
   /^(true|1)$/.test(process.env.CI ?? '');
 
 /** Whether there is a terminal in which the user can answer a prompt. */
@@ -35,5 +35,6 @@ export async function askPermission(question, command) {
   const pendingAnswer = readline.question(`    ${question} [Y/n] `, { signal: closed.signal });
   const answer = await pendingAnswer.catch(() => 'no');
   readline.close();
+  // `y`, `yes` and an empty answer mean yes.
   if (!/^(y(es)?)?$/i.test(answer.trim())) throw new SetupError('Nothing was changed.', command, 3);
 }

@@ -12,5 +12,6 @@ try {
 } catch (error) {
   exitOnSetupError(error);
 }
+// Run the command line in this process, as if it had been started directly.
 process.argv.splice(1, 1, join(root, 'dist', 'cli.js'));
 await import('../../dist/cli.js');

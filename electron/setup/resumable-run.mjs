@@ -32,6 +32,7 @@ Parts: ${listSuiteNames(suites).join(', ')}`;
  * @param {readonly string[]} args the user's arguments
  */
 export async function runResumable(name, suites, args) {
+  // E.g. `all-1a2b3c4d`, followed by the seed if there is one.
   const key = [name, sourcesHash(root), process.env['TEST_SEED'] ?? []].flat().join('-');
   // The journal is not in `test/output`, because every run empties that folder.
   const journal = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(key));

@@ -3,15 +3,16 @@ const firstLine = (text) => text.split('\n', 1)[0];
 
 /**
  * Merges the rerun of one failed test file into its suite's report. The second run's result counts. Failures that
- * occurred only in the first run are kept in `once`, as flaky.
+ * occurred only in the first run are kept in `once`, as flaky. A report's `outside` lists the failures that belong to
+ * no test file.
  * @param {import('./report.mjs').Report} first
  * @param {string} file the file that failed and ran again
  * @param {import('./report.mjs').Report} second
  * @returns {import('./report.mjs').Report}
  */
 export function withSecondRun(first, file, second) {
-  const firstResult = first.files.find((one) => one.file === file);
-  const secondResult = second.files.find((one) => one.file === file);
+  const firstResult = first.files.find((result) => result.file === file);
+  const secondResult = second.files.find((result) => result.file === file);
   // The second run failed outside its tests or ran none, so the first result stands.
   if (secondResult === undefined || second.outside.length > 0 || secondResult.passed + secondResult.failed === 0) {
     const secondRunError = second.outside.map(({ text }) => text).join('\n') || 'It ran no test.';
@@ -19,7 +20,10 @@ export function withSecondRun(first, file, second) {
       name,
       text: `${text}\n\nThe second run: ${secondRunError}`,
     }));
-    return { ...first, files: first.files.map((one) => (one === firstResult ? { ...one, failures } : one)) };
+    return {
+      ...first,
+      files: first.files.map((result) => (result === firstResult ? { ...result, failures } : result)),
+    };
   }
   const failures = secondResult.failures.map(({ name, text }) => {
     const earlier = firstResult.failures.find((failure) => failure.name === name);
@@ -32,8 +36,8 @@ export function withSecondRun(first, file, second) {
   return {
     ...first,
     // Keep the duration of the first run, to make it comparable with the other files.
-    files: first.files.map((one) =>
-      one === firstResult ? { ...secondResult, seconds: firstResult.seconds, failures, once } : one,
+    files: first.files.map((result) =>
+      result === firstResult ? { ...secondResult, seconds: firstResult.seconds, failures, once } : result,
     ),
   };
 }

@@ -36,20 +36,24 @@ export async function setUp({ packages = [], engine = 'any', getsBase = false, l
   const cli = join(root, 'dist', 'cli.js');
   const needsOtherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
   const debianPackages = packages.filter((name) => !needsOtherBrowser || name !== browserPackage);
-  const installing = needsDocker() ? (await askToInstallDocker(debianPackages))() : null;
-  if (getsBase && installing !== null) earlyBase = installing.then(beginBaseImage, () => null);
-  const installed = Promise.allSettled([installing]);
+  // `askToInstallDocker` returns a function that starts the installation, which then runs in the background.
+  const dockerInstallation = needsDocker() ? (await askToInstallDocker(debianPackages))() : null;
+  if (getsBase && dockerInstallation !== null) earlyBase = dockerInstallation.then(beginBaseImage, () => null);
+  // This also prevents an unhandled rejection until the installation is awaited.
+  const installationSettled = Promise.allSettled([dockerInstallation]);
   try {
     await runSetupStep('node modules', () => ensureModules(root));
     const { ensureBuild } = await import('./build.mjs');
     await runSetupStep('build', () => ensureBuild(undefined, later));
   } catch (error) {
     // Wait for the Docker installation, since exiting now would interrupt dpkg.
-    await installed;
+    await installationSettled;
     throw error;
   }
   await runSetupStep('container engine', async () =>
-    installing === null ? ensureEngine(cli, engine) : `${await installing}, ${await waitForDocker(cli)}`,
+    dockerInstallation === null
+      ? ensureEngine(cli, engine)
+      : `${await dockerInstallation}, ${await waitForDocker(cli)}`,
   );
   if (debianPackages.length > 0) await runSetupStep('Debian packages', () => ensurePackages(debianPackages));
   if (needsOtherBrowser) await runSetupStep('browser', () => ensureOtherBrowser(root));

@@ -28,24 +28,29 @@ const findOptionTakenByNpm = () =>
  */
 async function openApp(args) {
   const wantsWindow = hasDisplay() && args.length === 0;
-  const fetching = wantsWindow && electronBinary(root) === null ? fetchElectron(root) : null;
+  // Electron is downloaded while the base image is prepared. The promise resolves to why that failed, or to null.
+  const electronDownload = wantsWindow && electronBinary(root) === null ? fetchElectron(root) : null;
   await setUpBaseImage().catch((error) => {
+    // The exit code 130 means that the user pressed Ctrl-C.
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
     // A missing base image is not fatal: existing labs work without it, and the recipe cards in the app show the
     // details.
     say(`    ${error.message.split('\n')[0]}\n    → ${error.fix}`);
   });
   process.env.QUORATE_MAKE_IMAGES = 'yes';
-  let problem = wantsWindow ? null : hasDisplay() ? '--port is for the browser' : 'there is no display';
-  if (fetching !== null)
-    await runSetupStep('Electron', async () => ((problem = await fetching) === null ? 'downloaded' : 'failed'));
-  problem ??= sandboxProblem(electronBinary(root));
-  if (problem === null) {
+  // Why no window can be opened, or null while nothing speaks against one.
+  let windowProblem = wantsWindow ? null : hasDisplay() ? '--port is for the browser' : 'there is no display';
+  if (electronDownload !== null)
+    await runSetupStep('Electron', async () =>
+      (windowProblem = await electronDownload) === null ? 'downloaded' : 'failed',
+    );
+  windowProblem ??= sandboxProblem(electronBinary(root));
+  if (windowProblem === null) {
     const window = await runWindow(electronBinary(root), root);
     if (window.problem === null) return window.code;
-    problem = window.problem;
+    windowProblem = window.problem;
   }
-  say(`\nNo window: ${problem}.`);
+  say(`\nNo window: ${windowProblem}.`);
   say(`${hasDisplay() ? 'Opening' : 'Open'} this address in your browser. Ctrl+C ends Quorate, but labs keep running.`);
   return runInBrowser(root, args, hasDisplay());
 }
@@ -65,17 +70,18 @@ async function deploy(args) {
 
 try {
   const args = process.argv.slice(2).filter((arg) => !yesFlags.includes(arg));
-  const deploys = args[0] === 'deploy' && args.length > 1;
+  const isDeploy = args[0] === 'deploy' && args.length > 1;
   if (findOptionTakenByNpm() !== undefined)
     throw new SetupError(
       `npm has kept --${findOptionTakenByNpm()} for itself. Nothing was changed.`,
       `Put -- before the options: ${usage}`,
       2,
     );
-  if (!deploys && !/^(--port[ =]\d+)?$/.test(args.join(' ')))
+  // Without `deploy`, the only valid arguments are none, `--port N` and `--port=N`.
+  if (!isDeploy && !/^(--port[ =]\d+)?$/.test(args.join(' ')))
     throw new SetupError(`Cannot start with "${args.join(' ')}". Nothing was changed.`, usage, 2);
-  await setUp({ getsBase: true, later: deploys ? ['renderer'] : [] });
-  process.exitCode = await (deploys ? deploy(args.slice(1)) : openApp(args));
+  await setUp({ getsBase: true, later: isDeploy ? ['renderer'] : [] });
+  process.exitCode = await (isDeploy ? deploy(args.slice(1)) : openApp(args));
 } catch (error) {
   exitOnSetupError(error);
 }
@@ -88,7 +94,7 @@ async function deployAndInspect(args) {
   const cli = join(root, 'dist', 'cli.js');
   // npm runs scripts in the top folder, but the path of a lab file is relative to the user's directory.
   const options = { cwd: process.env.INIT_CWD };
-  const json = args.filter((arg) => arg === '--json');
+  const jsonArgs = args.filter((arg) => arg === '--json');
   const { code, stdout } = await runForOutput(
     process.execPath,
     [cli, 'deploy', ...args.filter((arg) => arg !== '--json')],
@@ -99,5 +105,5 @@ async function deployAndInspect(args) {
   if (lab === undefined) process.stdout.write(stdout);
   if (code !== 0 || lab === undefined) return code;
   say('In this clone, `npm run -s quorate --` is the command `quorate`.\n');
-  return runInTerminal(process.execPath, [cli, 'inspect', lab, ...json], options);
+  return runInTerminal(process.execPath, [cli, 'inspect', lab, ...jsonArgs], options);
 }

@@ -98,31 +98,32 @@ function buildPartSuites(part, files, { backendName = part.name, browserName = p
   const specs = files.filter(isSpec);
   const tests = files.filter((file) => !specs.includes(file));
   const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
-  const backend = {
+  const vitestSuite = {
     ...common,
     name: backendName,
     packages: wordsOf(part.packages),
     files: tests,
     run: vitest(['engine', 'endurance'], vitestOptions),
   };
-  const pages = {
+  const playwrightSuite = {
     ...common,
     name: browserName,
     packages: browserPackages,
     files: specs,
     run: playwright(['browser', 'electron']),
   };
-  return [...(tests.length > 0 ? [backend] : []), ...(specs.length > 0 ? [pages] : [])];
+  return [...(tests.length > 0 ? [vitestSuite] : []), ...(specs.length > 0 ? [playwrightSuite] : [])];
 }
 
 /**
  * A larger young generation for linters. With Node's default of 16 MiB, a fifth of ESLint's time goes into garbage
  * collection.
  */
-const moreMemory = { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --max-semi-space-size=128` };
+const largerHeapEnvironment = { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --max-semi-space-size=128` };
 
+/** Builds the suite for a linter or type checker. `line` is its command, whose program is in `node_modules/.bin`. */
 function toolCheck(name, line) {
-  return { name, beside: true, run: () => ({ command: toBinCommand(line), environment: moreMemory }) };
+  return { name, beside: true, run: () => ({ command: toBinCommand(line), environment: largerHeapEnvironment }) };
 }
 
 /** Builds the suite for one of the project's own checks in `test/lint/`. @param {string} name @returns {Suite} */
@@ -140,10 +141,10 @@ function vitest(projects, { flags = [], environment = {} } = {}) {
     ...toBinCommand('vitest run --config test/vitest.config.ts'),
     ...projects.map((name) => `--project=${name}`),
   ];
-  return (label, files = [], again = undefined) =>
-    again === undefined
+  return (label, files = [], rerunFile = undefined) =>
+    rerunFile === undefined
       ? withReport(label, [...line, ...flags, ...files], environment)
-      : withReport(label, [...line, relative(root, again)]);
+      : withReport(label, [...line, relative(root, rerunFile)]);
 }
 
 /** Builds the `run` function of a Playwright suite. @returns {Suite['run']} */
@@ -152,8 +153,8 @@ function playwright(projects) {
     ...toBinCommand('playwright test --config test/playwright.config.ts'),
     ...projects.map((name) => `--project=${name}`),
   ];
-  return (label, files = [], again = undefined) => {
-    const fileArgs = again === undefined ? files : ['--workers=1', relative(root, again)];
+  return (label, files = [], rerunFile = undefined) => {
+    const fileArgs = rerunFile === undefined ? files : ['--workers=1', relative(root, rerunFile)];
     // Playwright empties its output folder first, so each run gets its own.
     return withReport(label, [...line, `--output=${join(testOutputFolder, label)}`, ...fileArgs]);
   };

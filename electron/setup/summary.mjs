@@ -15,15 +15,17 @@ const maxFailureLines = 30;
  */
 export function summary(results, root) {
   const files = results.flatMap(({ suite, report }) =>
-    report.files.map((one) => ({ ...one, suite, file: relative(root, one.file) })),
+    report.files.map((fileResult) => ({ ...fileResult, suite, file: relative(root, fileResult.file) })),
   );
   const slow = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestFileCount);
+  // `once` has the tests that failed in the first run, and passed in the second.
   const flaky = files.flatMap(({ file, once = [] }) => once.map((failure) => describeFailure(file, failure)));
+  // `outside` has the failures that belong to no test file.
   const failures = [
     ...results.flatMap(({ suite, report }) => report.outside.map((failure) => describeFailure(suite, failure))),
     ...files.flatMap(({ file, failures }) => failures.map((failure) => describeFailure(file, failure))),
   ];
-  const parts = [
+  const sections = [
     ['Slowest files', slow.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)],
     ['Skipped', files.flatMap(describeSkips)],
     ['Flaky: failed, then passed alone', flaky],
@@ -31,7 +33,7 @@ export function summary(results, root) {
   ];
   const counts = countTestResults(results);
   return {
-    text: parts.flatMap(([title, entries]) => (entries.length === 0 ? [] : [`\n${title}`, ...entries])).join('\n'),
+    text: sections.flatMap(([title, entries]) => (entries.length === 0 ? [] : [`\n${title}`, ...entries])).join('\n'),
     last: counts.skipped > 0 ? describeCounts(counts) : describeCounts(counts).replace(', 0 skipped', ''),
     isGreen: counts.failed === 0,
   };
@@ -43,7 +45,7 @@ export function countTestResults(results) {
   for (const { report } of results) {
     total.passed += report.checks ?? 0;
     total.failed += report.outside.length;
-    for (const file of report.files) for (const part of Object.keys(total)) total[part] += file[part];
+    for (const file of report.files) for (const counter of Object.keys(total)) total[counter] += file[counter];
   }
   return total;
 }

@@ -36,7 +36,8 @@ export function needsOf(suites) {
 }
 
 /**
- * Merges the suites of each queue into one suite that has all their files.
+ * Merges the suites of each queue into one suite that has all their files, and that takes the position of the first. A
+ * queue is a name that suites share in order to run as one.
  * @param {readonly Suite[]} suites
  * @returns {Suite[]}
  */

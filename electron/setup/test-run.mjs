@@ -12,21 +12,26 @@ import { choose, joinQueues, listSuiteNames, needsOf } from './test-choice.mjs';
 import { readReport } from './report.mjs';
 import { buildJournalEntry, recordJournalPass } from './journal.mjs';
 
-/** Builds the report of a check, such as a linter, which has no test files. It counts as one test. */
+/**
+ * Builds the report of a check, such as a linter, which has no test files. It counts as one test. `outside` lists the
+ * failures that belong to no file.
+ */
 const buildCheckReport = (failure, output) =>
   failure === null ? { files: [], outside: [], checks: 1 } : { files: [], outside: [{ name: failure, text: output }] };
 
 /**
- * The test runner behind `npm test` and the long test commands. Sets up what the selected suites need, runs all of them
- * even if one fails, prints the summary and sets the exit code. Test suites run one at a time, those without containers
- * while the node images are built, and their failed files run once more at the end. Checks such as linters run in
- * parallel with them.
+ * The test runner behind `npm test` and the long test commands. It sets up what the selected suites need, runs all of
+ * them even if one fails, prints the summary and sets the exit code.
+ * - Test suites run one at a time. A suite that needs no node images does not wait for the images to be built.
+ * - Checks such as linters (the suites with `beside`) run in parallel with the test suites.
+ * - At the end, each failed file of a suite with `retry` runs once more.
  * @param {readonly import('./suites.mjs').Suite[]} available
  * @param {readonly string[]} args the user's arguments
  * @param {'suite' | 'part'} noun what the arguments name, for error messages
  */
 export async function runTests(available, args, noun) {
   const { chosen: named, unknown } = choose(available, args);
+  // A suite with an empty list of files has nothing left to run. A suite without a list runs all its files.
   const chosen = named.filter(({ files }) => files?.length !== 0);
   if (unknown.length > 0) {
     say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${listSuiteNames(available).join('", "')}".`);
@@ -45,28 +50,31 @@ export async function runTests(available, args, noun) {
   let stopped = null;
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (stopped ??= stopAll()));
 
-  const imagesFailed = buildImages(needs).then(
+  // Resolves to the error of the image build, or to null if the build succeeded.
+  const imageBuildError = buildImages(needs).then(
     () => null,
     (error) => error,
   );
   /** @type {Map<import('./suites.mjs').Suite, import('./summary.mjs').Result>} */
   const resultsBySuite = new Map();
-  const run = async (suite) => {
+  const runAndStoreResult = async (suite) => {
     const result = await runSuite(suite, suite.name);
     if (result) resultsBySuite.set(suite, result);
   };
 
-  const checks = chosen.filter(({ beside }) => beside);
-  const checked = Promise.all(
+  const pendingChecks = chosen.filter(({ beside }) => beside);
+  // One worker per core takes checks from the list until it is empty.
+  const checksFinished = Promise.all(
     Array.from({ length: availableParallelism() }, async () => {
-      while (!stopped && checks.length > 0) await run(checks.shift());
+      while (!stopped && pendingChecks.length > 0) await runAndStoreResult(pendingChecks.shift());
     }),
   );
   for (const suite of joinQueues(chosen)) {
-    if (suite.beside || (suite.images !== undefined && (await imagesFailed)) || stopped) continue;
-    await run(suite);
+    // Checks are already running. A suite that needs images waits for them, and is skipped if their build failed.
+    if (suite.beside || (suite.images !== undefined && (await imageBuildError)) || stopped) continue;
+    await runAndStoreResult(suite);
   }
-  await checked;
+  await checksFinished;
 
   for (const [suite, result] of resultsBySuite) {
     for (const { file, failed } of result.report.files) {
@@ -78,7 +86,7 @@ export async function runTests(available, args, noun) {
 
   await stopped;
   const results = [...resultsBySuite.values()];
-  const error = await imagesFailed;
+  const error = await imageBuildError;
   if (error && !stopped)
     results.push({ suite: 'node images', report: { files: [], outside: [{ name: 'set-up', text: error.message }] } });
   const leftoverLabs = (needs.makesLabs ? listLabNames() : []).filter((lab) => !labsBefore.includes(lab));

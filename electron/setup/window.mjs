@@ -62,8 +62,10 @@ export function sandboxProblem(binary) {
   if (process.platform !== 'linux' || isRoot()) return null;
   const helper = join(dirname(binary), 'chrome-sandbox');
   const file = statSync(helper, { throwIfNoEntry: false });
+  // 0o4000 is the setuid bit, which only helps if root (uid 0) owns the helper.
   if (file === undefined || (file.uid === 0 && (file.mode & 0o4000) !== 0)) return null;
-  // If `unshare` is not installed, the status is null, and Electron is simply tried.
+  // Status 0 means that user namespaces work. If `unshare` is not installed, the status is null, and Electron is simply
+  // tried.
   if (!spawnSync('unshare', ['-Ur', 'true'], { stdio: 'ignore' }).status) return null;
   const quoted = `'${helper.replaceAll("'", "'\\''")}'`;
   return `this system restricts Electron's sandbox (to allow it: sudo chown root ${quoted} && sudo chmod 4755 ${quoted})`;
@@ -95,6 +97,7 @@ export async function runWindow(binary, root, startupMs = 10_000) {
   }, startupMs);
   try {
     const code = await waitForChildExit(child);
+    // An exit is only a problem if it is a failure during start-up that the user did not cause.
     if (code === 0 || startupOutput === null || child.killed || child.signalCode === 'SIGINT')
       return { code, problem: null };
     const lines = startupOutput.trim().split('\n');

@@ -16,14 +16,14 @@ const socketPath = '/rpc';
  */
 const loopbackHostPattern = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d{1,5})?$/i;
 
-const isForeign = ({ headers }: IncomingMessage): boolean => !loopbackHostPattern.test(headers.host ?? '');
+const hasForeignHost = ({ headers }: IncomingMessage): boolean => !loopbackHostPattern.test(headers.host ?? '');
 
 /**
  * Checks an HTTP request for a static file. Returns why it is refused, or null if it is allowed. No token is needed,
  * since the files contain nothing secret.
  */
 export function checkFileRequest(request: IncomingMessage): { status: number; reason: string } | null {
-  if (isForeign(request)) return { status: 421, reason: 'foreign host' };
+  if (hasForeignHost(request)) return { status: 421, reason: 'foreign host' };
   if (request.method !== 'GET') return { status: 405, reason: 'method' };
   return null;
 }
@@ -37,15 +37,15 @@ export function checkUpgradeRequest(
   request: IncomingMessage,
   token: string,
 ): { status: number; reason: string } | null {
-  if (isForeign(request)) return { status: 421, reason: 'foreign host' };
+  if (hasForeignHost(request)) return { status: 421, reason: 'foreign host' };
   if (request.headers.origin === undefined) return { status: 403, reason: 'no origin' };
   if (request.headers.origin !== `http://${request.headers.host}`) return { status: 403, reason: 'foreign origin' };
   if (request.url !== socketPath) return { status: 404, reason: 'no such path' };
   const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
   if (!offered.includes(subProtocol)) return { status: 400, reason: 'sub-protocol' };
-  const given = offered.find((name) => name.startsWith(tokenPrefix));
-  if (given === undefined) return { status: 401, reason: 'no token' };
-  return isSameToken(given.slice(tokenPrefix.length), token) ? null : { status: 401, reason: 'wrong token' };
+  const tokenProtocol = offered.find((name) => name.startsWith(tokenPrefix));
+  if (tokenProtocol === undefined) return { status: 401, reason: 'no token' };
+  return isSameToken(tokenProtocol.slice(tokenPrefix.length), token) ? null : { status: 401, reason: 'wrong token' };
 }
 
 /** Compares two tokens in constant time. Hashing makes both values equally long. */

@@ -27,12 +27,12 @@ const thisSession = (): LoginSession => {
  * @throws LabError 'input/invalid' for an invalid port, 'input/taken' if the port is in use
  */
 export async function runServe(port: string, print: (line: string) => void, signal: AbortSignal): Promise<void> {
-  const number = /^\d{1,5}$/.test(port) ? Number(port) : NaN;
-  if (!(number <= 65_535))
+  const portNumber = /^\d{1,5}$/.test(port) ? Number(port) : NaN;
+  if (Number.isNaN(portNumber) || portNumber > 65_535)
     throw new LabError('input/invalid', `"${port}" is not a valid port. Use 0 to 65535.`, { field: 'port' });
   const workbench = createWorkbench(getAppWorkbenchOptions());
   try {
-    const server = await startServer(number, workbench.handlers);
+    const server = await startServer(portNumber, workbench.handlers);
     print(server.url);
     const tunnel = suggestTunnelCommand(server.port, thisSession());
     if (tunnel !== null) process.stderr.write(`To open it on another computer, run this there first:\n  ${tunnel}\n`);
@@ -46,8 +46,11 @@ export async function runServe(port: string, print: (line: string) => void, sign
 async function startServer(port: number, handlers: Parameters<typeof startWebServer>[0]['handlers']) {
   // The logger is created lazily, since most servers never log.
   let logger: Logger | undefined;
-  const logAt = (level: 'warn' | 'error') => (fields: object, message: string) =>
-    (logger ??= pino({ base: null }, destination({ dest: 2, sync: true })))[level](fields, message);
+  const stderrFd = 2;
+  const logAt = (level: 'warn' | 'error') => (fields: object, message: string) => {
+    logger ??= pino({ base: null }, destination({ dest: stderrFd, sync: true }));
+    logger[level](fields, message);
+  };
   const log = { warn: logAt('warn'), error: logAt('error') };
   try {
     return await startWebServer({ handlers, folder: join(packageRoot, 'dist', 'renderer'), port, log });
@@ -71,7 +74,8 @@ export function suggestTunnelCommand(
   { platform, env, user, hostname: name }: LoginSession,
 ): string | null {
   // `client address, client port, server address, server port`, see ssh(1).
-  const server = env['SSH_CONNECTION']?.split(' ')[2];
-  const hasDisplay = platform === 'linux' ? Boolean(env['DISPLAY'] ?? env['WAYLAND_DISPLAY']) : server === undefined;
-  return hasDisplay ? null : `ssh -L ${port}:127.0.0.1:${port} ${user}@${server ?? name}`;
+  const sshServerAddress = env['SSH_CONNECTION']?.split(' ')[2];
+  const hasDisplay =
+    platform === 'linux' ? Boolean(env['DISPLAY'] ?? env['WAYLAND_DISPLAY']) : sshServerAddress === undefined;
+  return hasDisplay ? null : `ssh -L ${port}:127.0.0.1:${port} ${user}@${sshServerAddress ?? name}`;
 }

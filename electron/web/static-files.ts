@@ -30,8 +30,8 @@ export async function readStaticFile(folder: string, target: string): Promise<St
   try {
     const root = await realpath(folder);
     const file = await realpath(resolve(root, `.${path === '/' ? '/index.html' : path}`));
-    const inside = relative(root, file);
-    if (inside === '' || inside === '..' || inside.startsWith(`..${sep}`)) return null;
+    const relativePath = relative(root, file);
+    if (relativePath === '' || relativePath === '..' || relativePath.startsWith(`..${sep}`)) return null;
     return { body: await readFile(file), type };
   } catch (error) {
     // There is no such file, or it is a directory.
@@ -52,8 +52,8 @@ function decodePath(target: string): string | null {
   } catch {
     return null;
   }
-  const isPlain = path.startsWith('/') && !/[\\\0%]/.test(path) && !path.split('/').includes('..');
-  return isPlain ? path : null;
+  const isSafe = path.startsWith('/') && !/[\\\0%]/.test(path) && !path.split('/').includes('..');
+  return isSafe ? path : null;
 }
 
 function isFileError(error: unknown): boolean {

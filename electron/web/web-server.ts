@@ -16,8 +16,8 @@ import { readStaticFile } from './static-files.ts';
 const listenAddress = '127.0.0.1';
 
 /**
- * The interval between pings. A page that misses one is disconnected, so that its terminals stop blocking their
- * programs.
+ * The interval between pings. A page that misses one is disconnected. Otherwise, programs in its terminals would block
+ * while they wait for the page to read their output.
  */
 const pingIntervalMs = 20_000;
 
@@ -30,7 +30,7 @@ On another computer, forward the port with ssh, then open the same address there
   ssh -L PORT:127.0.0.1:PORT USER@MACHINE
 `;
 
-const headers = {
+const securityHeaders = {
   'content-security-policy': contentSecurityPolicy,
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
@@ -91,7 +91,8 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     const refusal = checkFileRequest(request);
     if (refusal) {
       logRefusal(request, refusal.reason);
-      sendError(response, refusal.status, refusal.status === 421 ? foreignHostMessage : '');
+      const isForeignHost = refusal.status === 421;
+      sendError(response, refusal.status, isForeignHost ? foreignHostMessage : '');
       return;
     }
     const file = await readStaticFile(options.folder, request.url ?? '/');
@@ -100,7 +101,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
       sendError(response, 404, '');
       return;
     }
-    response.writeHead(200, { ...headers, 'content-type': file.type, 'content-length': file.body.length });
+    response.writeHead(200, { ...securityHeaders, 'content-type': file.type, 'content-length': file.body.length });
     response.end(file.body);
   };
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -144,7 +145,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
 
 function sendError(response: ServerResponse, status: number, text: string): void {
   const type = text === '' ? {} : { 'content-type': 'text/plain; charset=utf-8' };
-  response.writeHead(status, { ...headers, ...type, ...(status === 405 ? { allow: 'GET' } : {}) });
+  response.writeHead(status, { ...securityHeaders, ...type, ...(status === 405 ? { allow: 'GET' } : {}) });
   response.end(text);
 }
 

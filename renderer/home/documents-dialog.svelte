@@ -40,6 +40,7 @@
   const selectedDocument = $derived(
     labDocuments?.documents.find(({ name }) => name === selectedName) ?? labDocuments?.documents[0],
   );
+  // A file without a node is a template. The other files are what each node was given.
   const groups = $derived(
     [
       {
@@ -108,14 +109,14 @@
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
     {#if selectedDocument !== undefined && labDocuments !== null}
-      {@const of = labDocuments}
+      {@const loadedDocuments = labDocuments}
       <Button
         icon={Download}
         onclick={() => saveText(getFileName(selectedDocument), selectedDocument.text, 'application/yaml')}
       >
         {words.documents.save}
       </Button>
-      <Button kind="primary" onclick={() => deploy(of)}>{words.documents.deploy}</Button>
+      <Button kind="primary" onclick={() => deploy(loadedDocuments)}>{words.documents.deploy}</Button>
     {/if}
   {/snippet}
 </Dialog>

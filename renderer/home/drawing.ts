@@ -2,7 +2,10 @@ import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { GlyphKind } from '../parts/kinds.ts';
 
-/** A node in the small cluster drawing on a lab's or recipe's card. It has one role glyph per database. */
+/**
+ * A node in the small cluster drawing on a lab's or recipe's card. It has one glyph (a symbol for its role) per
+ * database.
+ */
 export interface DrawnNode {
   /** The position of the node's top left corner. */
   readonly x: number;
@@ -42,13 +45,17 @@ export function layOutClusterDrawing(
     height: glyphMetrics.size + 2 * padding,
   };
   const [columnPitch, rowPitch] = [box.width + gap, box.height + gap];
-  const columns = Math.min(nodes.length, Math.max(2, Math.round(Math.sqrt((nodes.length * rowPitch) / columnPitch))));
+  // With this many columns, the drawing is about as wide as it is high.
+  const squareColumns = Math.round(Math.sqrt((nodes.length * rowPitch) / columnPitch));
+  const columns = Math.min(nodes.length, Math.max(2, squareColumns));
   const rows = Math.ceil(nodes.length / Math.max(1, columns));
   const emptyCells = rows * columns - nodes.length;
   const drawn = nodes.map((glyphs, index) => {
+    // All empty cells are in the top row, half of them on each side.
     const isTop = index < columns - emptyCells;
     const column = isTop ? index + emptyCells / 2 : (index + emptyCells) % columns;
-    return { x: column * columnPitch, y: isTop ? 0 : Math.floor((index + emptyCells) / columns) * rowPitch, glyphs };
+    const row = isTop ? 0 : Math.floor((index + emptyCells) / columns);
+    return { x: column * columnPitch, y: row * rowPitch, glyphs };
   });
   return {
     nodes: drawn,
@@ -65,10 +72,10 @@ export function getRecipeGlyphs(
   recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes'> & { readonly drills?: { readonly database: string } },
 ): GlyphKind[][] {
   const database = recipe.databases.find(({ id }) => id === recipe.drills?.database) ?? recipe.databases[0];
-  return Array.from({ length: Math.min(recipe.defaultNodes, 5) }, (_, node) => {
+  return Array.from({ length: Math.min(recipe.defaultNodes, 5) }, (_, nodeIndex) => {
     if (database === undefined) return ['none'];
-    if (!hasVotes(database)) return [node === 0 ? 'active' : 'standby'];
-    return [node === 0 && database.traits.leaderless !== true ? 'leader' : 'voter'];
+    if (!hasVotes(database)) return [nodeIndex === 0 ? 'active' : 'standby'];
+    return [nodeIndex === 0 && database.traits.leaderless !== true ? 'leader' : 'voter'];
   });
 }
 

@@ -67,6 +67,7 @@ export function toDeployRequestInput(recipe: string, form: DeployForm, parameter
     recipe,
     ...(form.name.trim() === '' ? {} : { name: form.name.trim() }),
     ...(form.on === '' ? {} : { on: form.on }),
+    // `vm` only applies to an engine target that offers both containers and virtual machines.
     ...(form.vm && offersBothKinds(form.on) ? { vm: true } : {}),
     ...(form.nodes.trim() === '' ? {} : { nodes: form.nodes.trim() }),
     ...(form.memoryMiB.trim() === '' ? {} : { memoryMiB: form.memoryMiB.trim() }),
@@ -79,12 +80,12 @@ export function groupDeployFormErrors(error: WireError | null, parameters: reado
   const byField = new Map<string, WireError>();
   const others: WireError[] = [];
   const keys = ['name', 'on', 'vm', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
-  for (const one of error === null ? [] : [error, ...(error.others ?? [])]) {
-    const field = findErrorField(one, keys);
-    const labelled = { ...one, message: withFormLabels(one.message, parameters) };
+  for (const fieldError of error === null ? [] : [error, ...(error.others ?? [])]) {
+    const field = findErrorField(fieldError, keys);
+    const labelled = { ...fieldError, message: withFormLabels(fieldError.message, parameters) };
     if (field === null) others.push(labelled);
-    else if (one.at === undefined) byField.set(field, labelled);
-    else byField.set(field, withLine(labelled, one.at.line, byField.get(field)));
+    else if (fieldError.at === undefined) byField.set(field, labelled);
+    else byField.set(field, withLine(labelled, fieldError.at.line, byField.get(field)));
   }
   return { byField, others };
 }
@@ -93,9 +94,9 @@ export function groupDeployFormErrors(error: WireError | null, parameters: reado
  * Adds the line number to an error in a multi-line field, and appends it to that field's earlier errors.
  * @param earlier the errors on the lines above
  */
-function withLine({ fix = '', ...one }: WireError, line: number, earlier: WireError | undefined): WireError {
-  const message = words.options.inLine(line, `${one.message} ${fix}`.trimEnd());
-  return { ...one, message: earlier === undefined ? message : `${earlier.message}\n${message}` };
+function withLine({ fix = '', ...error }: WireError, line: number, earlier: WireError | undefined): WireError {
+  const message = words.options.inLine(line, `${error.message} ${fix}`.trimEnd());
+  return { ...error, message: earlier === undefined ? message : `${earlier.message}\n${message}` };
 }
 
 /**

@@ -40,9 +40,9 @@
   let importFile = $state<ReturnType<typeof ImportFile> | null>(null);
 
   const engine = $derived(shell.stores.engine);
-  const engineAway = $derived(engine !== null && engine.state !== 'ready' && engine.state !== 'looking');
+  const isEngineUnavailable = $derived(engine !== null && engine.state !== 'ready' && engine.state !== 'looking');
   /** The engine's problems that have a fix. Those without one are only shown by `quorate doctor`. */
-  const notes = $derived(engine?.state === 'ready' ? (engine.notes ?? []).filter(({ fix }) => fix !== '') : []);
+  const engineNotes = $derived(engine?.state === 'ready' ? (engine.notes ?? []).filter(({ fix }) => fix !== '') : []);
   const counts = $derived(
     formatLabCounts(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.findPartialRestore(lab)),
   );
@@ -53,7 +53,7 @@
   const labCount = $derived(shell.stores.labs?.length);
   /** The walkthrough that is offered instead of the list of labs to a user who has none. */
   const featured = $derived(
-    !engineAway && labCount === 0 ? nextWalkthroughs.find(({ shipped }) => shipped) : undefined,
+    !isEngineUnavailable && labCount === 0 ? nextWalkthroughs.find(({ shipped }) => shipped) : undefined,
   );
 
   /** With more labs than this, some are scrolled out of view, so a filter field is shown. */
@@ -84,15 +84,15 @@
 </script>
 
 <main class="home" id="main" data-region="main" tabindex="-1">
-  {#if engine !== null && engineAway}<EngineNotice health={engine} />{/if}
-  {#each notes as note (note.message)}<EngineNote {note} />{/each}
+  {#if engine !== null && isEngineUnavailable}<EngineNotice health={engine} />{/if}
+  {#each engineNotes as note (note.message)}<EngineNote {note} />{/each}
   {#each shell.stores.damaged as file (file.path)}<DamagedNote {file} />{/each}
 
   <div class="sections" class:rows={(labCount ?? 0) > mostCards} style:--labs={labCount}>
     <HomeSection
       id="labs"
       title={featured === undefined ? words.home.labs : words.home.first}
-      note={featured !== undefined ? words.home.firstNote : engineAway ? '' : counts}
+      note={featured !== undefined ? words.home.firstNote : isEngineUnavailable ? '' : counts}
     >
       {#snippet actions()}
         {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={filterText} />{/if}
@@ -102,7 +102,7 @@
         <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refusedFile = file)} />
       {/snippet}
       {#if featured === undefined}
-        <Labs {engineAway} {snapshots} filter={hasFilter ? filterText : ''} {onScript} />
+        <Labs engineAway={isEngineUnavailable} {snapshots} filter={hasFilter ? filterText : ''} {onScript} />
       {:else}
         <WalkthroughCards cards={[featured]} form="featured" {attempt} />
       {/if}

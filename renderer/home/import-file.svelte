@@ -39,6 +39,7 @@
     // Opening a walkthrough also shows its validation errors.
     if (checked.kind === 'walkthrough') return openWalkthrough(shell, { file, handle: null });
     if (checked.kind === 'experiment' && checked.problems.length === 0) throw new Error(words.home.isExperiment);
+    // `checked.lab` is the deploy request in the file. Stop if the user declines to add its recipe.
     if (checked.lab !== null && checked.problems.length === 0 && !(await ensureRecipeListed(checked.lab))) return;
     const recipe = checked.lab === null ? undefined : shell.stores.recipe(checked.lab.recipe);
     if (checked.lab === null || recipe === undefined || checked.problems.length > 0)

@@ -13,6 +13,7 @@ export function sortLabsByUrgency<T>(
   return labs
     .map((lab) => {
       const { group, tone } = getRow(lab);
+      // The rank -1 puts a lab in danger before all groups.
       return { lab, rank: tone === 'danger' ? -1 : groupOrder.indexOf(group) };
     })
     .sort((a, b) => a.rank - b.rank)

@@ -10,7 +10,9 @@ import { buildLabRowContent, type LabRowContent } from './lab-row.ts';
 /** The props of `lab-row.svelte` that its status depends on. */
 interface RowProps {
   readonly lab: LabSummary;
+  /** Whether the row may watch its lab. Only a few rows do. */
   readonly live: boolean;
+  /** The name of the snapshot to which the lab is only partly restored, if any. */
   readonly restoring: string | undefined;
 }
 
@@ -53,10 +55,11 @@ export class LabRowStatus {
     });
   });
 
-  /** The nodes of the card's drawing. They have roles only while the lab is watched. */
+  /** The role symbols (glyphs) of each node in the card's drawing. Nodes have roles only while the lab is watched. */
   readonly glyphs = $derived.by(() => {
     const { nodes, databases } = this.props.lab;
-    return getLabGlyphs(nodes, this.#isEngineReady && this.#isWatched ? (this.#view?.databases ?? databases) : []);
+    const showsRoles = this.#isEngineReady && this.#isWatched;
+    return getLabGlyphs(nodes, showsRoles ? (this.#view?.databases ?? databases) : []);
   });
 
   /** The lab's recipe, size, owner, engine and age, in one line. */

@@ -38,6 +38,7 @@
   });
   const actions = new LabRowActions(shell, () => lab);
   const name = $derived(lab.name);
+  // `row.help` is the suggested action.
   const row = $derived(status.content);
   const items = $derived(actions.menuItems(onScript));
 </script>

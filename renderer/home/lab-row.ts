@@ -36,6 +36,7 @@ export interface LabRowContent {
   readonly note: string;
   /** Whether the headline or the note is based on an observation of the databases, and so can be out of date. */
   readonly isObserved: boolean;
+  /** The action of the row's button. */
   readonly help: SuggestedLabAction;
 }
 
@@ -92,6 +93,7 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   if (!engineAnswers)
     return { ...base, mark: 'todo', group: 'stopped', headline: words.row.unknown, note: words.row.engineAway };
   if (run !== undefined) return { ...base, ...runContent(run) };
+  // The lab is being changed by a run whose steps are not known here, e.g. in another process.
   if (lab.runId !== null || lab.state === 'forming' || lab.warnings[0]?.code === 'change/running')
     return { ...base, mark: 'run', group: 'changing', headline: words.row.changing };
   if (restoring !== undefined)
@@ -113,27 +115,27 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
     };
   if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incompleteContent(lab) };
 
-  // From here on the verdict decides, unless nodes that are down say more about the lab.
-  const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
-  const verdict = computeVerdict(judged, 0);
+  // From here on the lab's headline (`verdict`) decides, unless nodes that are down say more about the lab. Its time
+  // argument is 0, because the row shows no durations.
+  const verdictInput = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
+  const verdict = computeVerdict(verdictInput, 0);
   const severity = getVerdictSeverity(verdict);
   const actions = facts.actions ?? [];
-  const [remedy] = listRepairs(judged, actions);
+  const [remedy] = listRepairs(verdictInput, actions);
   const help: SuggestedLabAction =
     remedy === undefined ? open : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
   const quorums = databases.map(getQuorum);
   const observed = { ...base, isObserved: true, headline: verdict.text, note: verdict.detail && `${verdict.detail}.` };
-  const down = describeDownNodes(lab);
+  const downNodes = describeDownNodes(lab);
   if (runningCount > 0 && severity === 'danger')
     return { ...observed, ...needsAttention, mark: 'danger', tone: 'danger', help };
   // Whether the quorum of any database is known. If none is, only the states of the nodes can be reported.
   const isQuorumKnown = quorums.some(({ state }) => state !== 'unknown');
-  if (
-    lab.state === 'incomplete' &&
-    (lab.nodes.some(({ state }) => state === 'created') || (down === null && !isQuorumKnown))
-  )
+  const hasNeverStartedNode = lab.nodes.some(({ state }) => state === 'created');
+  const hasNothingElseToReport = downNodes === null && !isQuorumKnown;
+  if (lab.state === 'incomplete' && (hasNeverStartedNode || hasNothingElseToReport))
     return { ...base, ...incompleteContent(lab) };
-  if (runningCount === 0 && down !== null && down.isAtRest) {
+  if (runningCount === 0 && downNodes !== null && downNodes.isAtRest) {
     const start: SuggestedLabAction = { do: 'start-all', title: words.row.start };
     return {
       ...base,
@@ -145,24 +147,23 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
     };
   }
   // Some nodes are down: the headline names them, and the verdict moves to the note.
-  if (down !== null) {
+  if (downNodes !== null) {
     const areAllUnreachable = lab.nodes.every(({ state }) => state === 'unreachable');
-    const note = isQuorumKnown
-      ? verdict.text.replace(/(?<!…)$/, '.')
-      : areAllUnreachable
-        ? words.row.mayRun
-        : words.row.others(runningCount, total);
+    const noteWithoutQuorum = areAllUnreachable ? words.row.mayRun : words.row.others(runningCount, total);
+    // The pattern adds a full stop, unless the text ends in an ellipsis.
+    const note = isQuorumKnown ? verdict.text.replace(/(?<!…)$/, '.') : noteWithoutQuorum;
     const isFine = isQuorumKnown && verdict.mark === 'ok';
     return {
       ...base,
       ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
       isObserved: isQuorumKnown,
-      headline: down.headline,
+      headline: downNodes.headline,
       note,
       help,
     };
   }
   if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incompleteContent(lab) };
+  // The nodes run, but have not formed a cluster.
   if (databases.length > 0 && databases.every(hasNoReplicas))
     return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
   // All nodes are running. Without a usable observation, a watched row is still checking, and any other is unknown.
@@ -192,15 +193,17 @@ export function formatLabCounts(
   restoring: (lab: string) => string | undefined,
 ): string {
   const groups = labs.map((lab) => buildLastKnownLabRow(lab, runs, restoring(lab.name)).group);
-  const counted: readonly (readonly [LabGroup, (number: number) => string])[] = [
+  const countFormatters: readonly (readonly [LabGroup, (number: number) => string])[] = [
     ['running', words.home.running],
     ['changing', words.home.changing],
     ['needs attention', words.home.needsAttention],
     ['stopped', words.home.stopped],
   ];
-  return counted
-    .map(([group, text]) => [groups.filter((one) => one === group).length, text] as const)
-    .flatMap(([number, text]) => (number > 0 ? [text(number)] : []))
+  return countFormatters
+    .flatMap(([group, formatCount]) => {
+      const count = groups.filter((labGroup) => labGroup === group).length;
+      return count > 0 ? [formatCount(count)] : [];
+    })
     .join(', ');
 }
 
@@ -216,15 +219,16 @@ function incompleteContent({ warnings: [warning] }: LabSummary): Omit<LabRowCont
   };
 }
 
+/** Returns the row of a lab that a run is changing, or whose run has failed and waits for the user. */
 function runContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {
-  const { at, all } = getRunProgress(run);
+  const { at: stepNumber, all: stepCount } = getRunProgress(run);
   const help: SuggestedLabAction = { do: 'open', title: words.row.show };
   if (run.state === 'failed') {
-    const headline = `${words.run.stoppedAt(at, all)}.`;
+    const headline = `${words.run.stoppedAt(stepNumber, stepCount)}.`;
     return { ...needsAttention, mark: 'danger', tone: 'danger', headline, note: run.error?.message ?? '', help };
   }
-  const note = run.steps[at - 1]?.title ?? '';
-  return { mark: 'run', group: 'changing', tone: 'plain', headline: words.row.step(at, all), note, help };
+  const note = run.steps[stepNumber - 1]?.title ?? '';
+  return { mark: 'run', group: 'changing', tone: 'plain', headline: words.row.step(stepNumber, stepCount), note, help };
 }
 
 /**

@@ -34,7 +34,7 @@
   const maxLiveRows = 6;
   const labs = $derived(shell.stores.labs);
   const areCards = $derived((labs?.length ?? 0) <= mostCards);
-  const shown = $derived.by(() => {
+  const shownLabs = $derived.by(() => {
     if (areCards) return labs ?? [];
     const matching = (labs ?? []).filter((lab) =>
       matchesFilter(filter, [lab.name, lab.recipe, lab.recipeTitle, lab.place]),
@@ -43,12 +43,14 @@
       buildLastKnownLabRow(lab, shell.stores.runs ?? [], snapshots.findPartialRestore(lab.name)),
     );
   });
-  const names = $derived(String(shown.map(({ name }) => name).sort()));
+  const sortedNamesKey = $derived(String(shownLabs.map(({ name }) => name).sort()));
   /**
-   * The labs that are watched. They are chosen again only when the set of labs changes, not the order: watching a lab
-   * changes what is known about it, and so its position.
+   * The labs that are watched. They are chosen again only when the set of labs changes, which `sortedNamesKey` tracks.
+   * A change of order must not count: watching a lab changes what is known about it, and so its position.
    */
-  const liveLabNames = $derived(names === '' ? [] : untrack(() => shown.slice(0, maxLiveRows).map(({ name }) => name)));
+  const liveLabNames = $derived(
+    sortedNamesKey === '' ? [] : untrack(() => shownLabs.slice(0, maxLiveRows).map(({ name }) => name)),
+  );
 </script>
 
 {#if engineAway && (labs === null || labs.length === 0)}
@@ -57,11 +59,11 @@
   <p class="waiting dim"><Mark kind="run" />{words.home.loadingLabs}</p>
 {:else if labs.length === 0}
   <Empty title={words.home.noLabs} text={words.home.noLabsText(shell.stores.recipes?.[0]?.title ?? null)} />
-{:else if shown.length === 0}
+{:else if shownLabs.length === 0}
   <p class="waiting dim" role="status">{words.home.noLabMatches(filter)}</p>
 {:else}
   <ul class={areCards ? 'cards' : 'rows'}>
-    {#each shown as lab (lab.name)}
+    {#each shownLabs as lab (lab.name)}
       <LabRow
         {lab}
         isCard={areCards}

@@ -34,10 +34,15 @@
   let openedPart = $state<string | null>(null);
   const parts = $derived(groupIntoCourseParts(cards));
   /**
-   * The parts that get a tile. The first walkthrough is a part by itself and gets none, since it is offered anyway
-   * until it is finished.
+   * The parts that get a tile. The first built-in walkthrough is a part by itself and gets no tile, since it is offered
+   * anyway until it is finished.
    */
-  const tiles = $derived(parts.filter((part, at) => at > 0 || part.cards.length > 1 || !part.cards[0]?.shipped));
+  const tiles = $derived(
+    parts.filter((part, index) => {
+      const isIntroduction = index === 0 && part.cards.length <= 1 && part.cards[0]?.shipped;
+      return !isIntroduction;
+    }),
+  );
   const listedParts = $derived(parts.filter(({ title }) => openedPart === '' || title === openedPart));
 </script>
 
@@ -65,13 +70,14 @@
     {#if next !== undefined}<Cards cards={[next]} form="next" {attempt} />{/if}
     {#if tiles.length > 0}
       <ul class="parts" class:alone={next === undefined}>
-        {#each tiles as { title, topic, goal, cards: own } (title)}
-          {@const done = text.partDone(own.filter(isWalkthroughFinished).length, own.length)}
+        {#each tiles as { title, topic, goal, cards: partCards } (title)}
+          {@const done = text.partDone(partCards.filter(isWalkthroughFinished).length, partCards.length)}
           <li>
             <button type="button" aria-haspopup="dialog" title="{title}. {done}" onclick={() => (openedPart = title)}>
               <b class="cut">{topic}</b>
               <span class="bars" aria-hidden="true">
-                {#each own.slice(0, maxBars) as card (card.name)}<i class:done={isWalkthroughFinished(card)}></i>{/each}
+                {#each partCards.slice(0, maxBars) as card (card.name)}<i class:done={isWalkthroughFinished(card)}
+                  ></i>{/each}
               </span>
               <span class="goal dim t12 cut" title={goal || done}>{goal || done}</span>
               {#if goal !== ''}<span class="unseen">{done}</span>{/if}

@@ -44,7 +44,7 @@
   /** Why the deploy was refused although the input is valid. The user can try again. */
   let refusal = $state.raw<WireError | null>(null);
   let formElement = $state<HTMLElement | null>(null);
-  let deploying = $state(false);
+  let isDeploying = $state(false);
   let nameField = $state<HTMLInputElement | null>(null);
 
   /** The actions of a lab file that run after the deploy. The form shows them, but they cannot be edited. */
@@ -61,7 +61,7 @@
     suggestion: errors.byField.get(field)?.suggestion,
   });
 
-  const nodes = $derived<Parameter>({
+  const nodesParameter = $derived<Parameter>({
     key: 'nodes',
     type: 'integer',
     title: words.options.nodes,
@@ -75,7 +75,7 @@
    * more than the recipe's own default.
    */
   let defaultMemoryMiB = $state(untrack(() => recipe.memoryMiB ?? memoryLimits.default));
-  const memory = $derived<Parameter>({
+  const memoryParameter = $derived<Parameter>({
     key: 'memoryMiB',
     type: 'integer',
     title: words.options.memory,
@@ -92,23 +92,24 @@
   );
   const otherParameters = $derived(recipe.parameters.filter((one) => !longTextParameters.includes(one)));
   const commonParameters = $derived(otherParameters.filter(({ rare }) => rare !== true));
-  const rare = $derived(otherParameters.filter(({ rare }) => rare === true));
+  const rareParameters = $derived(otherParameters.filter(({ rare }) => rare === true));
   /**
    * The privileges that the recipe can need on the chosen engine. Virtual machines and the nodes of an Incus cluster
-   * get none outside themselves.
+   * get no privileges outside themselves.
    */
   const possiblePrivileges = $derived(form.on === 'vm' || offersBothKinds(form.on) ? [] : recipe.privileges);
+  /** The privileges that apply now. A privilege's `with` names the setting that must be on for it to apply. */
   const privileges = $derived(
     possiblePrivileges.filter((one) => one.with === undefined || form.settings[one.with] === true),
   );
   /** Rare settings are collapsed, unless one of them was filled in or is invalid. */
   let isUnfolded = $state(
     untrack(() =>
-      rare.some(({ key, default: defaultValue }) => (asked.settings?.[key] ?? defaultValue) !== defaultValue),
+      rareParameters.some(({ key, default: defaultValue }) => (asked.settings?.[key] ?? defaultValue) !== defaultValue),
     ),
   );
   $effect(() => {
-    if (rare.some(({ key }) => errors.byField.has(key))) isUnfolded = true;
+    if (rareParameters.some(({ key }) => errors.byField.has(key))) isUnfolded = true;
   });
 
   // Validate the form as the user types. A response to an older input is ignored.
@@ -139,7 +140,7 @@
   }
 
   async function deploy(): Promise<void> {
-    deploying = true;
+    isDeploying = true;
     refusal = null;
     try {
       await tasks.deploy(input);
@@ -147,7 +148,7 @@
     } catch (thrown) {
       const failure = toWireError(thrown);
       refusal = failure.code === 'cancelled' ? null : failure;
-      deploying = false;
+      isDeploying = false;
     }
   }
 </script>
@@ -177,7 +178,7 @@
     novalidate
     onsubmit={(event) => {
       event.preventDefault();
-      if (error === null && !deploying) void deploy();
+      if (error === null && !isDeploying) void deploy();
     }}
   >
     <div class="column">
@@ -217,23 +218,23 @@
       </Field>
       <PlaceFields bind:on={form.on} bind:vm={form.vm} {errorAt} />
       <ParameterField
-        parameter={nodes}
+        parameter={nodesParameter}
         value={form.nodes}
         {...errorAt('nodes')}
         onValue={(value) => (form.nodes = String(value))}
       />
       <ParameterField
-        parameter={memory}
+        parameter={memoryParameter}
         value={form.memoryMiB}
         {...errorAt('memoryMiB')}
         onValue={(value) => (form.memoryMiB = String(value))}
       />
       {#each commonParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
-      {#if rare.length > 0}
+      {#if rareParameters.length > 0}
         <details bind:open={isUnfolded}>
-          <summary>{words.options.more(rare.length)}</summary>
+          <summary>{words.options.more(rareParameters.length)}</summary>
           <div class="column rare">
-            {#each rare as parameter (parameter.key)}{@render setting(parameter)}{/each}
+            {#each rareParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
           </div>
         </details>
       {/if}
@@ -263,7 +264,7 @@
       </span>
     {/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
-    <Button kind="primary" type="submit" form="options" busy={deploying} disabled={error !== null}>
+    <Button kind="primary" type="submit" form="options" busy={isDeploying} disabled={error !== null}>
       {validRequest === null ? words.home.deployButton : words.options.go(validRequest.name)}
     </Button>
   {/snippet}

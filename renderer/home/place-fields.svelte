@@ -23,13 +23,13 @@
   /**
    * Whether to query the health of the engines. That can take seconds, so it is only done once the user has chosen one.
    */
-  const check = $derived(on !== '');
+  const shouldCheckHealth = $derived(on !== '');
   let isChecking = $state(false);
   $effect(() => {
-    isChecking = check;
+    isChecking = shouldCheckHealth;
     // If the request fails, no choice is offered, and the lab runs on the default engine.
     shell.client
-      .call('engine.places', { check })
+      .call('engine.places', { check: shouldCheckHealth })
       .then(
         (response) => (targets = response),
         () => undefined,

@@ -15,8 +15,8 @@ export interface RecipeGroup {
  */
 export function groupRecipes(recipes: readonly RecipeCard[], filter: string): readonly RecipeGroup[] {
   const getGroupId = (recipe: RecipeCard) => (isUserRecipe(recipe) ? 'own' : (recipe.listing?.group ?? 'databases'));
-  const matching = recipes.filter((one) =>
-    matchesFilter(filter, [one.kind, one.title, getRecipeTagline(one), one.purpose, one.summary]),
+  const matching = recipes.filter((recipe) =>
+    matchesFilter(filter, [recipe.kind, recipe.title, getRecipeTagline(recipe), recipe.purpose, recipe.summary]),
   );
   return [...listingGroups, 'own' as const]
     .map((id) => ({ id, recipes: matching.filter((recipe) => getGroupId(recipe) === id) }))

@@ -34,10 +34,12 @@
   const shell = getShell();
   const imageStatus = $derived.by(() => {
     if (recipe.imageError !== undefined) return '';
+    // Only recipe folders have a version. Their images are not built in advance.
     const isBuiltOnDeploy = recipe.version !== undefined && recipe.image === 'to-build';
     return isBuiltOnDeploy ? words.home.imageLater : words.home.image[recipe.image];
   });
   const tagline = $derived(getRecipeTagline(recipe));
+  const tooltip = $derived((recipe.summary === tagline ? [tagline] : [tagline, recipe.summary]).join('\n'));
   const items: readonly MenuItem[] = [
     {
       id: 'show',
@@ -56,10 +58,7 @@
       {#if imageStatus !== ''}<span class="dim t11">{imageStatus}</span>{/if}
     </div>
     {#if recipe.imageError === undefined}
-      <p
-        class="line sub t12"
-        title={[tagline, recipe.summary].filter((one, at) => at === 0 || one !== tagline).join('\n')}
-      >
+      <p class="line sub t12" title={tooltip}>
         {tagline}
       </p>
     {:else}

@@ -29,15 +29,15 @@
   /** With more recipes than this, some may be scrolled out of view, so a filter field is shown. */
   const maxRecipesWithoutFilter = 14;
   /** The `kind` of the recipe whose deploy is being started. */
-  let deploying = $state<string | null>(null);
+  let deployingKind = $state<string | null>(null);
   let filterText = $state('');
   const hasFilter = $derived((stores.recipes?.length ?? 0) > maxRecipesWithoutFilter);
   const groups = $derived(groupRecipes(stores.recipes ?? [], hasFilter ? filterText : ''));
 
   async function deploy(recipe: RecipeCard): Promise<void> {
-    deploying = recipe.kind;
+    deployingKind = recipe.kind;
     await attempt(words.home.notDeployed, () => tasks.deploy({ recipe: recipe.kind }));
-    deploying = null;
+    deployingKind = null;
   }
 </script>
 
@@ -73,8 +73,8 @@
               {#each recipes as recipe (recipe.kind)}
                 <RecipeRow
                   {recipe}
-                  enabled={shell.canDeploy && deploying === null}
-                  busy={deploying === recipe.kind}
+                  enabled={shell.canDeploy && deployingKind === null}
+                  busy={deployingKind === recipe.kind}
                   onDeploy={() => void deploy(recipe)}
                   onOptions={() => onOptions(recipe)}
                 />

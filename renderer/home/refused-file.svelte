@@ -23,6 +23,7 @@
   const recipe = $derived(checked.lab === null ? undefined : shell.stores.recipe(checked.lab.recipe));
   const text = $derived([words.home.mistakes(checked.problems.length), ...checked.notes].join(' '));
 
+  /** Opens the deploy dialog. `checked.kind` is null for a file that is not Quorate's, but suggests a similar lab. */
   function open(card: RecipeCard): void {
     onOptions(
       card,

@@ -4,6 +4,7 @@
  */
 export function splitCodeSpans(text: string): readonly { readonly text: string; readonly code: boolean }[] {
   const parts = text.split('`');
-  if (parts.length % 2 === 0) return [{ text, code: false }];
+  const hasUnpairedBacktick = parts.length % 2 === 0;
+  if (hasUnpairedBacktick) return [{ text, code: false }];
   return parts.map((part, index) => ({ text: part, code: index % 2 === 1 })).filter((part) => part.text !== '');
 }

@@ -29,17 +29,20 @@ const retryDelaysMs = [250, 500, 1000, 2000] as const;
 export class BackendConnection implements BackendClient {
   #state = $state.raw<ConnectionState>('connecting');
   #refusal = $state.raw('');
-  #inner: BackendClient | null = null;
+  /** The client of the current connection, or null while there is none. */
+  #client: BackendClient | null = null;
   #attempts = 0;
   /**
    * The number of consecutive refusals. A single one can also mean that the backend was starting, or that a network
    * changed.
    */
   #refusals = 0;
-  #closed = false;
-  #retry: ReturnType<typeof setTimeout> | undefined;
-  #subscriptions: readonly (() => void)[] = [];
-  #waiting: (() => void)[] = [];
+  #isClosed = false;
+  #retryTimer: ReturnType<typeof setTimeout> | undefined;
+  /** For each active subscription, the function that opens it on the current connection. */
+  #subscriptionOpeners: readonly (() => void)[] = [];
+  /** Resumes the calls that wait for the first connection. */
+  #waitingCalls: (() => void)[] = [];
 
   constructor(private readonly dial: BackendDialer) {
     void this.#open();
@@ -58,14 +61,14 @@ export class BackendConnection implements BackendClient {
   /** Tries to reconnect immediately, without waiting for the retry delay. */
   tryNow(): void {
     if (this.#state === 'open' || this.#state === 'connecting') return;
-    clearTimeout(this.#retry);
+    clearTimeout(this.#retryTimer);
     void this.#open();
   }
 
   async call<N extends CallName>(name: N, input: CallInput<N>, signal?: CancelSignal): Promise<CallOutput<N>> {
-    if (this.#state === 'connecting') await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    if (this.#inner === null) throw new LabError('door/closed', 'The Quorate backend is not responding.');
-    return this.#inner.call(name, input, signal);
+    if (this.#state === 'connecting') await new Promise<void>((resolve) => this.#waitingCalls.push(resolve));
+    if (this.#client === null) throw new LabError('door/closed', 'The Quorate backend is not responding.');
+    return this.#client.call(name, input, signal);
   }
 
   subscribe<N extends TopicName>(
@@ -77,17 +80,17 @@ export class BackendConnection implements BackendClient {
     let unsubscribe: () => void = () => undefined;
     const open = () => {
       unsubscribe =
-        this.#inner?.subscribe(name, input, onValue, (error) => {
+        this.#client?.subscribe(name, input, onValue, (error) => {
           // A lost connection does not end the subscription: it is opened again after the reconnect.
           if (error?.code === 'door/closed') return;
-          this.#drop(open);
+          this.#forgetSubscription(open);
           onEnd(error);
         }) ?? unsubscribe;
     };
-    this.#subscriptions = [...this.#subscriptions, open];
-    if (this.#inner !== null) open();
+    this.#subscriptionOpeners = [...this.#subscriptionOpeners, open];
+    if (this.#client !== null) open();
     return () => {
-      this.#drop(open);
+      this.#forgetSubscription(open);
       unsubscribe();
     };
   }
@@ -97,41 +100,41 @@ export class BackendConnection implements BackendClient {
     onData: (bytes: Uint8Array) => void,
     onEnd: (error: WireError | null) => void,
   ): TerminalStream {
-    if (this.#inner !== null) return this.#inner.stream(terminalId, onData, onEnd);
+    if (this.#client !== null) return this.#client.stream(terminalId, onData, onEnd);
     onEnd({ code: 'door/closed', message: 'The Quorate backend is not responding.' });
     return { write: () => undefined, ack: () => undefined, detach: () => undefined };
   }
 
   close(): void {
-    this.#closed = true;
-    clearTimeout(this.#retry);
-    this.#inner?.close();
+    this.#isClosed = true;
+    clearTimeout(this.#retryTimer);
+    this.#client?.close();
   }
 
-  #drop(open: () => void): void {
-    this.#subscriptions = this.#subscriptions.filter((other) => other !== open);
+  #forgetSubscription(open: () => void): void {
+    this.#subscriptionOpeners = this.#subscriptionOpeners.filter((other) => other !== open);
   }
 
   async #open(): Promise<void> {
     try {
       const transport = await this.dial();
-      if (this.#closed) return transport.close();
-      const watched: Transport = {
+      if (this.#isClosed) return transport.close();
+      const reconnectingTransport: Transport = {
         ...transport,
         onClose: (listener) =>
           transport.onClose((reason) => {
-            this.#inner = null;
+            this.#client = null;
             listener(reason);
-            if (!this.#closed) this.#scheduleReconnect('away');
+            if (!this.#isClosed) this.#scheduleReconnect('away');
           }),
       };
-      this.#inner = new RpcClient(watched);
+      this.#client = new RpcClient(reconnectingTransport);
       this.#attempts = 0;
       this.#refusals = 0;
       this.#setState('open');
-      for (const open of this.#subscriptions) open();
+      for (const open of this.#subscriptionOpeners) open();
     } catch (error) {
-      if (this.#closed) return;
+      if (this.#isClosed) return;
       const isRefused = error instanceof LabError && error.code === 'auth/refused';
       if (isRefused) this.#refusal = error.message;
       this.#scheduleReconnect(isRefused ? 'refused' : 'away');
@@ -145,13 +148,13 @@ export class BackendConnection implements BackendClient {
     if (this.#refusals > retryDelaysMs.length) return;
     const delayMs = retryDelaysMs[Math.min(this.#attempts, retryDelaysMs.length - 1)];
     this.#attempts += 1;
-    this.#retry = setTimeout(() => void this.#open(), delayMs);
+    this.#retryTimer = setTimeout(() => void this.#open(), delayMs);
   }
 
   #setState(state: ConnectionState): void {
     this.#state = state;
-    const waiting = this.#waiting;
-    this.#waiting = [];
+    const waiting = this.#waitingCalls;
+    this.#waitingCalls = [];
     for (const resume of waiting) resume();
   }
 }

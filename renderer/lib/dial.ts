@@ -30,6 +30,7 @@ export function takeToken(
   history: Pick<History, 'replaceState'>,
   storage: Pick<Storage, 'getItem' | 'setItem'>,
 ): string {
+  // Matches `#token=TOKEN` and `#token=TOKEN&/lab/demo`. The part after the token is the route, which is kept.
   const match = /^#(?:.*&)?token=([\w-]+)(?:&(.*))?$/.exec(location.hash);
   if (match !== null) {
     storage.setItem(storageKey, match[1] ?? '');
@@ -58,8 +59,10 @@ export function dialSocket(origin: string, token: string): BackendDialer {
     });
   return async () => {
     let transport = await open();
-    for (const delayMs of retryDelaysMs)
-      transport ??= await new Promise((resolve) => setTimeout(resolve, delayMs)).then(open);
+    for (const delayMs of retryDelaysMs) {
+      if (transport !== null) break;
+      transport = await new Promise((resolve) => setTimeout(resolve, delayMs)).then(open);
+    }
     if (transport !== null) return transport;
     // Browsers do not say why a socket was refused. If the page itself can still be loaded, the backend is running, so
     // it must have rejected the token.

@@ -52,6 +52,7 @@ export function describeEngineProblem(
   title: string,
 ): Pick<EngineHealth, 'tried'> & { text: string } {
   const text = message.startsWith(`${title}. `) ? message.slice(title.length + 2) : message;
+  // A line is e.g. `/var/run/docker.sock: permission denied`.
   const getSocket = (line: string) => line.split(': ')[0] ?? line;
   return { text, tried: tried.filter((line) => !message.includes(line) && !message.includes(getSocket(line))) };
 }

@@ -10,6 +10,7 @@ export function fetchCurrentLabView(client: BackendClient, lab: string): Promise
     const timer = setTimeout(() => done(null), 1000);
     const done = (view: LabView | null) => {
       clearTimeout(timer);
+      // Deferred, so that `unsubscribe` is defined even if the view arrives at once.
       queueMicrotask(() => unsubscribe());
       resolve(view);
     };

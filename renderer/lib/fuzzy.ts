@@ -29,13 +29,17 @@ export function findWholeWordMatch(word: string, text: string): FuzzyMatch | nul
 
 const isWordCharacter = (character: string): boolean => /[\p{L}\p{N}]/u.test(character);
 
-/** Finds the best occurrence of the word. One that starts inside another word needs at least three letters. */
+/**
+ * Finds the best occurrence of the word. An occurrence that starts inside another word needs at least three letters.
+ */
 function matchSubstring(word: string, text: string): FuzzyMatch | null {
   let best: FuzzyMatch | null = null;
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
-    const [begins, ends] = [!isWordCharacter(text.charAt(at - 1)), !isWordCharacter(text.charAt(at + word.length))];
-    const score = !begins ? fuzzyScores.inside : ends ? fuzzyScores.whole : fuzzyScores.start;
-    if ((begins || word.length >= 3) && score > (best?.score ?? 0))
+    const isAtWordStart = !isWordCharacter(text.charAt(at - 1));
+    const isAtWordEnd = !isWordCharacter(text.charAt(at + word.length));
+    const wordStartScore = isAtWordEnd ? fuzzyScores.whole : fuzzyScores.start;
+    const score = isAtWordStart ? wordStartScore : fuzzyScores.inside;
+    if ((isAtWordStart || word.length >= 3) && score > (best?.score ?? 0))
       best = { score, at: Array.from(word, (_letter, index) => at + index) };
   }
   return best;
@@ -45,16 +49,13 @@ function matchSubstring(word: string, text: string): FuzzyMatch | null {
 function matchAbbreviation(word: string, text: string): FuzzyMatch | null {
   const parts = [...text.matchAll(/\S+/g)];
   for (const { 0: part, index } of parts) {
-    const at: number[] = [];
-    for (const letter of word) at.push(part.indexOf(letter, (at.at(-1) ?? -1) + 1));
-    if (at[0] === 0 && !at.includes(-1)) return { score: fuzzyScores.letters, at: at.map((place) => index + place) };
+    // Each letter is searched after the position of the previous letter. A letter that is not found gets -1.
+    const positions: number[] = [];
+    for (const letter of word) positions.push(part.indexOf(letter, (positions.at(-1) ?? -1) + 1));
+    if (positions[0] === 0 && !positions.includes(-1))
+      return { score: fuzzyScores.letters, at: positions.map((position) => index + position) };
   }
-  if (
-    !parts
-      .map(([part]) => part.charAt(0))
-      .join('')
-      .startsWith(word)
-  )
-    return null;
+  const initials = parts.map(([part]) => part.charAt(0)).join('');
+  if (!initials.startsWith(word)) return null;
   return { score: fuzzyScores.letters, at: parts.slice(0, word.length).map(({ index }) => index) };
 }

@@ -90,6 +90,7 @@ export function formatShortcut<S extends KeyScope>(scope: S, name: KeyName<S>): 
   const { chords = [], label } = getBindings(scope)[name] ?? {};
   if (label !== undefined) return label;
   const parts = chords.map(parseChord);
+  // Arrows and single characters share the modifiers of the first chord, which are shown once.
   if (parts.every(({ key }) => key.startsWith('Arrow') || key.length === 1))
     return `${parts[0]?.held ?? ''}${parts.map(({ key }) => getKeyDisplayName(key)).join(' ')}`;
   return parts.map(({ held, key }) => `${held}${getKeyDisplayName(key)}`).join(', ');
@@ -109,10 +110,17 @@ function isPressed(chord: string, event: KeyPress): boolean {
   if (event.code !== key && event.key.toLowerCase() !== key.toLowerCase()) return false;
   // Shift is ignored for a plain character, because the keyboard layout decides which characters need it.
   const isCharacter = held === '' && key.length === 1;
-  const command = held.includes('Cmd') ? event.metaKey : (event.ctrlKey || event.metaKey) === held.includes('Ctrl');
-  return command && event.altKey === held.includes('Alt') && (isCharacter || event.shiftKey === held.includes('Shift'));
+  const matchesCtrlOrCmd = held.includes('Cmd')
+    ? event.metaKey
+    : (event.ctrlKey || event.metaKey) === held.includes('Ctrl');
+  return (
+    matchesCtrlOrCmd &&
+    event.altKey === held.includes('Alt') &&
+    (isCharacter || event.shiftKey === held.includes('Shift'))
+  );
 }
 
+/** Splits a chord into its modifiers (`held`) and its key, e.g. `Ctrl+Shift+` and `KeyP`. */
 function parseChord(chord: string): { readonly held: string; readonly key: string } {
   const held = /^(?:(?:Ctrl|Cmd|Alt|Shift)\+)*/.exec(chord)?.[0] ?? '';
   return { held, key: chord.slice(held.length) };

@@ -36,13 +36,15 @@ export class LabTasks {
   async start(lab: string): Promise<void> {
     const { shell } = this;
     const nodes = shell.stores.lab(lab)?.nodes.map(({ name }) => name) ?? [];
-    if ((await new RemedyRunner(shell).check(lab, { do: 'start', nodes }, words.ask.startAll)) === 'no') return;
+    // Asks for confirmation if starting the nodes would create a second primary.
+    const consent = await new RemedyRunner(shell).check(lab, { do: 'start', nodes }, words.ask.startAll);
+    if (consent === 'no') return;
     await shell.attempt(shell.client.call('lab.act', { lab, action: 'start' }));
   }
 
   /** Stops all nodes at once, after asking for confirmation. */
   async stop(lab: string): Promise<void> {
-    if (!(await this.shell.questions.ask(stopQuestion(lab, this.shell.stores.lab(lab))))) return;
+    if (!(await this.shell.questions.ask(buildStopQuestion(lab, this.shell.stores.lab(lab))))) return;
     await this.shell.attempt(this.shell.client.call('lab.act', { lab, action: 'stop' }));
   }
 
@@ -51,27 +53,29 @@ export class LabTasks {
    * receipt.
    */
   async destroy(lab: string): Promise<void> {
-    const answer = await this.shell.questions.choose(await destroyQuestion(this.shell, lab));
+    const answer = await this.shell.questions.choose(await buildDestroyQuestion(this.shell, lab));
     if (answer === 'no') return;
+    // The dialog's option is a checkbox that keeps the snapshots.
     const request = { lab, ...(answer === 'with-option' ? { keepSnapshots: true } : {}) };
     const started = await this.shell.attempt(this.shell.client.call('lab.destroy', request));
     if (started !== undefined) this.shell.router.go({ page: 'run', runId: started.runId });
   }
 }
 
-function stopQuestion(lab: string, summary: LabSummary | undefined): ConfirmationQuestion {
+function buildStopQuestion(lab: string, summary: LabSummary | undefined): ConfirmationQuestion {
   const activeNodes = (summary?.nodes ?? []).filter(({ state }) => state === 'running' || state === 'paused');
   return {
     title: words.ask.stopAll(lab),
     lead: words.ask.stopAllLead,
     ...(activeNodes.length === 0 ? {} : { facts: [[words.ask.nodes, activeNodes.map(({ name }) => name).join(', ')]] }),
+    // `keep` and `go` are the titles of the cancel and confirm buttons.
     keep: words.common.cancel,
     go: words.ask.stopAllGo(lab),
     danger: true,
   };
 }
 
-async function destroyQuestion(shell: Shell, lab: string): Promise<ConfirmationQuestion> {
+async function buildDestroyQuestion(shell: Shell, lab: string): Promise<ConfirmationQuestion> {
   const [view, terminals, snapshots] = await Promise.all([
     fetchCurrentLabView(shell.client, lab),
     shell.client.call('terminal.list', { lab }).catch(() => []),

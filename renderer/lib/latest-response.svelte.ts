@@ -19,8 +19,12 @@ export function trackLatestResponse<T>(request: () => Promise<T> | null): Tracke
     value = null;
     error = null;
     void request()?.then(
-      (response) => isCurrent && (value = response),
-      (thrown: unknown) => isCurrent && (error = toWireError(thrown)),
+      (response) => {
+        if (isCurrent) value = response;
+      },
+      (thrown: unknown) => {
+        if (isCurrent) error = toWireError(thrown);
+      },
     );
     return () => (isCurrent = false);
   });

@@ -34,8 +34,8 @@ export function listCommonMemberFacts(members: readonly MemberView[]): readonly 
 }
 
 /**
- * Lists the facts to show below one member: those that differ between members, except ids. A fact counts as an id if it
- * is different for every member, and so says nothing about its state.
+ * Lists the facts to show below one member: those that differ between members, except ids. With three or more members,
+ * a fact counts as an id if it is different for every member, and so says nothing about its state.
  */
 export function listDistinctMemberFacts(member: MemberView, members: readonly MemberView[]): readonly string[] {
   const sharedFacts = listCommonMemberFacts(members);

@@ -31,13 +31,14 @@ export async function confirmNodeReturn(
   buttonTitle?: string,
 ): Promise<NodeReturnDecision> {
   const recipe = shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? '');
+  // A kill brings nothing back, and databases that elect their leader cannot get a second primary.
   if (remedy.do === 'kill' || recipe?.databases.every(hasVotes) === true) return { to: 'go', asked: false };
   const view = await getCurrentView(shell, lab);
   if (view === undefined) return { to: 'cancel' };
   const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
   const splitBrain = findRemedySecondPrimaryRisk(view, remedy, actions);
-  // The remedy can carry its own caution: if several primaries are down, bringing back one alone is only a risk if it
-  // is the older one.
+  // The remedy can carry its own caution. If several primaries are down, only the remedy knows whether it brings back
+  // the older one, which is the risky case.
   const caution = splitBrain?.caution ?? remedy.caution;
   if (caution === undefined) return { to: 'go', asked: false };
   const safeRemedy = splitBrain?.safe ?? null;
@@ -54,7 +55,7 @@ export async function confirmNodeReturn(
 function buildQuestion(
   title: string,
   caution: SecondPrimaryRisk['caution'],
-  instead: string | null,
+  safeAlternativeTitle: string | null,
 ): ConfirmationQuestion {
   const actionText = title.replace('…', '');
   return {
@@ -62,7 +63,7 @@ function buildQuestion(
     lead: caution,
     keep: words.common.cancel,
     go: words.ask.anyway(actionText),
-    risky: { instead },
+    risky: { instead: safeAlternativeTitle },
   };
 }
 
@@ -74,6 +75,7 @@ async function getCurrentView(shell: Shell, lab: string): Promise<LabView | unde
   const { route } = shell.router;
   const shownView = route.page === 'lab' && route.lab === lab ? await fetchCurrentLabView(shell.client, lab) : null;
   const hasPendingQueries = shownView?.databases.some(({ replicas }) => replicas.some(({ asking }) => asking === true));
+  // A view whose replicas are still being queried could miss a primary.
   if (shownView !== null && hasPendingQueries !== true) return shownView;
   return shell.attempt(shell.client.call('lab.inspect', { lab, usage: false, warnings: false }));
 }

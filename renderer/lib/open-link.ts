@@ -4,6 +4,7 @@ import { words } from './words.ts';
 /** Opens a web page in a new tab, after a confirmation. Ignores links that are not safe to open. */
 export async function openLink({ questions }: Shell, url: string): Promise<void> {
   if (!isWebLink(url)) return;
+  // `go` and `keep` are the titles of the confirm and cancel buttons.
   const { openLink: title, openLinkGo: go, cancel: keep } = words.common;
   if (await questions.ask({ title, lead: url, keep, go })) window.open(url, '_blank', 'noopener,noreferrer');
 }

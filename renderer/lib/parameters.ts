@@ -14,8 +14,8 @@ export function getParameterDefaults(parameters: readonly Parameter[]): Paramete
 }
 
 /**
- * Returns the form values to send. Empty fields are left out, so that their defaults apply, except for a text with a
- * non-empty default, which the user may have cleared on purpose.
+ * Returns the form values to send. Empty fields are left out, so that their defaults apply. An empty text whose default
+ * is not empty is sent, because the user may have cleared it on purpose.
  */
 export function omitEmptyValues(values: ParameterValues, parameters: readonly Parameter[]): Record<string, Setting> {
   const clearableKeys = new Set(
@@ -30,8 +30,8 @@ export function omitEmptyValues(values: ParameterValues, parameters: readonly Pa
  */
 export function formatUnitSuffix(text: string, amountSpec: AmountSpec): string {
   if (text.trim() === '' || !Number.isNaN(parseYamlNumber(text.trim()))) return amountSpec.unit;
-  const read = parseAmount(text, amountSpec);
-  return 'value' in read ? `= ${read.value} ${amountSpec.unit}` : '';
+  const parsed = parseAmount(text, amountSpec);
+  return 'value' in parsed ? `= ${parsed.value} ${amountSpec.unit}` : '';
 }
 
 /**

@@ -51,15 +51,16 @@ export async function listDroppedFiles(
     if (picked.length >= maxFiles) throw new Error(words.files.tooMany(maxFiles));
     if (entry.isFile) {
       const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
-      return void picked.push({ path, file });
+      picked.push({ path, file });
+      return;
     }
     picked.push({ path, file: null });
     for (const inner of await readFolderEntries(entry as FileSystemDirectoryEntry))
       if (!isLeftOut(inner.name)) await add(inner, `${path}/${inner.name}`);
   };
-  for (const top of roots) {
-    if (top instanceof File) picked.push({ path: top.name, file: top });
-    else await add(top, top.name);
+  for (const root of roots) {
+    if (root instanceof File) picked.push({ path: root.name, file: root });
+    else await add(root, root.name);
   }
   return picked;
 }
@@ -69,9 +70,9 @@ async function readFolderEntries(folder: FileSystemDirectoryEntry): Promise<read
   const reader = folder.createReader();
   const entries: FileSystemEntry[] = [];
   for (;;) {
-    const next = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
-    if (next.length === 0) return entries;
-    entries.push(...next);
+    const batch = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
+    if (batch.length === 0) return entries;
+    entries.push(...batch);
   }
 }
 

@@ -32,11 +32,11 @@ export type ConfirmationAnswer = 'no' | 'yes' | 'with-option' | 'instead';
 
 /** The state of the confirmation dialog, which shows one question at a time. */
 export class ConfirmationDialogs {
-  #asked = $state.raw<ConfirmationQuestion | null>(null);
-  #answer: (answer: ConfirmationAnswer) => void = () => undefined;
+  #question = $state.raw<ConfirmationQuestion | null>(null);
+  #resolveAnswer: (answer: ConfirmationAnswer) => void = () => undefined;
 
   get asked(): ConfirmationQuestion | null {
-    return this.#asked;
+    return this.#question;
   }
 
   /**
@@ -51,15 +51,15 @@ export class ConfirmationDialogs {
    * Shows a question, and resolves to the exact response. Use it for a question with an option or a safe alternative.
    */
   choose(question: ConfirmationQuestion): Promise<ConfirmationAnswer> {
-    this.#answer('no');
-    this.#asked = question;
-    return new Promise((resolve) => (this.#answer = resolve));
+    this.#resolveAnswer('no');
+    this.#question = question;
+    return new Promise((resolve) => (this.#resolveAnswer = resolve));
   }
 
   answer(answer: ConfirmationAnswer): void {
-    this.#asked = null;
-    const resolve = this.#answer;
-    this.#answer = () => undefined;
+    this.#question = null;
+    const resolve = this.#resolveAnswer;
+    this.#resolveAnswer = () => undefined;
     resolve(answer);
   }
 }

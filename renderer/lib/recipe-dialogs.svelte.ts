@@ -12,11 +12,11 @@ export interface RecipeReviewRequest {
 
 /** The state of the dialog in which the user reviews a recipe folder. It shows one review at a time. */
 export class RecipeDialogs {
-  #asked = $state.raw<RecipeReviewRequest | null>(null);
-  #answer: (isApproved: boolean) => void = () => undefined;
+  #request = $state.raw<RecipeReviewRequest | null>(null);
+  #resolveReview: (isApproved: boolean) => void = () => undefined;
 
   get asked(): RecipeReviewRequest | null {
-    return this.#asked;
+    return this.#request;
   }
 
   /**
@@ -24,15 +24,15 @@ export class RecipeDialogs {
    * has replaced this one.
    */
   review(asked: RecipeReviewRequest): Promise<boolean> {
-    this.#answer(false);
-    this.#asked = asked;
-    return new Promise((resolve) => (this.#answer = resolve));
+    this.#resolveReview(false);
+    this.#request = asked;
+    return new Promise((resolve) => (this.#resolveReview = resolve));
   }
 
   /** Closes the dialog with the user's decision. Does nothing if another review has replaced this one. */
   close(asked: RecipeReviewRequest, isApproved: boolean): void {
-    if (asked !== this.#asked) return;
-    this.#asked = null;
-    this.#answer(isApproved);
+    if (asked !== this.#request) return;
+    this.#request = null;
+    this.#resolveReview(isApproved);
   }
 }

@@ -5,8 +5,9 @@ export function focusNextRegion(document: Document, backwards: boolean): void {
   );
   const currentIndex = regions.findLastIndex((region) => region.contains(document.activeElement));
   const step = backwards ? -1 : 1;
-  const nextIndex =
-    currentIndex < 0 ? (backwards ? regions.length - 1 : 0) : (currentIndex + step + regions.length) % regions.length;
+  // If the focus is in no region, start at the first or the last one.
+  const startIndex = backwards ? regions.length - 1 : 0;
+  const nextIndex = currentIndex < 0 ? startIndex : (currentIndex + step + regions.length) % regions.length;
   const region = regions[nextIndex];
   if (region === undefined) return;
   if (!region.hasAttribute('tabindex')) region.tabIndex = -1;

@@ -21,7 +21,9 @@ export class RemedyRunner {
     const failedRun = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
     if (failedRun !== undefined && !(await this.#endFailedRun(failedRun))) return;
     if (remedy.do === 'finish') return this.#finish(lab, remedy.from);
-    const refusal = mentionsRemedy(failedRun?.error?.fix ?? '', lab, remedy) ? (failedRun?.error?.message ?? '') : '';
+    // If the failed run suggested this remedy, the lab's screen also shows why that run was refused.
+    const isSuggestedByFailedRun = mentionsRemedy(failedRun?.error?.fix ?? '', lab, remedy);
+    const refusal = isSuggestedByFailedRun ? (failedRun?.error?.message ?? '') : '';
     shell.remedyHandover.give({ lab, remedy, refusal });
     shell.router.go({ page: 'lab', lab });
   }

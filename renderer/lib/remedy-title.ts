@@ -9,8 +9,9 @@ const needsConfirmation = (remedy: Extract<Remedy, { nodes: unknown }>): boolean
   remedy.caution !== undefined || remedy.do === 'restart' || remedy.do === 'kill';
 
 /**
- * Whether an action runs without opening its dialog. That is so if it brings back an old primary and has a `force`
- * setting, without which it refuses to erase writes.
+ * Whether an action runs without opening its dialog. The remedy must bring back an old primary (`backAs` is its new
+ * role) and have no settings. The action must also have a `force` setting, since it then refuses to erase writes unless
+ * forced.
  */
 export const canRunWithoutDialog = (
   { action, backAs, settings }: Extract<Remedy, { do: 'action' }>,
@@ -29,10 +30,10 @@ export function formatRemedyTitle(remedy: Remedy, actions: readonly ActionInfo[]
   switch (remedy.do) {
     case 'action': {
       const action = actions.find(({ id }) => id === remedy.action) ?? { title: remedy.action };
-      const forced = String(remedy.settings?.['force']) === 'true';
+      const isForced = String(remedy.settings?.['force']) === 'true';
       const { node = null, backAs } = remedy;
       const title = node === null || backAs === undefined ? actionTitle(action, node) : bringBackTitle(node, backAs);
-      return `${title}${forced ? ' by force' : ''}${canRunWithoutDialog(remedy, actions) ? '' : '…'}`;
+      return `${title}${isForced ? ' by force' : ''}${canRunWithoutDialog(remedy, actions) ? '' : '…'}`;
     }
     case 'type':
       return `Type ${remedy.command}`;

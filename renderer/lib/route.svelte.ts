@@ -31,6 +31,7 @@ export function resultsRoute(lab: string | null, result?: string): ResultsRoute 
 /** Parses the fragment of a URL into a route. An unknown fragment leads to the home page. */
 export function parseRoute(hash: string): Route {
   if (hash.startsWith('#/link?')) return readLink(new URLSearchParams(hash.slice('#/link?'.length)));
+  // Matches `#/results`, `#/results/ID`, `#/lab/LAB/results` and `#/lab/LAB/results/ID`.
   const results = /^#(?:\/lab\/([^/]+))?\/results(?:\/([^/]+))?$/.exec(hash);
   if (results !== null) return readResults(results[1], results[2]);
   const [, page, encodedId] = /^#\/(lab|run)\/([^/]+)$/.exec(hash) ?? [];
@@ -41,6 +42,7 @@ export function parseRoute(hash: string): Route {
 }
 
 function readResults(...parts: readonly (string | undefined)[]): Route {
+  // A part is undefined if it is missing, and null if it cannot be decoded.
   const [lab, result] = parts.map((part) => (part === undefined ? undefined : tryDecode(part)));
   return lab === null || result === null ? { page: 'home' } : resultsRoute(lab ?? null, result);
 }

@@ -20,6 +20,7 @@ export class BackendStores {
   #results = $state.raw<readonly ResultEntry[] | null>(null);
   #recipes = $state.raw<readonly RecipeCard[] | null>(null);
   #images = $state.raw<Readonly<Record<string, ImageState | WireError>>>({});
+  /** The recipes, each with the latest state of its image. An image that failed to build has an error as its state. */
   readonly #cards = $derived(
     this.#recipes?.map((card): RecipeCard => {
       const image = this.#images[card.kind] ?? card.image;
@@ -40,6 +41,7 @@ export class BackendStores {
     client.subscribe('results', {}, (value) => (this.#results = value));
     client.subscribe('walkthroughs', {}, (value) => (this.#walkthroughs = value));
     client.subscribe('damaged', {}, (files) => {
+      // The files of the first value were damaged before the page was opened, so they are not announced.
       const knownFiles = this.#damaged ?? files;
       this.#damaged = files;
       for (const file of files) if (!knownFiles.some(({ path }) => path === file.path)) this.#onDamaged(file);

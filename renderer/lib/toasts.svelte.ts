@@ -16,7 +16,10 @@ export interface ShownToast extends Toast {
   readonly id: number;
 }
 
-/** The toasts on the screen, at most the two newest. `toasts.svelte` closes them after 6 s, except failures. */
+/**
+ * The toasts on the screen, at most the two newest. `toasts.svelte` closes a toast after 6 s, unless it reports a
+ * failure.
+ */
 export class Toasts {
   #shown = $state.raw<readonly ShownToast[]>([]);
   #lastId = 0;

@@ -3,10 +3,11 @@
  * for as long as the pointer is on it.
  */
 export function installTruncationTooltips(page: Document): void {
-  let restore: (() => void) | undefined;
-  page.addEventListener('pointerout', () => restore?.());
+  // Gives the hovered element its original `title` back. Undefined while no tooltip has been added.
+  let restoreTitle: (() => void) | undefined;
+  page.addEventListener('pointerout', () => restoreTitle?.());
   page.addEventListener('pointerover', ({ target }) => {
-    restore?.();
+    restoreTitle?.();
     if (!(target instanceof HTMLElement)) return;
     let truncated: HTMLElement | null = target;
     while (truncated !== null && !isTruncated(truncated)) truncated = truncated.parentElement;
@@ -17,8 +18,9 @@ export function installTruncationTooltips(page: Document): void {
     const originalTitle = target.getAttribute('title');
     const tooltip = `${fullText}\n${existingTooltip}`.trim();
     target.title = tooltip;
-    restore = () => {
-      restore = undefined;
+    restoreTitle = () => {
+      restoreTitle = undefined;
+      // The app has set another title in the meantime.
       if (target.title !== tooltip) return;
       if (originalTitle === null) target.removeAttribute('title');
       else target.title = originalTitle;

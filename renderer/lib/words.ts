@@ -17,6 +17,7 @@ import { walkthroughWords } from './words/walkthrough.ts';
 export const words = {
   product: 'Quorate',
 
+  /** The name of each glyph, the symbol for a replica's role or state. */
   glyph: {
     leader: 'leads',
     voter: 'votes',

@@ -14,8 +14,8 @@
   let { title, count, open = false, children }: Props = $props();
 
   /**
-   * A separate derived value, so that the user's toggling of `isOpen` is only overridden when the value of `open`
-   * really changes.
+   * `isOpen` follows the `open` prop, and the user can toggle it. Deriving it through `beginsOpen` means that the
+   * user's choice is only overridden when the value of `open` really changes.
    */
   const beginsOpen = $derived(open);
   let isOpen = $derived(beginsOpen);

@@ -20,15 +20,11 @@
   }
   let { kind, size = 16, name, disagrees = false }: Props = $props();
 
-  const tone = $derived(
-    disagrees || kind === 'candidate'
-      ? 'warn'
-      : kind === 'leader' || kind === 'active'
-        ? 'lead'
-        : ['unknown', 'gone', 'stopped', 'none'].includes(kind)
-          ? 'off'
-          : 'plain',
-  );
+  const tone = $derived.by(() => {
+    if (disagrees || kind === 'candidate') return 'warn';
+    if (kind === 'leader' || kind === 'active') return 'lead';
+    return ['unknown', 'gone', 'stopped', 'none'].includes(kind) ? 'off' : 'plain';
+  });
 </script>
 
 <svg

@@ -19,6 +19,11 @@
 
   // There are at least as many bars as a majority needs, because the line follows the last of those.
   const bars = $derived(Array.from({ length: Math.max(voters, needed) }, (_, index) => index));
+  /** Returns the CSS classes of a bar. The responding voters come first, and the first of them stands for the leader. */
+  function getBarClass(bar: number): string {
+    if (bar >= answering) return 'off';
+    return bar === 0 && led ? 'on lead' : 'on';
+  }
 </script>
 
 <span
@@ -28,7 +33,7 @@
   aria-hidden={name === undefined ? 'true' : undefined}
 >
   {#each bars as bar (bar)}
-    <i class={bar >= answering ? 'off' : bar === 0 && led ? 'on lead' : 'on'}></i>
+    <i class={getBarClass(bar)}></i>
     {#if bar + 1 === needed}<u></u>{/if}
   {/each}
 </span>

@@ -19,9 +19,9 @@
   let { text, advice = false, offered = [] }: Props = $props();
 </script>
 
-{#each splitCodeSpans(text) as piece, index (index)}{@const found =
-    advice && piece.code ? parseRemedyCommand(piece.text) : null}{#if found !== null}<RemedyLink
-      {...found}
+{#each splitCodeSpans(text) as piece, index (index)}{@const remedyCommand =
+    advice && piece.code ? parseRemedyCommand(piece.text) : null}{#if remedyCommand !== null}<RemedyLink
+      {...remedyCommand}
       isName={offered.includes(piece.text)}
     />{:else if piece.code}<code><Unbroken text={piece.text} /></code>{:else}<Unbroken text={piece.text} />{/if}{/each}
 

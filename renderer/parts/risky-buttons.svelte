@@ -9,6 +9,7 @@
     /** The title of the safe alternative, or null if there is none. */
     instead: string | null;
     busy?: boolean;
+    /** Bound to the element of the cancel button, so that the dialog can focus it. */
     cancel?: HTMLButtonElement | null;
     onAnswer: (answer: 'yes' | 'no' | 'instead') => void;
   }

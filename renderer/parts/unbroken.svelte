@@ -7,8 +7,9 @@
   let { text }: Props = $props();
 
   /**
-   * The text, split so that the odd indices hold what must not wrap (words with a hyphen, durations with their unit,
-   * and addresses), and the even ones the text in between.
+   * The text, split so that the odd indices hold what must not wrap, and the even indices the text in between. The
+   * pattern's three alternatives match a duration (`1.5 ms`), a word with a hyphen (`node-2`), and an address with a
+   * port (`10.0.0.1:6641`).
    */
   const parts = $derived(text.split(/(?<!\S)(-?[\d.]+ m?s\b|[^\s-]*-\S+|\S*\d\.\d+:\d\S*)/));
   /** Splits a long word after each equals sign or slash, where it may wrap, e.g. an option with a path. */

@@ -30,6 +30,7 @@ export async function openDroppedRecipe(
 ): Promise<void> {
   const path = folder === undefined ? '' : (shell.desktop?.pathOf(folder) ?? '');
   if (path !== '') return openReview(shell, { path });
+  // The first entry is the dropped folder itself. Only the entries inside it belong to the recipe.
   const picked = await list();
   openReview(shell, await readContents(picked.filter((one) => one.path.startsWith(`${picked[0]?.path}/`))));
 }
@@ -49,6 +50,7 @@ const openReview = (shell: Shell, source: RecipeSource): void =>
 
 /** Reads the folder's files for upload to the backend, because a browser does not reveal paths. */
 async function readContents(picked: readonly PickedEntry[]): Promise<RecipeSource> {
+  // Each path starts with the name of the chosen folder, which is removed. Entries for folders have no `file`.
   const recipeFiles = picked.flatMap(({ path, file }) =>
     file === null || path.split('/').slice(1).some(isIgnoredRecipeFile)
       ? []

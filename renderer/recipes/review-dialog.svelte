@@ -35,18 +35,21 @@
 
   const review = $derived(inspection?.review ?? null);
   const needsDecision = $derived(review !== null && purpose !== 'show' && review.origin !== 'shipped');
+  /** The privileges that reach beyond the containers, and that the user has not granted yet. */
   const hostPrivileges = $derived(
     (review?.privileges ?? []).filter(({ level, allowed }) => level === 'host' && !allowed).map(({ need }) => need),
   );
   const title = $derived.by(() => {
     if (review === null) return inspection === null && error === null ? text.reading : text.cannotRead;
-    return (!needsDecision ? text.title : purpose === 'add' ? text.addQuestion : text.runQuestion)(review.title);
+    if (!needsDecision) return text.title(review.title);
+    return purpose === 'add' ? text.addQuestion(review.title) : text.runQuestion(review.title);
   });
   const lead = $derived.by(() => {
     if (inspection === null) return {};
     if (review === null) return { lead: text.mistakes(inspection.problems.length) };
     if (review.origin === 'shipped') return { lead: text.shipped };
-    return review.approved ? { lead: text.approved } : needsDecision ? { lead: text.lead } : {};
+    if (review.approved) return { lead: text.approved };
+    return needsDecision ? { lead: text.lead } : {};
   });
 
   const close = (isApproved = false) => shell.recipeDialogs.close(request, isApproved);
@@ -60,7 +63,10 @@
     await tick().then(() => cancelButton?.focus());
   }
 
-  const inspect = () => attempt(async () => void (inspection = await shell.client.call('recipe.look', source)));
+  const inspect = () =>
+    attempt(async () => {
+      inspection = await shell.client.call('recipe.look', source);
+    });
   void inspect();
 
   const approve = ({ hash, title: name }: RecipeReview) =>
@@ -104,7 +110,9 @@
       <Button
         kind={allowsHost ? 'danger-primary' : 'primary'}
         busy={isBusy}
-        onclick={({ detail }) => void (detail < 2 && approve(shown))}
+        onclick={({ detail: clickCount }) => {
+          if (clickCount < 2) void approve(shown);
+        }}
       >
         {purpose === 'approve' ? text.approve : review.approved ? text.addGo : text.approveAndAdd}
       </Button>

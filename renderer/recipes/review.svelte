@@ -20,6 +20,9 @@
   const text = words.recipe;
   /** The maximum number of files that start expanded. More would make the dialog slow. */
   const maxExpandedFiles = 20;
+  /**
+   * When a new version is compared with an earlier one, the changed files matter. Otherwise, all but Markdown files do.
+   */
   const isWorthReading = ({ path, change }: ReviewedFile) =>
     review.earlier === undefined || review.approved ? !path.endsWith('.md') : change !== 'same';
   const expandedFiles = $derived(review.files.filter(isWorthReading).slice(0, maxExpandedFiles));

@@ -8,6 +8,10 @@
   }
   let { version }: Props = $props();
   const { test } = $derived(version);
+  const mark = $derived.by(() => {
+    if (test?.passed === false) return 'danger';
+    return test === undefined || test.scope === 'part' ? 'todo' : 'ok';
+  });
 </script>
 
 <!--
@@ -15,10 +19,7 @@
   cases earns no check mark.
 -->
 <span class:c-danger={test?.passed === false}>
-  <Mark
-    kind={test?.passed === false ? 'danger' : test === undefined || test.scope === 'part' ? 'todo' : 'ok'}
-    size={12}
-  />
+  <Mark kind={mark} size={12} />
   {words.recipe.test(test)}
 </span>
 

@@ -22,7 +22,9 @@
     result: ResultEntry;
     /** All results of the same kind that have figures, including this one. */
     peers: readonly ResultEntry[];
+    /** The entries of the Results list, for all labs. */
     all: readonly ResultRow[];
+    /** The lab in whose screen the result is shown, or null on the page of all labs. */
     lab: string | null;
   }
   let { result, peers, all, lab }: Props = $props();
@@ -30,6 +32,7 @@
   const { client } = getShell();
   const thisResult = untrack(() => result);
   const others = $derived(peers.filter(({ id }) => id !== thisResult.id));
+  /** The experiment to compare with. By default, the previous run of the same test, or else the first of the others. */
   let otherId = $state(untrack(() => (listEarlierRuns(thisResult, peers, 1)[0] ?? others[0])?.id ?? ''));
   const reports = trackLatestResponse(() =>
     thisResult.kind === 'experiment'
@@ -37,9 +40,9 @@
       : null,
   );
 
-  function getLabel(one: ResultEntry): string {
-    const row = all.find(({ id }) => id === one.id);
-    const variant = one.kind === 'drill' && one.figures !== null ? describeDrillVariant(one.figures) : '';
+  function getLabel(peer: ResultEntry): string {
+    const row = all.find(({ id }) => id === peer.id);
+    const variant = peer.kind === 'drill' && peer.figures !== null ? describeDrillVariant(peer.figures) : '';
     return [row?.labText, variant, row?.subject].filter(Boolean).join(' · ');
   }
 </script>

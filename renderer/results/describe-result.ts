@@ -9,7 +9,7 @@ import { proofText } from './proof/text.ts';
 import { resultWords as words } from './words.ts';
 import { writingText } from './writing/text.ts';
 
-const texts: { readonly [K in ResultKind]: ResultKindFormatter<ResultFigures<K>> } = {
+const formatters: { readonly [K in ResultKind]: ResultKindFormatter<ResultFigures<K>> } = {
   drill: drillText,
   proof: proofText,
   experiment: experimentText,
@@ -32,13 +32,13 @@ export interface ResultDescription extends ResultOutcome {
 }
 
 function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWithFigures<K>): ResultDescription {
-  const text: ResultKindFormatter<ResultFigures<K>> = texts[kind];
-  const test = text.test?.(figures) ?? null;
+  const formatter: ResultKindFormatter<ResultFigures<K>> = formatters[kind];
+  const test = formatter.test?.(figures) ?? null;
   return {
-    ...text.answer(figures, stop !== undefined),
-    subject: text.subject(figures),
-    lead: text.lead?.(figures, stop !== undefined),
-    figures: text.figures(figures),
+    ...formatter.answer(figures, stop !== undefined),
+    subject: formatter.subject(figures),
+    lead: formatter.lead?.(figures, stop !== undefined),
+    figures: formatter.figures(figures),
     test,
   };
 }
@@ -49,10 +49,12 @@ function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWi
  */
 export function describeResult(result: ResultEntry): ResultDescription {
   if (result.figures === null) {
+    // `stop` says how the run ended early.
     const { how, title } = result.stop;
     const mark = how === 'cancelled' ? 'stopped' : 'warn';
     const subject = result.kind === 'proof' ? '' : title;
-    return { mark, title: words.stop.title(words.kinds[result.kind][0], how), subject, figures: [], test: null };
+    const [singularKindName] = words.kinds[result.kind];
+    return { mark, title: words.stop.title(singularKindName, how), subject, figures: [], test: null };
   }
   const description = describeFigures(result);
   if (result.stop === undefined) return description;
@@ -69,7 +71,10 @@ export function listEarlierRuns(
   const key = describeResult(result).test?.key;
   if (key === undefined) return [];
   return allResults
-    .filter((one) => one.kind === result.kind && one.at < result.at && describeResult(one).test?.key === key)
+    .filter(
+      (candidate) =>
+        candidate.kind === result.kind && candidate.at < result.at && describeResult(candidate).test?.key === key,
+    )
     .slice(0, maxCount);
 }
 

@@ -35,11 +35,13 @@ export function countResults({ stores }: Shell, lab: string | null): number {
  * @param lab the lab whose screen is shown, if any
  */
 export function buildResultsPaletteActions(shell: Shell, lab: string | null): readonly PaletteAction[] {
-  const { all, of, also } = resultWords.palette;
+  const { all: allLabsTitle, of: formatLabTitle, also: keywords } = resultWords.palette;
   const group = words.palette.groups.go;
-  const go = (to: string | null) => () => shell.router.go(resultsRoute(to));
+  const createOpener = (to: string | null) => () => shell.router.go(resultsRoute(to));
   return [
-    ...(lab === null ? [] : [{ id: `results:${lab}`, lab, group, title: of(lab), also, run: go(lab) }]),
-    { id: 'results', group, title: all, also, run: go(null) },
+    ...(lab === null
+      ? []
+      : [{ id: `results:${lab}`, lab, group, title: formatLabTitle(lab), also: keywords, run: createOpener(lab) }]),
+    { id: 'results', group, title: allLabsTitle, also: keywords, run: createOpener(null) },
   ];
 }

@@ -56,13 +56,16 @@
    * brought back.
    */
   const reloadKey = $derived(JSON.stringify([result, stores.runs?.some((run) => run.lab === result.lab)]));
+  // `reloadKey` is never empty. It is only read here so that it is the one dependency of the request.
   const loaded = trackLatestResponse(() => (reloadKey === '' ? null : untrack(() => loadFullReport(client, result))));
   const report = $derived(loaded.value);
+  /** The results of the same kind that have figures, including this one. */
   const peers = $derived(
     (stores.results ?? []).filter(({ kind, figures }) => kind === result.kind && figures !== null),
   );
   const drills = $derived(peers.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : [])));
-  const sameTest = $derived([result, ...listEarlierRuns(result, peers, maxEarlierRuns)]);
+  const runsOfSameTest = $derived([result, ...listEarlierRuns(result, peers, maxEarlierRuns)]);
+  /** The heading of the comparison, or null if this result cannot be compared. */
   const comparison = $derived.by(() => {
     if (result.figures === null || peers.length < 2) return null;
     if (result.kind === 'drill') return { title: words.drill.all, lead: words.drill.allLead };
@@ -74,12 +77,12 @@
 </script>
 
 {#snippet before()}
-  {#if sameTest.length > 1}
-    {@const texts = listDistinguishingTraits(sameTest).map((traits) => traits.join(', ') || words.noValue)}
+  {#if runsOfSameTest.length > 1}
+    {@const texts = listDistinguishingTraits(runsOfSameTest).map((traits) => traits.join(', ') || words.noValue)}
     <Part title={words.before.title}>
       <RunsTable
         name={words.before.title}
-        results={sameTest}
+        results={runsOfSameTest}
         column={[words.before.differs, texts]}
         own={result.id}
         {lab}

@@ -11,7 +11,9 @@
   import { resultWords } from './words.ts';
 
   interface Filter {
+    /** Whether the results of all labs are listed. */
     readonly showsAll: boolean;
+    /** The only kind to list, or null for all kinds. */
     readonly kind: ResultRowKind | null;
   }
   /** The list at the left of the Results page, grouped by day, with filters for the lab and the kind of result. */
@@ -27,11 +29,12 @@
 
   const { router } = getShell();
   const words = resultWords.list;
+  // `resultWords.kinds` has two names for each kind: the singular, then the plural.
   const kinds = Object.keys(resultWords.kinds) as readonly ResultRowKind[];
   /** The current minute, so that the day headings are recomputed once a minute instead of every second. */
   const minute = $derived(Math.floor(secondsClock.now / 60_000));
   const days = $derived(groupRowsByDay(rows, minute * 60_000));
-  const tabStop = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
+  const tabStopId = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
   let list = $state<HTMLElement | null>(null);
 
   const findLink = (id: string | undefined) =>
@@ -44,8 +47,8 @@
    */
   function onkeydown(event: KeyboardEvent, from: ResultRow): void {
     const index = rows.indexOf(from);
-    const to = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: rows.length - 1 }[event.key];
-    const row = to === undefined ? undefined : rows[to];
+    const targetIndex = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: rows.length - 1 }[event.key];
+    const row = targetIndex === undefined ? undefined : rows[targetIndex];
     if (row === undefined) return;
     event.preventDefault();
     router.replace(resultsRoute(lab, row.id));
@@ -81,7 +84,7 @@
               href={formatRouteHash(resultsRoute(lab, row.id))}
               data-id={row.id}
               aria-current={row.id === shownId ? 'true' : undefined}
-              tabindex={row.id === tabStop ? 0 : -1}
+              tabindex={row.id === tabStopId ? 0 : -1}
               onkeydown={(event) => onkeydown(event, row)}
             >
               <span class="sign">

@@ -52,8 +52,11 @@
   const awaitsSnapshots = $derived(snapshots.all === null && snapshots.error === null && shell.canDeploy);
   const isLoading = $derived(stores.results === null || awaitsSnapshots);
 
+  // This special id selects no result. It sets the filters to the lab's snapshots.
   $effect.pre(() => {
-    if (id === snapshotsResultId) [kind, showsAll] = ['snapshot', false];
+    if (id !== snapshotsResultId) return;
+    kind = 'snapshot';
+    showsAll = false;
   });
   // A link can lead to a result that the filters hide, so widen them.
   $effect.pre(() => {
@@ -64,8 +67,8 @@
     });
   });
 
-  function applyFilter(next: { readonly showsAll: boolean; readonly kind: ResultRowKind | null }): void {
-    ({ showsAll, kind } = next);
+  function applyFilter(filter: { readonly showsAll: boolean; readonly kind: ResultRowKind | null }): void {
+    ({ showsAll, kind } = filter);
     if (!rows.some((row) => row.id === id)) router.replace(resultsRoute(lab));
   }
 

@@ -37,6 +37,7 @@ export function buildResultRows(
   });
   const snapshotRows = snapshots.map((snapshot): ResultRow => {
     const { lab, name, takenAt, complete, bytes } = snapshot;
+    const size = bytes === null ? '' : formatDiskSize(bytes);
     return {
       id: `snapshot:${lab}:${name}`,
       kind: 'snapshot',
@@ -44,7 +45,7 @@ export function buildResultRows(
       at: takenAt,
       mark: complete ? null : 'warn',
       title: name,
-      subject: complete ? (bytes === null ? '' : formatDiskSize(bytes)) : pageWords.snapshots.interrupted,
+      subject: complete ? size : pageWords.snapshots.interrupted,
       labText: labText(lab),
       source: { snapshot },
     };

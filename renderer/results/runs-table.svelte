@@ -28,6 +28,7 @@
   let { name, results, column, own, lab }: Props = $props();
 
   const rows = $derived(results.map((result) => ({ result, figures: describeResult(result).figures })));
+  /** `end` is the time at the end of the bars' axis. It is 0 if there are no bars. */
   const { end, bars } = $derived(
     buildDrillBars(results.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : []))),
   );

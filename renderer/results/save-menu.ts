@@ -22,24 +22,24 @@ export function buildSaveMenuItems(
   drills: readonly StoredDrill[],
 ): readonly MenuItem[] {
   const { experiment } = report;
-  const name = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
-  const json = () => `${JSON.stringify(experiment ?? { ...result, ...report })}\n`;
-  const csv = () => saveText('drills.csv', formatDrillsCsv(drills), 'text/csv');
-  const pcap = () =>
-    void shell.attempt(savePcap(name, (from) => shell.client.call('result.file', { id: result.id, from })));
+  const fileName = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
+  const formatJson = () => `${JSON.stringify(experiment ?? { ...result, ...report })}\n`;
+  const saveCsv = () => saveText('drills.csv', formatDrillsCsv(drills), 'text/csv');
+  const saveCapture = () =>
+    void shell.attempt(savePcap(fileName, (from) => shell.client.call('result.file', { id: result.id, from })));
   return [
-    ...(result.kind === 'capture' ? [{ id: 'pcap', title: words.pcap, run: pcap }] : []),
+    ...(result.kind === 'capture' ? [{ id: 'pcap', title: words.pcap, run: saveCapture }] : []),
     ...(result.kind === 'drill' && result.figures !== null
-      ? [{ id: 'csv', title: words.csv, note: words.allDrills, run: csv }]
+      ? [{ id: 'csv', title: words.csv, note: words.allDrills, run: saveCsv }]
       : []),
-    { id: 'json', title: words.json, run: () => saveText(`${name}.json`, json(), 'application/json') },
+    { id: 'json', title: words.json, run: () => saveText(`${fileName}.json`, formatJson(), 'application/json') },
     ...(experiment === undefined
       ? []
       : [
           {
             id: 'html',
             title: words.html,
-            run: () => saveText(`${name}.html`, renderExperimentReport(experiment), 'text/html'),
+            run: () => saveText(`${fileName}.html`, renderExperimentReport(experiment), 'text/html'),
           },
         ]),
   ];

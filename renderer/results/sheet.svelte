@@ -27,6 +27,8 @@
   let { row, title, lead, figures, actions, children }: Props = $props();
 
   const id = $props.id();
+  // A time of 0 means that the time is unknown.
+  const kindName = $derived(words.kinds[row.kind][0]);
   const about = $derived([row.subject, row.labText, row.at === 0 ? '' : formatTimeWithDay(row.at, secondsClock.now)]);
 </script>
 

@@ -71,7 +71,7 @@ export async function readDeployInput(
     const validationErrors = checkLabFile(
       labFile,
       { recipes: withBaseDirectory(cli.recipes, baseFolder), taken: [] },
-      // `file.input` is missing if the file could not be parsed.
+      // `labFile.input` is null if the file names no readable recipe.
       { input: labFile.input && mergedInput, elsewhere: fieldsFromOptions },
     );
     if (validationErrors.length > 0) throw toValidationError(validationErrors);

@@ -61,7 +61,7 @@ export async function runProveCommand(
 
 /** Formats a proof: a table with a row per node, the overall result, and what the proof has changed in the lab. */
 export function formatProofResult(proof: ProofView): readonly string[] {
-  // `changes` is null until the lab has been compared with its state before the proof.
+  // `changes` lists how the lab differs from its state before the proof. It is null until the lab is restored.
   const { lab, headline, trials, skipped, changes } = proof;
   const rows = trials.map((trial) => {
     const { predicted, happened, seconds, judgement } = formatTrialCells(trial);

@@ -169,6 +169,7 @@ class TestProgress {
     cli.signal.addEventListener('abort', this.#onAbort);
   }
 
+  /** Shows what a case is doing. If `id` is null, the activity belongs to no case, and gets a line of its own. */
   doing(id: string | null, activity: string): void {
     this.#clear();
     if (id === null) printNote(this.cli, activity);

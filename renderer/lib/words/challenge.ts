@@ -2,7 +2,10 @@ import { challengeTexts as shared } from '../../../shared/text/challenge-texts.t
 import type { ChallengeLevel } from '../../../shared/model/challenge.ts';
 import { formatCountWithNoun } from '../format.ts';
 
-/** The user interface texts of challenges: the dialog that starts one, its pane beside the lab, and its result. */
+/**
+ * The user interface texts of challenges: the dialog that starts one, its pane beside the lab, and its result. In a
+ * confirmation dialog, `…Ask` is the question, `…Lead` the explanation, and `…Go` the confirm button.
+ */
 export const challengeWords = {
   challenge: {
     ...shared,

@@ -1,4 +1,7 @@
-/** The user interface texts for loading a user's data file into a lab. */
+/**
+ * The user interface texts for loading a user's data file into a lab. In a dialog, `ask` is the question, `lead` the
+ * explanation, and `go` the confirm button.
+ */
 export const dataWords = {
   data: {
     drop: 'Drop a database file or a backup to load it into this lab. Drop files on a node to copy them there.',

@@ -3,7 +3,10 @@ import { noRole } from '../../../shared/model/members.ts';
 
 const inQuotes = (title: string) => `"${title}"`;
 
-/** The user interface texts of runs such as a deploy: their steps, confirmation dialogs and receipts. */
+/**
+ * The user interface texts of runs such as a deploy: their steps, confirmation dialogs (`ask`) and receipts. In a
+ * dialog, `…Lead` is the explanation under the question, and `…Go` is the confirm button.
+ */
 export const runWords = {
   ask: {
     startAll: 'Start all nodes',
@@ -25,7 +28,8 @@ export const runWords = {
     snapshotsKept: (snapshots: string) => `The node image and these snapshots are kept: ${snapshots}.`,
     keepSnapshots: (lab: string) => `Keep the snapshots, to restore ${lab} later`,
     destroyGo: (lab: string) => `Destroy ${lab}`,
-    cancel: (what: string, at: number, all: number) => `Cancel ${what} at step ${at} of ${all}?`,
+    cancel: (what: string, stepNumber: number, stepCount: number) =>
+      `Cancel ${what} at step ${stepNumber} of ${stepCount}?`,
     cancelLead: (objects: string) => `This removes everything created so far: ${objects}.`,
     cancelGo: 'Cancel and remove',
     cancelRestore: (lab: string) =>
@@ -57,8 +61,8 @@ export const runWords = {
       destroy: 'destroying the lab',
     },
     starting: 'Starting…',
-    step: (at: number, all: number) => `Step ${at} of ${all}`,
-    stoppedAt: (at: number, all: number) => `Stopped at step ${at} of ${all}`,
+    step: (stepNumber: number, stepCount: number) => `Step ${stepNumber} of ${stepCount}`,
+    stoppedAt: (stepNumber: number, stepCount: number) => `Stopped at step ${stepNumber} of ${stepCount}`,
     undoing: 'Removing what this run created…',
     state: {
       done: {
@@ -129,7 +133,8 @@ export const runWords = {
     createdNothing: 'Nothing created so far.',
     actionChanges: 'Changes that the commands made in the cluster are kept.',
     undoRemoves: (objects: string) => `Undo removes what this run created: ${objects}.`,
-    announceStep: (at: number, all: number, title: string) => `Step ${at} of ${all}: ${title}`,
+    announceStep: (stepNumber: number, stepCount: number, title: string) =>
+      `Step ${stepNumber} of ${stepCount}: ${title}`,
     announceFailure: (title: string, message: string) => `${inQuotes(title)} failed. ${message}`,
     /** The stages of a node joining a cluster. `when` says what has to be observed for a stage to count as reached. */
     join: {

@@ -17,7 +17,10 @@ function excerpt(value: string): string {
   return start === value ? value : `${start}…`;
 }
 
-/** The user interface texts of walkthroughs: their cards on the home page, and the pane beside the canvas. */
+/**
+ * The user interface texts of walkthroughs: their cards on the home page, and the pane beside the drawing of the lab.
+ * In a dialog, `…Lead` is the explanation under the title, and `…Go` is the confirm button.
+ */
 export const walkthroughWords = {
   walkthrough: {
     section: 'Learn',
@@ -126,9 +129,12 @@ export const walkthroughWords = {
       do: (title: string, details: readonly string[]) =>
         details.length === 0 ? title : `${title} (${details.join(', ')})`,
       drill: ({ fault, target }: DrillParameters) => {
-        const named = ['active', 'promoted', 'unpromoted'].includes(target) ? `${target} server` : target;
-        const article = findRole(target) === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
-        return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
+        // The target is a role or a node's name, and reads e.g. `the active server`, `one follower` or `node-2`.
+        const targetText = ['active', 'promoted', 'unpromoted'].includes(target) ? `${target} server` : target;
+        const isNodeName = /\d$/.test(target);
+        const definiteArticle = isNodeName ? '' : 'the ';
+        const article = findRole(target) === 'follower' ? 'one ' : definiteArticle;
+        return `${drillVerbs[fault]} ${article}${targetText} and measure the failover`;
       },
       link: formatLinkChangeTitle,
       heal: 'Heal all links and disks',
