@@ -12,8 +12,8 @@ function findLeaderDatabase(databases: readonly DatabaseView[], port: number): D
 }
 
 /**
- * Chooses the local port to forward from. It differs from the server's, since the user may run that server, too, and a
- * port below 1024 needs root.
+ * Chooses the local port to forward from: the server's port plus 10 000, if that is a valid port. The user may run the
+ * same server locally, and a port below 1024 needs root.
  */
 const localPort = (port: number): number => (port + 10_000 > 65_535 ? port : port + 10_000);
 
@@ -34,12 +34,12 @@ export function listLabConnections(
     .filter((connection) => appliesToSettings(connection, request.settings))
     .map(({ title, port: portOrSetting, commands }) => {
       const port = typeof portOrSetting === 'number' ? portOrSetting : Number(request.settings[portOrSetting]);
-      // None of these values needs quotes.
+      // Replaces `$lab`, `$node` and `$port`, with or without braces. None of these values needs shell quotes.
       const values: Readonly<Record<string, string>> = { lab, node, port: String(localPort(port)) };
       const fill = (line: string) =>
         line.replaceAll(
           /\$(?:(lab|node|port)\b|\{(lab|node|port)\})/g,
-          (match, plain?: string, braced?: string) => values[plain ?? braced ?? ''] ?? match,
+          (match, bareName?: string, bracedName?: string) => values[bareName ?? bracedName ?? ''] ?? match,
         );
       const target = findLeaderDatabase(databases, port) === null ? node : 'leader';
       return {

@@ -33,6 +33,7 @@ export interface AmountError {
 
 const decimal = String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?`;
 const plainNumber = new RegExp(`^(?:[-+]?${decimal}|0x[\\da-f]+|0o[0-7]+|0b[01]+)$`, 'i');
+/** One number with its unit, e.g. `1m` and then `30s` in `1m30s`. */
 const partPattern = new RegExp(`(${decimal})\\s*([^\\s\\d.,]+)\\s*`, 'giy');
 
 /** Longer texts are rejected, which bounds the time that the patterns take. */
@@ -55,21 +56,24 @@ export function parseAmount(
 ): { readonly value: number } | AmountError {
   const { unit, min, max } = spec;
   const text = toHalfWidth(String(given)).trim();
-  const actual = `not ${sanitiseInput(text)}`;
-  const bare = parseYamlNumber(text);
-  const value = Number.isNaN(bare) ? parseWithUnits(text, unit) : bare;
+  const notGiven = `not ${sanitiseInput(text)}`;
+  const unitlessValue = parseYamlNumber(text);
+  const value = Number.isNaN(unitlessValue) ? parseWithUnits(text, unit) : unitlessValue;
   if (!Number.isFinite(value)) return describeUnreadable(text, spec);
-  if (spec.needsUnit && value === bare && bare !== 0) return describeMissingUnit(text, spec);
+  if (spec.needsUnit && value === unitlessValue && unitlessValue !== 0) return describeMissingUnit(text, spec);
   // Reject `1.000` as ambiguous, unless 1000 would be out of range: scripts print seconds with three decimals.
   if (!spec.fractions && hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max))
-    return { why: `must be ${describeInteger(unit)}, ${actual}`, fix: `Use ${value * 1000} or ${value}` };
+    return { why: `must be ${describeInteger(unit)}, ${notGiven}`, fix: `Use ${value * 1000} or ${value}` };
   if (value < min || value > max) {
     const [side, limit] = value < min ? ['least', min] : ['most', max];
-    const why = `must be at ${side} ${formatAmount(limit, unit)}, ${actual}`;
+    const why = `must be at ${side} ${formatAmount(limit, unit)}, ${notGiven}`;
     return findMeasure(unit) === null ? { why, ...suggestValue(limit) } : { why };
   }
+  // The comparison with 0 turns -0 into 0.
   if (spec.fractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
-  return { why: `must be ${describeInteger(unit)}, ${actual}${value === bare ? '' : ` (${value} ${unit})`}` };
+  return {
+    why: `must be ${describeInteger(unit)}, ${notGiven}${value === unitlessValue ? '' : ` (${value} ${unit})`}`,
+  };
 }
 
 /**
@@ -100,6 +104,7 @@ export function formatAmount(value: number, unit: string): string {
   const measure = findMeasure(unit);
   if (measure === null || Math.abs(value) < 1000) return `${value} ${unit}`.trim();
   const isBinary = (one: string) => one.endsWith('iB');
+  // Days are not used, and binary units (MiB) are not mixed with decimal ones (MB).
   const larger = measure.units
     .filter((one) => one !== 'd' && isBinary(one) === isBinary(unit))
     .map((one) => ({ one, count: value / parseWithUnits(`1${one}`, unit) }))
@@ -121,13 +126,17 @@ function parseWithUnits(text: string, unit: string): number {
   const unsigned = text.replace(/^[-+]/, '');
   const parts = [...unsigned.matchAll(partPattern)];
   const measure = findMeasure(unit);
-  const factorOf = (one: string) =>
-    measure === null ? (one === unit ? 1 : NaN) : (measure.getFactor(one, unit) ?? NaN);
+  const factorOf = (partUnit: string) => {
+    // A plain count only accepts its own unit, e.g. `replicas`.
+    if (measure === null) return partUnit === unit ? 1 : NaN;
+    return measure.getFactor(partUnit, unit) ?? NaN;
+  };
   const coversWholeText = parts.length > 0 && parts.map(([all]) => all).join('') === unsigned;
   if (!coversWholeText || (parts.length > 1 && measure?.hasSums !== true)) return NaN;
   let [sum, previousFactor] = [0, Infinity];
   for (const [, number, one = ''] of parts) {
     const factor = factorOf(one);
+    // Written this way, the test also rejects an unknown unit, whose factor is NaN.
     if (!(factor < previousFactor)) return NaN;
     sum += Number(number) * factor;
     previousFactor = factor;

@@ -36,6 +36,7 @@ const duration: Measure = {
   getFactor: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
 };
 
+/** Returns the exponent of a prefix: 1 for `k`, 2 for `M`, and so on. */
 const getPrefixPower = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
 
 const size: Measure = {
@@ -48,7 +49,8 @@ const size: Measure = {
     if (parts === null) return undefined;
     const [, prefix = '', binary = ''] = parts;
     // If the result is in a binary unit, as memory is, `1G` and `1GB` mean 1024 MiB, as for `docker run --memory`.
-    return (binary !== '' || /i/i.test(resultUnit) ? 1024 : 1000) ** getPrefixPower(prefix);
+    const isBinary = binary !== '' || /i/i.test(resultUnit);
+    return (isBinary ? 1024 : 1000) ** getPrefixPower(prefix);
   },
 };
 
@@ -59,6 +61,7 @@ const rate: Measure = {
   hasSums: false,
   getFactor(unit) {
     const [, prefix = '', rest = ''] = /^([kmg]?)(.*)$/is.exec(unit) ?? [];
+    // `k`, `kbit` and `kbps` count bits. With a capital B, as in `kB/s`, a unit counts bytes.
     const isBits = (prefix !== '' && rest === '') || /^bits?(?:\/s)?$/i.test(rest) || /^b(?:ps|\/s)$/.test(rest);
     if (isBits) return 1000 ** getPrefixPower(prefix);
     return /^B(?:ps|\/s)$/.test(rest) ? 8 * 1000 ** getPrefixPower(prefix) : undefined;

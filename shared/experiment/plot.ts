@@ -1,8 +1,9 @@
 import type { ExperimentView, FaultSpan, WritePoint } from '../model/experiment.ts';
 
 /**
- * `left` is the margin for the latency labels, `head` the row with a lane's name, `fault` the row with one fault's
- * title, `foot` the time axis.
+ * A lane is the horizontal band with one client's writes.
+ * `left`: the margin for the latency labels. `head`: the row with a lane's name. `stale`: the row with its stale reads.
+ * `gap`: the space between lanes. `fault`: the row with one fault's title. `foot`: the time axis.
  */
 const sizesPx = { left: 52, right: 12, head: 20, lane: 76, stale: 10, gap: 10, fault: 18, foot: 22 } as const;
 
@@ -47,7 +48,8 @@ export interface ExperimentPlot {
   readonly bottom: number;
   readonly lanes: readonly PlotLane[];
   /**
-   * Each is shaded from `y`, where its title has a row, down to `bottom`. `label` is the start of the title's baseline.
+   * Each fault is shaded from `y`, the top of the row with its title, down to `bottom`. `label` is the start of the
+   * title's baseline.
    */
   readonly faults: readonly (HorizontalSpan &
     Pick<FaultSpan, 'kind' | 'title'> & {
@@ -74,42 +76,44 @@ type Plotted = Pick<ExperimentView, 'duration' | 'clients' | 'points' | 'stale' 
 export function layOutPlot(view: Plotted, width: number, minDurationMs = 1000): ExperimentPlot {
   const [left, right] = [sizesPx.left, width - sizesPx.right];
   const endMs = Math.max(view.duration, minDurationMs);
-  const x = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));
-  const stretch = (from: number, to: number) => ({ x: x(from), width: Math.max(1, roundPixels(x(to) - x(from))) });
+  const toX = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));
+  const toSpan = (from: number, to: number) => ({ x: toX(from), width: Math.max(1, roundPixels(toX(to) - toX(from))) });
   const rowEnds: number[] = [];
   // Faults that began after the last write are only in the table.
   const shown = view.faults.filter(({ from }) => from <= view.duration);
   const faults = shown.map(({ kind, title, from, inPlace, to }) => {
-    const length = title.length * characterWidthPx;
-    const start = Math.max(0, Math.min(x(from) + 4, width - length));
+    const titleWidth = title.length * characterWidthPx;
+    const start = Math.max(0, Math.min(toX(from) + 4, width - titleWidth));
     // Put each title into the first row in which it does not overlap another.
-    const free = rowEnds.findIndex((taken) => taken + 8 <= start);
-    const row = free < 0 ? rowEnds.length : free;
-    rowEnds[row] = start + length;
+    const freeRow = rowEnds.findIndex((taken) => taken + 8 <= start);
+    const row = freeRow < 0 ? rowEnds.length : freeRow;
+    rowEnds[row] = start + titleWidth;
     const y = row * sizesPx.fault;
     const until = to ?? view.duration;
-    const certain = stretch(kind === 'action' ? from : Math.min(inPlace ?? until, until), until);
-    return { ...stretch(from, until), certain, kind, title, y, label: { x: roundPixels(start), y: y + 13 } };
+    // `inPlace` is when the fault's last command had returned. An action counts as in effect from its start.
+    const certain = toSpan(kind === 'action' ? from : Math.min(inPlace ?? until, until), until);
+    return { ...toSpan(from, until), certain, kind, title, y, label: { x: roundPixels(start), y: y + 13 } };
   });
   const top = rowEnds.length * sizesPx.fault;
-  const pitch = sizesPx.head + sizesPx.lane + sizesPx.stale + sizesPx.gap;
-  const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, top + index * pitch, x));
-  const bottom = top + lanes.length * pitch;
-  const stepMs = chooseTickIntervalMs(endMs, (right - left) / 64);
+  const laneHeight = sizesPx.head + sizesPx.lane + sizesPx.stale + sizesPx.gap;
+  const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, top + index * laneHeight, toX));
+  const bottom = top + lanes.length * laneHeight;
+  const minTickSpacingPx = 64;
+  const stepMs = chooseTickIntervalMs(endMs, (right - left) / minTickSpacingPx);
   const ticks = Array.from({ length: Math.floor(endMs / stepMs) + 1 }, (_, index) => ({
-    x: x(index * stepMs),
+    x: toX(index * stepMs),
     y: bottom + 17,
     label: `${(index * stepMs) / 1000} s`,
   }));
-  const gaps = view.gaps.map(({ from, to }) => stretch(from, to));
+  const gaps = view.gaps.map(({ from, to }) => toSpan(from, to));
   return { width, height: bottom + sizesPx.foot, left, right, top, bottom, lanes, faults, gaps, ticks };
 }
 
-function layOutLane(view: Plotted, node: string, start: number, x: (ms: number) => number): PlotLane {
+function layOutLane(view: Plotted, node: string, start: number, toX: (ms: number) => number): PlotLane {
   const top = start + sizesPx.head;
   const bottom = top + sizesPx.lane;
   const { least, most } = latencyRangeMs;
-  const y = (latencyMs: number) =>
+  const toY = (latencyMs: number) =>
     roundPixels(
       bottom - (Math.log(Math.min(Math.max(latencyMs, least), most) / least) / Math.log(most / least)) * sizesPx.lane,
     );
@@ -120,19 +124,19 @@ function layOutLane(view: Plotted, node: string, start: number, x: (ms: number) 
     top,
     bottom,
     ticks: [
-      { y: y(1), label: '1 ms' },
-      { y: y(10), label: '10 ms' },
-      { y: y(100), label: '100 ms' },
-      { y: y(1000), label: '1 s' },
+      { y: toY(1), label: '1 ms' },
+      { y: toY(10), label: '10 ms' },
+      { y: toY(100), label: '100 ms' },
+      { y: toY(1000), label: '1 s' },
     ],
     dots: drawingOrder.flatMap((result) =>
       nodePoints
         .filter((point) => point.result === result)
-        .map((point) => ({ ...point, x: x(point.ms), y: y(point.took) })),
+        .map((point) => ({ ...point, x: toX(point.ms), y: toY(point.took) })),
     ),
     stale: view.stale
       .filter((read) => read.node === node)
-      .map(({ ms, age }) => ({ x: x(ms), y: bottom + 4, height: sizesPx.stale - 3, age })),
+      .map(({ ms, age }) => ({ x: toX(ms), y: bottom + 4, height: sizesPx.stale - 3, age })),
   };
 }
 

@@ -60,12 +60,12 @@ export function renderExperimentReport(view: ExperimentView): string {
 <p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeExperimentVerdict(view) ?? 'The writes were not checked')}</p>
 <ul>${[...listExperimentFindings(view), ...view.left].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
 <h2>Latency of each write</h2>
-${svg(layOutPlot(view, plotWidthPx))}
-${legend()}
+${renderPlot(layOutPlot(view, plotWidthPx))}
+${renderLegend()}
 <h2>Clients</h2>
-${table(clientTable(view))}
+${renderTable(clientTable(view))}
 <h2>Faults</h2>
-${table(faultTable(view))}
+${renderTable(faultTable(view))}
 </body>
 </html>
 `;
@@ -73,55 +73,60 @@ ${table(faultTable(view))}
 
 const escapeHtml = (raw: string) => raw.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-function table([headings = [], ...rows]: readonly (readonly string[])[]): string {
+function renderTable([headings = [], ...rows]: readonly (readonly string[])[]): string {
   const row = (cells: readonly string[], tag: string) =>
     `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
   return `<table>\n${[row(headings, 'th'), ...rows.map((cells) => row(cells, 'td'))].join('\n')}\n</table>`;
 }
 
-function svg(plot: ExperimentPlot): string {
+function renderPlot(plot: ExperimentPlot): string {
   const { width, height, bottom, faults } = plot;
   const parts = [
-    ...faults.flatMap(({ kind, y, certain, ...whole }) =>
-      [whole, certain].map(({ x, width }) => box(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y)),
+    ...faults.flatMap(({ kind, y, certain, ...fullSpan }) =>
+      [fullSpan, certain].map(({ x, width }) =>
+        renderBox(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y),
+      ),
     ),
     ...faults.map(({ title, label }) => `<text class="name" x="${label.x}" y="${label.y}">${escapeHtml(title)}</text>`),
-    ...plot.lanes.flatMap((one) => lane(plot, one)),
-    ...plot.gaps.map(({ x, width }) => box('gap', x, bottom, width, 4)),
+    ...plot.lanes.flatMap((one) => renderLane(plot, one)),
+    ...plot.gaps.map(({ x, width }) => renderBox('gap', x, bottom, width, 4)),
     ...plot.ticks.map(({ x, y, label }) => `<text x="${x}" y="${y}" text-anchor="middle">${label}</text>`),
   ];
   const name = 'The latency of each write over time, for each client';
   return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${name}">\n${parts.join('\n')}\n</svg>`;
 }
 
-function lane({ left, right }: ExperimentPlot, { node, titleY, ticks, dots, stale }: PlotLane): readonly string[] {
+function renderLane(
+  { left, right }: ExperimentPlot,
+  { node, titleY, ticks, dots, stale }: PlotLane,
+): readonly string[] {
   return [
     `<text class="lane" x="${left}" y="${titleY}">${escapeHtml(node)}</text>`,
     ...ticks.flatMap(({ y, label }) => [
       `<line x1="${left}" x2="${right}" y1="${y}" y2="${y}"/>`,
       `<text x="${left - 6}" y="${y + 4}" text-anchor="end">${label}</text>`,
     ]),
-    dots.map(({ result, x, y }) => dot(result, x, y)).join(''),
-    stale.map(({ x, y, height }) => box('stale', x - 1, y, 2, height)).join(''),
+    dots.map(({ result, x, y }) => renderDot(result, x, y)).join(''),
+    stale.map(({ x, y, height }) => renderBox('stale', x - 1, y, 2, height)).join(''),
   ];
 }
 
-const box = (kind: string, x: number, y: number, width: number, height: number) =>
+const renderBox = (kind: string, x: number, y: number, width: number, height: number) =>
   `<rect class="${kind}" x="${x}" y="${y}" width="${width}" height="${height}"/>`;
 
-function dot(result: string, x: number, y: number): string {
+function renderDot(result: string, x: number, y: number): string {
   if (result === 'lost') return `<path class="lost" d="M${x} ${y}m-2.5-2.5l5 5m0-5l-5 5"/>`;
   return `<circle class="${result}" cx="${x}" cy="${y}" r="${result === 'unknown' ? 2.5 : 1.8}"/>`;
 }
 
-function legend(): string {
+function renderLegend(): string {
   const entries: readonly (readonly [string, (x: number) => string])[] = [
-    ['acknowledged', (x) => dot('acknowledged', x, 10)],
-    ['lost', (x) => dot('lost', x, 10)],
-    ['unknown', (x) => dot('unknown', x, 10)],
-    ['refused', (x) => dot('refused', x, 10)],
-    ['stale read', (x) => box('stale', x - 1, 6, 2, 7)],
-    ['no lasting write', (x) => box('gap', x - 6, 8, 12, 4)],
+    ['acknowledged', (x) => renderDot('acknowledged', x, 10)],
+    ['lost', (x) => renderDot('lost', x, 10)],
+    ['unknown', (x) => renderDot('unknown', x, 10)],
+    ['refused', (x) => renderDot('refused', x, 10)],
+    ['stale read', (x) => renderBox('stale', x - 1, 6, 2, 7)],
+    ['no lasting write', (x) => renderBox('gap', x - 6, 8, 12, 4)],
   ];
   const parts = entries.map(([label, mark], index) => {
     const x = 58 + index * 152;

@@ -25,6 +25,8 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
   if (view.verdict === null) return [];
   const gapsMs = gaps.map(({ from, to }) => to - from);
   const totalGapMs = gapsMs.reduce((sum, length) => sum + length, 0);
+  const longestGapText =
+    gaps.length > 1 ? ` in all, and for ${formatExperimentDuration(Math.max(...gapsMs))} at most` : '';
   const exist = (count: number) => plural(count, 'exists', 'exist');
   return [
     ...(view.complete ? [] : ['The schedule did not run to its end.']),
@@ -35,7 +37,7 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
     ),
     gaps.length === 0
       ? 'Writes never stopped for more than a second.'
-      : `No lasting write for ${formatExperimentDuration(totalGapMs)}${gaps.length > 1 ? ` in all, and for ${formatExperimentDuration(Math.max(...gapsMs))} at most` : ''}.`,
+      : `No lasting write for ${formatExperimentDuration(totalGapMs)}${longestGapText}.`,
     ...clients.flatMap(({ node, reads, staleReads, maxAge }) =>
       maxAge === null
         ? []

@@ -5,9 +5,10 @@ import { isFaultFree, isWholeCut, listNetworkLinks, withNetworkLinks } from './r
 import { omitKeys } from '../omit-keys.ts';
 
 /**
- * Returns the link faults that result from applying `requested` to `before`. A fault replaces that of the same
- * direction, network and port, except that a timed one leaves a permanent one in place. A normal link without a port
- * also repairs all ports.
+ * Returns the link faults that result from applying `requested` to `before`.
+ * - A fault replaces an earlier fault of the same direction, network and port. The exception is a timed fault, which
+ *   leaves a permanent fault in place.
+ * - A fault-free link repairs its port, or all ports if it names none.
  */
 export function applyLinkFaults(before: readonly LabLink[], requested: readonly LabLink[]): LabLink[] {
   const keyOf = ({ network, from, to }: LabLink) => JSON.stringify([network, from, to]);
@@ -26,8 +27,8 @@ function replaces(link: LabLink, old: LabLink): boolean {
 }
 
 /**
- * Returns the link faults after a partition. It replaces the earlier cuts in its networks, so that the lab has exactly
- * this shape. A timed partition leaves permanent cuts in place.
+ * Returns the link faults after a partition. The partition replaces the earlier cuts in its networks, so that the lab
+ * has exactly this shape. A timed partition leaves permanent cuts in place.
  */
 export function applyPartition(before: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
   const networks = new Set(cuts.map(({ network }) => network));

@@ -37,7 +37,7 @@ export interface LinkOverview {
   readonly all: readonly FaultyLink[];
   /** Null if there is no partition. */
   readonly sides: PartitionSides | null;
-  /** The members, if the cuts are those of a ring. They are among the `others`. */
+  /** Set if the cuts form a ring: its members. The cuts themselves are still listed in `others`. */
   readonly ring?: readonly string[];
   /** The faults that the partition does not explain. */
   readonly others: readonly FaultyLink[];
@@ -53,6 +53,7 @@ const maxCutsListedSingly = 3;
 export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
   const all = mergeFaults(lab);
   const fullCuts = all.filter((link) => isWholeCut(link) && link.isBothWays);
+  // A partition consists of cuts in the same networks, so try each set of networks in turn.
   for (const networkKey of new Set(fullCuts.map(({ only }) => only.join()))) {
     const cuts = fullCuts.filter(({ only }) => only.join() === networkKey);
     const sides = findSides(cuts, lab.nodes);
@@ -81,19 +82,23 @@ export function findBridgedSides({ nodes }: LinkOverviewLab, { others }: LinkOve
   return sides?.bridges.length === 1 ? sides : null;
 }
 
+/**
+ * Returns the sides that these cuts separate, or null if there is only one. Members without any cut are the bridges.
+ */
 function findSides(cuts: readonly FaultyLink[], nodes: LinkOverviewLab['nodes']): PartitionSides | null {
-  const ends = new Set(cuts.flatMap(({ from, to }) => [from, to]));
+  const cutNodes = new Set(cuts.flatMap(({ from, to }) => [from, to]));
   const links = cuts.map((link): LabLink => ({ ...link, network: '' }));
   const groups = findPartitionSides(
     links,
-    nodes.map(({ name }) => name).filter((name) => ends.has(name)),
+    nodes.map(({ name }) => name).filter((name) => cutNodes.has(name)),
   );
-  const untouched = nodes.filter(({ name, auxiliary }) => !ends.has(name) && auxiliary === undefined);
+  const untouched = nodes.filter(({ name, auxiliary }) => !cutNodes.has(name) && auxiliary === undefined);
   const bridges = untouched.map(({ name }) => name);
   if (groups.length < 2) return null;
   return { groups, bridges, only: cuts[0]?.only ?? [] };
 }
 
+/** Merges the faults that differ only in their network or their direction. */
 function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
   const keyOf = (from: string, to: string, { delayMs, loss, jitterMs, rateKbit, port, until }: LinkState) =>
     JSON.stringify([from, to, delayMs, loss, jitterMs, rateKbit, port, until]);
@@ -105,6 +110,7 @@ function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
   const joined = [...directions].flatMap(([key, { link, roles }]): FaultyLink[] => {
     const { from, to } = link;
     const isBothWays = directions.get(keyOf(to, from, link))?.roles.join() === roles.join();
+    // A fault in both directions is listed once, from the node whose name sorts first.
     if (isBothWays && compareNames(from, to) > 0) return [];
     const isEverywhere = listSharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
     const only = isEverywhere ? [] : lab.networks.filter(({ role }) => roles.includes(role)).map(({ title }) => title);
@@ -160,7 +166,7 @@ function summariseLinks(links: readonly FaultyLink[]): string {
   if (first === undefined) return '';
   if (links.length === 1) return `${formatLinkEnds(first)}: ${first.short}`;
   if (links.some(({ short }) => short !== first.short)) return `${links.length} bad links`;
-  const isOneWay = links.every(({ to, isBothWays }) => to === first.to && !isBothWays);
+  const areAllToOneNode = links.every(({ to, isBothWays }) => to === first.to && !isBothWays);
   const senders = [...new Set(links.map(({ from }) => from))];
-  return `${isOneWay ? `${formatNodes(senders)} → ${first.to}` : `${links.length} links`}: ${first.short}`;
+  return `${areAllToOneNode ? `${formatNodes(senders)} → ${first.to}` : `${links.length} links`}: ${first.short}`;
 }

@@ -33,6 +33,7 @@ function withNodes(partition: Partition, nodes: readonly ResolvedNode[]): Partit
   const names = nodes.map(({ node }) => node);
   if (partition.shape === 'ring') return partition;
   if (partition.shape !== 'groups') return { ...partition, node: names[0] };
+  // `names` has the nodes of all groups in order, so each group takes as many as it had from the front.
   return { ...partition, groups: partition.groups.map(({ length }) => names.splice(0, length)) };
 }
 
@@ -51,11 +52,14 @@ export function planPartition(lab: PartitionedLab, requested: Partition): Planne
   const { title, links } = planShape(lab, partition);
   const isCut = (name: string) => links.some(({ from, to }) => from === name || to === name);
   const isBridge = (name: string) => partition.shape === 'bridge' && partition.node === name;
-  const spared = lab.nodes
+  const uncutAuxiliaries = lab.nodes
     .filter(({ name, auxiliary }) => auxiliary !== undefined && !isCut(name) && !isBridge(name))
     .map(({ name }) => name);
-  if (spared.length === 0) return { title, links };
-  return { title: `${title}; ${formatList(spared)} ${plural(spared.length, 'keeps its', 'keep their')} links`, links };
+  if (uncutAuxiliaries.length === 0) return { title, links };
+  return {
+    title: `${title}; ${formatList(uncutAuxiliaries)} ${plural(uncutAuxiliaries.length, 'keeps its', 'keep their')} links`,
+    links,
+  };
 }
 
 function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
@@ -108,11 +112,12 @@ function splitOneWay(groups: readonly (readonly string[])[]): PlannedPartition {
 export function planRingPartition(members: readonly string[]): PlannedPartition {
   const count = members.length;
   if (count < 4) throw createTooFewMembersError('A ring', 4);
-  const reach = Math.ceil(Math.floor(count / 2) / 2);
-  const isFar = (a: number, b: number) => Math.min(Math.abs(a - b), count - Math.abs(a - b)) > reach;
+  // For a majority, a member needs `floor(count / 2)` others: half of them, rounded up, on each side.
+  const neighboursPerSide = Math.ceil(Math.floor(count / 2) / 2);
+  const isFar = (a: number, b: number) => Math.min(Math.abs(a - b), count - Math.abs(a - b)) > neighboursPerSide;
   const farFrom = (index: number) => members.filter((_name, other) => isFar(index, other));
   return {
-    title: `Partition as a ring: each member reaches its ${2 * reach} neighbours`,
+    title: `Partition as a ring: each member reaches its ${2 * neighboursPerSide} neighbours`,
     links: members.flatMap((from, index) => buildCuts([from], farFrom(index))),
   };
 }

@@ -2,8 +2,8 @@ import type { NetworkView } from '../model/lab-network.ts';
 import type { LabLink, LinkState } from '../model/link.ts';
 
 /**
- * Selects packets by network and port. Without a `network`, a link counts as cut if it is cut in any; without a `port`,
- * faults of single ports do not count.
+ * Selects packets by network and port. Without a `network`, the faults of all networks count. Without a `port`, faults
+ * of single ports do not count.
  */
 export interface TrafficSelector {
   /** `NetworkView.role`. */
@@ -92,9 +92,10 @@ export function findPartitionSides(
   for (const first of nodes) {
     if (sides.some((side) => side.includes(first))) continue;
     const side = new Set([first]);
-    for (const one of side) {
-      const nodeCuts = cuts.filter(({ from, to }) => from === one || to === one);
-      for (const other of nodes) if (!side.has(other) && canTalk(nodeCuts, one, other, traffic)) side.add(other);
+    // Iterating a Set also visits the nodes that are added meanwhile, so the side grows until it is complete.
+    for (const member of side) {
+      const nodeCuts = cuts.filter(({ from, to }) => from === member || to === member);
+      for (const other of nodes) if (!side.has(other) && canTalk(nodeCuts, member, other, traffic)) side.add(other);
     }
     sides.push(nodes.filter((node) => side.has(node)));
   }

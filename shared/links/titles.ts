@@ -12,6 +12,7 @@ export function formatLinkChangeTitle(links: readonly LinkInput[]): string {
   const isOneWay = new Set(links.map(({ from }) => from)).size === 1;
   const [{ from = '', to = '' } = {}] = links;
   const singleLink = isOneWay ? `the link from ${from} to ${to}` : `the link between ${from} and ${to}`;
+  // The details are only shown if they are the same for all links.
   const [details = '', ...others] = new Set(links.map(describeDetails));
   return `${verb} ${pairs.size === 1 ? singleLink : `${pairs.size} links`}${others.length === 0 ? details : ''}`;
 }

@@ -114,19 +114,21 @@ export interface ProtocolMessage {
     readonly text: string;
     readonly glyph: 'leader' | 'candidate' | 'voter';
     /**
-     * Never decreases for one sender. A message with a lower value was delayed, and says nothing about the present
-     * role.
+     * Orders the roles of one sender, and never decreases. A message with a lower value than an earlier one was
+     * delayed, and says nothing about the present role.
      */
     readonly order: number;
   };
 }
 
-/** An arrow of a sequence diagram. `role` is only set if it is new for the sender. */
+/** An arrow of a sequence diagram. `role` is only set if the sender's role has changed. */
 export interface MessageRow extends ProtocolMessage, Pick<PacketRow, 'micros' | 'from' | 'to'> {
   readonly type: 'message';
   /** `PacketRow.number` of the packet in which the message ends. */
   readonly packet: number;
-  /** `lost`: it was sent into a known cut. `resent`: TCP has sent it again, for another reason. */
+  /**
+   * `lost`: the message was sent into a known cut. `resent`: TCP has sent it again for another reason. Null otherwise.
+   */
   readonly fate: 'lost' | 'resent' | null;
   /** When the receiver acknowledged it. Null if that was not captured. */
   readonly ackedMicros: number | null;

@@ -31,7 +31,9 @@ export interface ChallengeOffer {
   readonly counts: Readonly<Record<ChallengeLevel, number>>;
 }
 
-/** The hints, in the order in which they are given. */
+/**
+ * The hints, in the order in which they are given: `where` to look, the `line` that shows the cause, and the `repair`.
+ */
 export const hintKinds = ['where', 'line', 'repair'] as const;
 
 export interface ChallengeHintView {

@@ -2,7 +2,10 @@ import * as v from 'valibot';
 import { formatList, plural } from '../text/sentences.ts';
 import { fileName, relativePath, uploadLimits } from './upload.ts';
 
-/** What a recipe can load besides one plain file. `archives` includes compressed files and folders. */
+/**
+ * What a recipe can load besides one plain file. `archives`: also compressed files and folders. `several-files`: more
+ * than one input. `add`: on top of the present data.
+ */
 export const dataFeatures = ['archives', 'several-files', 'add'] as const;
 export type DataFeature = (typeof dataFeatures)[number];
 

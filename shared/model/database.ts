@@ -16,9 +16,9 @@ export interface ReplicationTraits {
   readonly label: string;
   readonly words: ProductRoleNames;
   /**
-   * Set if every server reports the list of voters (`servers`). The quorum is then unknown without that list, and a
-   * listed server that no node runs any more is reported. Otherwise the replicas that vote are counted while there is
-   * no list.
+   * Set if every server reports the list of voters (`servers`). The quorum is then unknown until that list is known,
+   * and Quorate reports any listed server that no node runs any more. If this is not set and there is no list, the
+   * replicas that vote are counted.
    */
   readonly listsVoters?: true;
   /** Set if every voter of the majority accepts writes, and none leads. A `candidate` is then outside the group. */
@@ -110,9 +110,10 @@ export interface DatabasePorts {
 export const hasVotes = ({ traits }: Pick<Replication, 'traits'>): boolean => traits.decides === 'majority';
 
 /**
- * The state of a replica, as its icon shows it. `active`: leads a database without votes. `none`: the node responds but
- * has no replica. `gone`: its node has stopped. `stopped`: its node is running, but the server is not. `frozen`: its
- * node is paused. `unknown`: it did not respond in time.
+ * The state of a replica, as its icon shows it. `leader`, `voter`, `candidate` and `joining` are roles in a database
+ * with votes. `active`: it leads a database without votes. `standby`: it replicates, but has no vote. `spare`: a member
+ * with neither a vote nor data. `none`: the node responds but has no replica. `gone`: its node has stopped. `stopped`:
+ * its node is running, but the server is not. `frozen`: its node is paused. `unknown`: it did not respond in time.
  */
 export type ReplicaKind =
   | 'leader'
@@ -312,8 +313,8 @@ export interface ReplicaSync {
   /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
   readonly exclude: readonly string[];
   /**
-   * Set if its source may be a backup that passes on everything at once (cascading replication). This one is then in
-   * sync if that one is.
+   * Set if its source may itself be a backup that passes on everything at once (cascading replication). The replica is
+   * then in sync if its source is.
    */
   readonly cascades?: true;
   /** Set if it keeps receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
@@ -395,8 +396,8 @@ export interface DatabaseView extends DatabaseInfo {
   /** Set if the failover manager only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /**
-   * What the failover manager predicts it would do after the loss of certain nodes. A predicted failure also holds for
-   * every larger set. Missing if it was not queried.
+   * What the failover manager predicts it would do after the loss of certain nodes. If it predicts a failure for a set
+   * of nodes, that also holds for every larger set. Missing if the manager was not queried.
    */
   readonly predictions?: readonly FailoverPrediction[];
   /** The programs that its changes need in order to take effect. Missing if there are none. */

@@ -29,7 +29,10 @@ const fault = v.variant('is', [
   v.strictObject({ is: v.picklist(['wipe', 'power']) }),
 ]);
 
-/** What is done to a disk. `wipe`: its data is erased. `power`: its node is killed, and loses what was not synced. */
+/**
+ * What is done to a disk. `bad`: it gets the {@link DiskFaults} that are set. `wipe`: its data is erased. `power`: its
+ * node is killed, and loses what was not synced.
+ */
 export type DiskFault = v.InferOutput<typeof fault>;
 
 /** The input of `disk.break`. `force`: a wipe may erase the only copy of something. */
@@ -49,8 +52,10 @@ export const describeDiskFaults = ({ slowMs, full, errors }: DiskFaults): string
   ]);
 
 /** Labels a disk with its worst fault, in two words. */
-export const formatDiskFaultLabel = ({ full, errors }: DiskFaults): string =>
-  `disk ${errors ? 'fails' : full ? 'full' : 'slow'}`;
+export function formatDiskFaultLabel({ full, errors }: DiskFaults): string {
+  if (errors) return 'disk fails';
+  return full ? 'disk full' : 'disk slow';
+}
 
 /** Returns the title of the change that injects a disk fault. @param nodes the formatted names of the nodes */
 export function formatDiskFaultTitle(fault: DiskFault, nodes: string): string {

@@ -114,6 +114,10 @@ export interface DrillView {
   /** How clients reach the servers, if the recipe has several routes, e.g. `vip` or `haproxy`. */
   readonly way?: string;
   readonly fault: DrillFault;
+  /**
+   * `asked` is the name or role that was requested, `node` is what it resolved to, and `led` says whether that node was
+   * the leader.
+   */
   readonly target: { readonly asked: string; readonly node: string; readonly led: boolean };
   /** Title of the database that the canary writes to. */
   readonly database: string;
@@ -168,8 +172,8 @@ export interface DrillView {
 }
 
 /**
- * Whether the broken node still considers itself active although another one was promoted by hand. Only
- * starting it causes a split brain.
+ * Whether the broken node will come back as a second primary if it is simply started. That is so if another node was
+ * promoted by hand, which shows in `remedy`: besides the engine's commands, it then has commands to run in a node.
  */
 export function willReturnActive({
   fault,

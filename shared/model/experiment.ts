@@ -106,12 +106,13 @@ const clientSummary = v.object({
   reads: v.number(),
   failedReads: v.number(),
   /**
-   * Reads that missed a write which was acknowledged before they began, and was not lost later. Null while `lost` is.
+   * The number of stale reads. A read is stale if it missed a write that was acknowledged before the read began, and
+   * that was not lost later. Null while `lost` is null.
    */
   staleReads: nullableNumber,
   /**
-   * The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was
-   * stale.
+   * The age of the stalest read: the time from the acknowledgement of the oldest write that it missed to the read. Null
+   * if no read was stale.
    */
   maxAge: nullableNumber,
 });
@@ -131,7 +132,7 @@ const span = { from: v.number(), to: v.number() };
 const verdict = v.picklist(['kept', 'lost', 'unknown']);
 export type ExperimentVerdict = v.InferOutput<typeof verdict>;
 
-const subject = {
+const identityFields = {
   id: v.pipe(v.string(), v.regex(/^[a-z0-9]+$/)),
   lab: v.string(),
   recipe: v.string(),
@@ -147,7 +148,7 @@ const subject = {
 
 /** The state or the result of an experiment. */
 export const experimentView = v.object({
-  ...subject,
+  ...identityFields,
   description: v.string(),
   /** Title of the database that is written to. */
   database: v.string(),
@@ -164,7 +165,7 @@ export const experimentView = v.object({
   faults: list(faultSpan),
   writes: v.object({
     ...counts,
-    /** How many of the unknown and of the refused writes exist. Null while `lost` is. */
+    /** How many of the unknown writes, and of the refused writes, exist at the end. Null while `lost` is null. */
     unknownPresent: nullableNumber,
     refusedPresent: nullableNumber,
   }),
@@ -173,14 +174,14 @@ export const experimentView = v.object({
    * last were acknowledged.
    */
   lost: list(v.object({ node: v.string(), count: v.number(), first: v.number(), last: v.number(), ...span })),
-  /** The periods of more than a second in which no client had a write acknowledged that survived. */
+  /** The periods of more than a second in which no client made a write that was acknowledged and survived. */
   gaps: list(v.object(span)),
   clients: list(clientSummary),
   /** The nodes whose servers were read at the end. */
   readFrom: list(v.string()),
   /**
-   * The writes for the plot. In long experiments, each stands for its close neighbours with the same result, and is the
-   * slowest of them.
+   * The writes for the plot. In long experiments, writes with the same result that are close together are represented
+   * by the slowest of them.
    */
   points: list(writePoint),
   /** The stale reads, thinned out in the same way. */
@@ -214,7 +215,7 @@ export type ExperimentReport = v.InferOutput<typeof experimentReport>;
 
 /** The figures of an experiment that are compared with others. The lab may not exist any more. */
 export const storedExperiment = v.object({
-  ...subject,
+  ...identityFields,
   at: v.number(),
   duration: v.number(),
   verdict,

@@ -21,14 +21,14 @@ export type HistoryRow = v.InferOutput<typeof row>;
 /** One change of a lab, with the commands that it has begun. */
 export const historyEntry = v.object({
   id: v.string(),
-  /** The `toPublicRunKind` of a run, or `action` for a change without a plan, e.g. a kill. */
+  /** The kind of the run, as `toPublicRunKind` names it. `action` for a change without a plan, e.g. a kill. */
   kind: v.string(),
   title: v.string(),
   state: outcome,
   ...times,
   /** Why it failed. */
   error: v.optional(v.string()),
-  /** The `getRepairKey` of a change that a warning can offer, if it was tried and has failed. */
+  /** Set if the change has failed, and is a repair that a warning can offer: its `getRepairKey`. */
   failedRepair: v.optional(v.string()),
   rows: v.array(row),
 });

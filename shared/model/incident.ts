@@ -1,9 +1,13 @@
 import * as v from 'valibot';
 
 /**
- * What faults can mean for writes, the worst first. `split`: several replicas accept them. `some`: only some fail.
- * `no-effect`: they are stored, but a program that acts on them does not work. `election`: they wait for a leader.
- * `possible`: nothing prevents them.
+ * What faults can mean for writes, the worst first.
+ * - `split`: several replicas accept writes.
+ * - `stopped`: all writes fail.
+ * - `some`: only some writes fail.
+ * - `no-effect`: writes are stored, but a program that acts on them does not work.
+ * - `election`: writes wait for a leader.
+ * - `possible`: nothing prevents writes.
  */
 export const writeEffects = ['split', 'stopped', 'some', 'no-effect', 'election', 'possible', 'unknown'] as const;
 export type WriteEffect = (typeof writeEffects)[number];
@@ -17,7 +21,7 @@ export const storedIncident = v.object({
   until: v.number(),
   /** Whether the lab was then seen without faults. */
   isRepaired: v.boolean(),
-  /** Set if it ended because a new fault began when none of its own remained. */
+  /** Set if the incident ended because a new fault began, and none of its own faults remained. */
   isReplaced: v.optional(v.literal(true)),
   /** The worst effect on writes that its headlines have implied. No client has measured it. */
   writes: v.optional(v.picklist(writeEffects)),
@@ -30,7 +34,10 @@ export const storedIncident = v.object({
       kind: v.optional(v.picklist(['node', 'links', 'warning'])),
     }),
   ),
-  /** Each headline with the ms for which it was observed, in the order in which they first appeared. */
+  /**
+   * The headlines in the order in which they first appeared, each with its colour (`ground`) and the milliseconds for
+   * which it was observed.
+   */
   headlines: v.array(v.object({ text: v.string(), ground: v.picklist(['none', 'warn', 'danger']), ms: v.number() })),
 });
 export type StoredIncident = v.InferOutput<typeof storedIncident>;

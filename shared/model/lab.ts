@@ -89,7 +89,10 @@ export interface LabView {
   readonly cli?: string | null;
 }
 
-/** A lab as it was at a moment. Usage, index and log are null, because these values change all the time. */
+/**
+ * A lab as it was at a moment. The nodes' `usage` and the replicas' `index` and `log` are null, because these values
+ * change all the time.
+ */
 export interface PastView {
   /** Null if the lab was not observed at that moment, or the view was already deleted. */
   readonly view: LabView | null;

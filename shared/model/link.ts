@@ -3,8 +3,9 @@ import type { AmountSpec } from '../amounts/parse-amount.ts';
 import type { Millis } from './observed.ts';
 
 /**
- * A fault on the packets that one node sends to another in a network. One direction can have several: for all packets
- * and for single ports, permanent and timed. All that match a packet apply to it.
+ * A fault on the packets that one node sends to another in a network. One direction of a link can have several faults,
+ * e.g. one for all packets and one for a single port, or a permanent and a timed one. A packet is affected by every
+ * fault that matches it.
  */
 export interface LinkState {
   /** Short name of the sender. */
@@ -34,7 +35,10 @@ export interface LabLink extends LinkState {
 /** The largest values that can be requested. */
 export const linkLimits = { delayMs: 60_000, rateKbit: 1_000_000, port: 65_535, seconds: 86_400 } as const;
 
-/** What users can enter for a fault: in options, in the form and in experiments. `delay` is also for the jitter. */
+/**
+ * The amounts that users can enter for a fault: in options, in the form and in experiments. The jitter has the same
+ * range as `delay`. `for` is the duration of a timed fault.
+ */
 export const linkAmounts = {
   delay: { unit: 'ms', min: 0, max: linkLimits.delayMs },
   loss: { unit: '%', min: 0, max: 100, fractions: true },
@@ -44,47 +48,60 @@ export const linkAmounts = {
   for: { unit: 's', min: 1, max: linkLimits.seconds, fractions: true },
 } as const satisfies Record<string, AmountSpec>;
 
-const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
-const name = v.pipe(v.string(), v.maxLength(200));
+const integerBetween = (least: number, most: number) =>
+  v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
+const nameSchema = v.pipe(v.string(), v.maxLength(200));
 
 /**
- * The requested state of one direction of a link. A request without a delay, loss or rate repairs it: only `port`, or
- * without a port all its faults.
+ * The requested state of one direction of a link. A request without a delay, loss or rate limit is a repair. If the
+ * repair names a `port`, it ends the faults of that port. Otherwise it ends all faults of that direction.
  */
 export const linkInput = v.strictObject({
-  from: name,
-  to: name,
+  from: nameSchema,
+  to: nameSchema,
   /** `NetworkView.role`. Default: all networks that both nodes have. */
-  network: v.optional(name),
-  delayMs: whole(0, linkLimits.delayMs),
+  network: v.optional(nameSchema),
+  delayMs: integerBetween(0, linkLimits.delayMs),
   loss: v.pipe(v.number(), v.minValue(0), v.maxValue(100)),
   /** At most `delayMs`. */
-  jitterMs: v.optional(whole(0, linkLimits.delayMs)),
-  rateKbit: v.optional(whole(1, linkLimits.rateKbit)),
-  port: v.optional(whole(1, linkLimits.port)),
+  jitterMs: v.optional(integerBetween(0, linkLimits.delayMs)),
+  rateKbit: v.optional(integerBetween(1, linkLimits.rateKbit)),
+  port: v.optional(integerBetween(1, linkLimits.port)),
 });
 export type LinkInput = v.InferOutput<typeof linkInput>;
 
 /**
- * After this many seconds the faults end by themselves, even if Quorate has exited. Until then they apply in addition
- * to permanent ones.
+ * The duration of timed faults, in seconds. They then end by themselves, even if Quorate has exited. Until then they
+ * apply in addition to any permanent faults.
  */
 export const linkSeconds = v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(linkLimits.seconds)));
 
-/** The shapes that have a name. */
+/**
+ * The predefined shapes of a partition.
+ * - `isolate`: one node is cut from all other members.
+ * - `bridge`: two halves cannot reach each other, but one node reaches both.
+ * - `ring`: each member only reaches its neighbours, so no two members see the same majority.
+ * - `one-way`: one node receives nothing, but the others receive its packets.
+ */
 export const partitionShapes = ['isolate', 'bridge', 'ring', 'one-way'] as const;
 export type PartitionShape = (typeof partitionShapes)[number];
 
-/** How to split a lab: see `shared/links/partition.ts`. */
+/**
+ * How to partition a lab: into `groups` of nodes that cannot reach each other, or into one of the
+ * {@link partitionShapes}.
+ */
 export const partitionInput = v.variant('shape', [
-  /** With `oneWay`, only the packets of each group to later ones are lost. */
+  /** With `oneWay`, packets are only lost from a group to the groups that follow it in the list. */
   v.strictObject({
     shape: v.literal('groups'),
-    groups: v.pipe(v.array(v.array(name)), v.maxLength(100)),
+    groups: v.pipe(v.array(v.array(nameSchema)), v.maxLength(100)),
     oneWay: v.optional(v.boolean()),
   }),
-  /** `node`: a name, or `leader` (the default) or `follower`, also in the words of a product such as `primary`. */
-  v.strictObject({ shape: v.picklist(['isolate', 'bridge', 'one-way']), node: v.optional(name) }),
+  /**
+   * `node` is a node's name or a role: `leader` (the default), `follower`, or a product's own name for a role, such as
+   * `primary`.
+   */
+  v.strictObject({ shape: v.picklist(['isolate', 'bridge', 'one-way']), node: v.optional(nameSchema) }),
   v.strictObject({ shape: v.literal('ring') }),
 ]);
 export type Partition = v.InferOutput<typeof partitionInput>;
@@ -112,8 +129,10 @@ export interface LinksPreview {
 }
 
 /**
- * The kernel features that sidecars need: `drop` for cuts and loss, `delay` also for rates and all faults of an
- * underlay, and `capture`.
+ * The kernel features that sidecars need.
+ * - `drop` is needed for cuts and packet loss.
+ * - `delay` is needed for delays and rate limits, and for every fault in an underlay network.
+ * - `capture` is needed for packet captures.
  */
 export const kernelAbilities = ['drop', 'delay', 'capture'] as const;
 

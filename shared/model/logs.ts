@@ -33,8 +33,8 @@ export interface LogNote {
 /** A value of the topic `logs`. */
 export interface LogBatch {
   /**
-   * True for the first batch, which has the end of every log, and replaces what a client has from before a reconnect.
-   * Later batches have the new lines.
+   * True for the first batch. That batch has the end of every log, and replaces any lines that a client has from before
+   * a reconnect. Later batches have only the new lines.
    */
   readonly first: boolean;
   /** Oldest first. */

@@ -60,8 +60,9 @@ export interface NodeView {
   /** One for each of its networks. */
   readonly addresses: readonly NodeAddress[];
   /**
-   * Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that
-   * respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none.
+   * The services of the node as the product lists them, e.g. `central`, `chassis`, `switch`. If the product has no such
+   * list, these are the services that respond, and `chassis` if the Southbound lists the node. So a node that is down
+   * can have all, some or none of its services.
    */
   readonly services: readonly string[];
   /** By program: the version that it reports while it runs. Missing if none does. */

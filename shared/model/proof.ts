@@ -48,19 +48,19 @@ export interface TrialResult {
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
   /**
-   * Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with
-   * it.
+   * Whether that headline said that clients can write without the node. If the outcome is `no-first-write`, this is
+   * instead whether it said that they can write now.
    */
   readonly predicted: boolean;
   /** Why the headline predicted no writes, without a full stop. Null if `predicted`. */
   readonly reason: string | null;
-  /** Set if the reason depends on which replica takes over, so writes that continue do not refute it. */
+  /** Set if the `reason` depends on which replica takes over. The prediction is then not wrong if writes continue. */
   readonly maybe?: true;
   readonly happened: ProofOutcome;
   readonly judgement: ProofJudgement;
   /**
-   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If writes did not work
-   * again, how long the proof waited for them.
+   * The longest time without an acknowledged write, in steps of 0.1. It is 0 if no write failed or waited. If writes
+   * did not work again, it is how long the proof waited for them.
    */
   readonly secondsWithoutWrites: number;
   /** The node of the test client. */

@@ -1,7 +1,12 @@
 /**
- * `quorum`: a majority responds and has a leader. `no-leader`: a majority responds, but has no leader. `lost`: fewer
- * voters than needed respond. `unknown`: no voter responds, or not every voter was polled yet. For databases without
- * votes: `quorum`: one replica is active. `no-leader`: none is. `split`: several are. Never `lost`.
+ * The state of a database with votes:
+ * - `quorum`: a majority responds and has a leader.
+ * - `no-leader`: a majority responds, but has no leader.
+ * - `lost`: fewer voters than needed respond.
+ * - `unknown`: no voter responds, or not every voter was polled yet.
+ *
+ * A database without votes is never `lost`. It has `quorum` if one replica is active, `no-leader` if none is, and
+ * `split` if several are.
  */
 export type QuorumState = 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
 

@@ -2,8 +2,8 @@ import * as v from 'valibot';
 import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
 
 /**
- * The limits of a recipe folder. `uploadBytes` applies in a browser, which reveals no paths and so sends the files, in
- * a call of at most 1 MiB.
+ * The limits of a recipe folder. `uploadBytes` is the lower limit in a browser. A browser reveals no paths, so it has
+ * to send the files themselves, in one call of at most 1 MiB.
  */
 export const folderLimits = { bytes: 128 * 1024 * 1024, files: 1000, uploadBytes: 600 * 1024 } as const;
 
@@ -41,8 +41,8 @@ export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
   /**
-   * `quick` and `part` (`--only`) have left out cases. A pass of those does not replace the result of a run with more
-   * cases.
+   * Which cases have run. `quick` and `part` (`--only`) leave out cases, so their pass does not replace the result of a
+   * run with more cases.
    */
   readonly scope: 'full' | 'quick' | 'part';
   /** Milliseconds since 1970. */

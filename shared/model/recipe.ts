@@ -95,7 +95,10 @@ export interface LabDocument {
 export interface ConnectionTemplate {
   /** What it connects to, e.g. `OVN Northbound`. */
   readonly title: string;
-  /** The TCP port in the nodes, or the key of the integer setting that has it. Its leader is used, if it has one. */
+  /**
+   * The TCP port in the nodes, or the key of the integer setting that has the port. If the database on that port has a
+   * leader, the connection goes to the leader.
+   */
   readonly port: number | string;
   /**
    * Lines for a POSIX shell. `$lab` is replaced by the name of the lab, `$node` by a running member, and `$port` by the
@@ -151,8 +154,8 @@ export interface ActionInfo {
 /** What a promotion does with the other servers, for its forecast. */
 export interface PromotionBehaviour {
   /**
-   * The states in which it demotes or kills an old primary on its side of a partition. Empty if Quorate does not know
-   * what its steps do.
+   * The states in which the promotion demotes or kills an old primary, provided that both nodes are on the same side of
+   * any partition. Empty if Quorate does not know what the promotion's steps do.
    */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
   /** What else it does, in whole sentences. */

@@ -107,7 +107,10 @@ export type FollowUpState = (typeof followUpStates)[number];
 export interface FollowUp extends NextAction {
   /** The action's title, e.g. `Set cluster.max_voters`. */
   readonly title: string;
-  /** `begun`: interrupted. `left`: skipped by the user. `unknown`: the lab is complete, but its nodes do not know. */
+  /**
+   * `begun`: it was interrupted. `left`: the user has skipped it. `unknown`: the lab is complete, but its nodes have no
+   * record of the action.
+   */
   readonly state: FollowUpState;
 }
 
@@ -115,8 +118,8 @@ export interface FollowUp extends NextAction {
 export const maxFollowUpActions = 50;
 
 /**
- * Checks settings, and keeps every key. valibot's own `record` silently drops `constructor`, `prototype` and
- * `__proto__`, so that they would not be refused.
+ * The schema of settings. It checks every key, unlike valibot's own `record`, which silently drops `constructor`,
+ * `prototype` and `__proto__` instead of letting them be refused.
  */
 export const settingsInput = v.pipe(
   v.custom<Readonly<Record<string, Setting>>>(

@@ -44,8 +44,8 @@ export function parseRoleName<D extends DatabaseWithRoleNames>(
   word: string,
   databases: readonly D[],
 ): ParsedRole<D> | undefined {
-  const plain = parseUnqualified(word, databases);
-  if (plain !== undefined) return plain;
+  const unqualified = parseUnqualified(word, databases);
+  if (unqualified !== undefined) return unqualified;
   for (const database of databases.filter(({ id }) => word.endsWith(`-${id}`))) {
     const role = parseUnqualified(word.slice(0, -database.id.length - 1), [database])?.role;
     if (role === 'leader' || role === 'follower') return { role, databases: [database] };
@@ -53,6 +53,7 @@ export function parseRoleName<D extends DatabaseWithRoleNames>(
   return undefined;
 }
 
+/** Parses a role name that has no database suffix. A product's own name for a role wins over the general names. */
 function parseUnqualified<D extends DatabaseWithRoleNames>(
   word: string,
   databases: readonly D[],
@@ -95,4 +96,5 @@ export function listRoleNames(databases: readonly DatabaseWithRoleNames[]): read
   ];
 }
 
+/** Whether a qualified name only repeats itself, because the database has the role's name, e.g. `replica-replica`. */
 const isDoubled = (word: string) => /^(.+)-\1$/.test(word);

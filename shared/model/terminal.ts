@@ -1,6 +1,7 @@
 /** A shell on a node. */
 export interface TerminalInfo {
   readonly terminalId: string;
+  /** The name by which the client that opened the terminal finds it again. */
   readonly key: string;
   readonly lab: string;
   readonly node: string;

@@ -14,8 +14,8 @@ export interface Warning extends Advice {
   /** Set if it is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
   readonly unfinished?: true;
   /**
-   * Set if a link fault could be the cause: one from `node` to these nodes or, if the list is empty, to a leader. The
-   * warning is left out while that link is cut.
+   * Set if a link fault could be the cause. It lists the nodes at the other end of the link from `node`; an empty list
+   * stands for any leader. The warning is left out while that link is cut.
    */
   readonly peers?: readonly string[];
 }

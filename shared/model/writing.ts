@@ -21,13 +21,13 @@ export interface WriteCounts {
   /** Refused, or without a response. */
   readonly failed: number;
   /**
-   * Acknowledged, but only stored on one side or one replica that could be replaced. Always 0 where a majority decides.
-   * Null while that is not checked.
+   * Writes that were acknowledged, but are only stored on one side of a partition, or on one replica that could be
+   * replaced. Always 0 in a database with votes. Null while this is not checked.
    */
   readonly atRisk: number | null;
   /**
-   * Acknowledged, then missing on every server that accepts writes. Null while none is known to be lost, and the rows
-   * cannot be checked.
+   * Writes that were acknowledged, and then missing on every server that accepts writes. Null if the rows cannot be
+   * checked, and no write is known to be lost.
    */
   readonly lost: number | null;
 }
@@ -139,7 +139,8 @@ export type StoredWriting = v.InferOutput<typeof storedWriting>;
 export function toStoredWriting(lab: string, view: WritingView, now: Millis): StoredWriting {
   const { startedAt: at, endedAt, acknowledged, failed, atRisk, lost, unchecked, pause, problem } = view;
   const until = endedAt ?? now;
-  const longestPause = pause?.to === null ? Math.max(until - pause.from, view.longestPause ?? 0) : view.longestPause;
+  const isPauseOngoing = pause !== null && pause.to === null;
+  const longestPause = isPauseOngoing ? Math.max(until - pause.from, view.longestPause ?? 0) : view.longestPause;
   const counts = { acknowledged, failed, atRisk, lost, unchecked };
   return { lab, at, until, hasEnded: endedAt !== null, ...counts, longestPause, problem };
 }

@@ -1,7 +1,10 @@
 import { listPortConnections, isPortDisabled, indexPortsByName, portTitle, type PortConnection } from './graph.ts';
 import { getRowTitle, type ChassisPlace, type LogicalNetwork, type RouterPort, type SwitchPort } from './network.ts';
 
-/** The switches and routers with their connections, as `quorate graph` prints them. */
+/**
+ * The switches and routers of an OVN network with their connections, as `quorate graph` prints them. Each switch or
+ * router is drawn as a box.
+ */
 export interface NetworkGraph {
   readonly boxes: readonly {
     readonly id: string;
@@ -39,9 +42,9 @@ export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
 /** Builds the graph of a logical network, with each switch, router and port exactly once. */
 export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
   const [connections, ports] = [listPortConnections(network), indexPortsByName(network)];
-  const joined = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
+  const connectedPortIds = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
   const unconnected = <T extends { readonly id: string }>(ownPorts: readonly T[]) =>
-    ownPorts.filter(({ id }) => !joined.has(id));
+    ownPorts.filter(({ id }) => !connectedPortIds.has(id));
   const switches = network.switches.map((one) => ({
     id: one.id,
     kind: 'switch' as const,
@@ -105,7 +108,10 @@ function toGraphConnection({ a, b }: PortConnection, southboundAnswers: boolean)
   };
 }
 
-/** Whether a port is meant to be part of a connection. Such a port is only listed in a box if it is not connected. */
+/**
+ * Whether a port is of a kind that should be connected to another port. Connected ports are not listed in a box, so
+ * such a port in a box is dangling.
+ */
 const isDangling = (kind: 'switch' | 'router', { type }: GraphPort) =>
   kind === 'router' || type === 'router' || type === 'switch';
 
@@ -132,7 +138,10 @@ const connectionLines = ({ addresses, gateway, faults }: NetworkGraph['connectio
   ...faults,
 ];
 
-/** Renders a graph in the DOT language of Graphviz. In its labels a backslash begins an escape, and `&` an entity. */
+/**
+ * Renders a graph in the DOT language of Graphviz. In DOT labels, a backslash begins an escape and `&` begins an
+ * entity, so both are escaped. `\l` ends a left-aligned line, and `\n` a centred one.
+ */
 export function renderDot({ boxes, connections }: NetworkGraph): string {
   const escape = (text: string) =>
     text
@@ -153,23 +162,23 @@ export function renderDot({ boxes, connections }: NetworkGraph): string {
 }
 
 /**
- * Renders a graph for Mermaid, which reads HTML and Markdown in labels. It shows `#60;` as the character with that
- * number.
+ * Renders a graph for Mermaid. Mermaid reads HTML and Markdown in labels, so special characters are escaped by their
+ * code, e.g. `<` as `#60;`. Control characters become spaces (code 32).
  */
 export function renderMermaid({ boxes, connections }: NetworkGraph): string {
   const escape = (text: string) =>
     text.replace(/[^\p{L}\p{N} ./-]/gu, (one) => `#${/\p{Cc}/u.test(one) ? 32 : one.codePointAt(0)};`);
   const label = (lines: readonly string[]) => `"${lines.map(escape).join('<br>')}"`;
-  const keys = new Map(boxes.map(({ id, kind }, index) => [id, `${kind}${index + 1}`]));
+  const mermaidIds = new Map(boxes.map(({ id, kind }, index) => [id, `${kind}${index + 1}`]));
   return [
     'flowchart TB',
     ...boxes.map(
       (box) =>
-        `  ${keys.get(box.id)}${box.kind === 'router' ? `([${label(boxLines(box))}])` : `[${label(boxLines(box))}]`}`,
+        `  ${mermaidIds.get(box.id)}${box.kind === 'router' ? `([${label(boxLines(box))}])` : `[${label(boxLines(box))}]`}`,
     ),
     ...connections.map((one) => {
       const lines = connectionLines(one);
-      return `  ${keys.get(one.from)} ---${lines.length === 0 ? '' : `|${label(lines)}|`} ${keys.get(one.to)}`;
+      return `  ${mermaidIds.get(one.from)} ---${lines.length === 0 ? '' : `|${label(lines)}|`} ${mermaidIds.get(one.to)}`;
     }),
   ].join('\n');
 }

@@ -22,14 +22,16 @@ export function indexPortsByName({ routers, switches }: LogicalNetwork): Readonl
 }
 
 /**
- * Returns the name to display for a port. Neutron gives no alias to the ports of a connection, so they take that of the
- * switch or router that they lead to.
+ * Returns the name to display for a port: its own alias, or else the alias of the switch or router that it leads to, or
+ * else its name. OpenStack Neutron gives no alias to the ports of a connection.
  */
 export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): string {
   const owned = ports.get(name);
+  // A router port does not name the switch port that it is connected to, so look for the port that names it.
   const peerPort = owned?.kind === 'router' ? [...ports.values()].find(({ port }) => port.peer === name) : undefined;
   const alias = owned?.kind === 'switch' ? owned.port.alias : undefined;
-  return alias ?? (ports.get(owned?.port.peer ?? '') ?? peerPort)?.owner.alias ?? name;
+  const connectedPort = ports.get(owned?.port.peer ?? '') ?? peerPort;
+  return alias ?? connectedPort?.owner.alias ?? name;
 }
 
 /** Lists each connection once, even if both of its ports name each other. A port whose peer does not exist has none. */
@@ -39,6 +41,7 @@ export function listPortConnections(network: LogicalNetwork): readonly PortConne
   for (const owned of ports.values()) {
     const other = ports.get(owned.port.peer ?? '');
     if (owned.port.peer === null || other === undefined || other === owned || other.kind !== peerKind(owned)) continue;
+    // Order the two ends, so that both give the same id: a router's port first, and otherwise by name.
     const isFirst = owned.kind === other.kind ? owned.port.name < other.port.name : owned.kind === 'router';
     const [a, b] = isFirst ? [owned, other] : [other, owned];
     const id = `${a.port.id} ${b.port.id}`;
@@ -51,4 +54,5 @@ export function listPortConnections(network: LogicalNetwork): readonly PortConne
 export const isPortDisabled = ({ kind, port }: OwnedPort): boolean =>
   kind === 'router' ? !port.enabled : port.state === 'disabled';
 
+/** Returns the kind that a port's peer must have. Only a switch port of type `switch` leads to another switch. */
 const peerKind = (one: OwnedPort) => (one.kind === 'switch' && one.port.type === 'switch' ? 'switch' : 'router');

@@ -53,7 +53,7 @@ export interface PacketTrace {
    * The command as a user would type it in `node`, and all that it printed. Null if the packet would not even be sent.
    */
   readonly simulation: { readonly command: string; readonly node: string; readonly output: string } | null;
-  /** Whether the trace ended at a port that is not bound, or at another point that the rules alone would pass. */
+  /** Whether a trace of the rules alone might get further, e.g. because this one ended at a port that is not bound. */
   readonly rulesMayDiffer: boolean;
   readonly at: Millis;
   /** Null unless it was sent for real. */
@@ -71,8 +71,8 @@ export interface TraceHop {
   readonly inPort: string | null;
   readonly outPort: string | null;
   /**
-   * At most one hop is `dropped` or `unknown`: what happens there depends on something that a trace cannot see. Those
-   * after it are `unreached`, and their text says what they would do.
+   * At most one hop is `dropped` or `unknown`. `unknown` means that the outcome depends on something that a trace
+   * cannot see. The hops after that one are `unreached`, and their text says what they would do.
    */
   readonly state: 'passed' | 'dropped' | 'unknown' | 'unreached';
   /** What happens here, without a full stop, e.g. `ACL db-default drops the packet`. */
@@ -106,8 +106,8 @@ export interface SentPacket {
   /** Null if it could not be sent, or there was nowhere to wait for it. */
   readonly arrived: boolean | null;
   /**
-   * Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not
-   * know.
+   * Whether the outcome matches the trace, apart from the backend that a load balancer picks. Null if the trace or the
+   * real packet was inconclusive.
    */
   readonly agrees: boolean | null;
   /** Whole sentences. */

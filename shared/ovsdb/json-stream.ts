@@ -4,17 +4,24 @@
  */
 const limits = { length: 64 * 1024 * 1024, depth: 100 };
 
+const backslash = 0x5c;
+const quote = 0x22;
+const openBrace = 0x7b;
+const closeBrace = 0x7d;
+const openBracket = 0x5b;
+const closeBracket = 0x5d;
+
 /**
- * Splits concatenated JSON objects without delimiter, the framing of OVSDB and of OVS's unixctl sockets (RFC 7047
- * section 4: JSON-RPC 1.0 over a stream), by counting braces outside strings. `push` returns the objects that are
- * complete.
+ * Splits a stream of concatenated JSON objects by counting the braces outside strings. OVSDB and the unixctl sockets of
+ * Open vSwitch send their messages like this, without a delimiter (RFC 7047 section 4). `push` returns the objects that
+ * are complete.
  * @throws SyntaxError if a complete object is not valid JSON; RangeError as soon as one has more than 64 MiB or 100
  *   levels
  */
 export class JsonStream {
   #pending = '';
-  #depth = 0;
-  #arrays = 0;
+  #openObjects = 0;
+  #openArrays = 0;
   #inString = false;
   #escaped = false;
 
@@ -23,22 +30,25 @@ export class JsonStream {
     let start = 0;
     // Scan only the new text. Indexing into the pending text would copy all of it for each new piece.
     for (let i = 0; i < text.length; i++) {
-      const c = text.charCodeAt(i);
+      const code = text.charCodeAt(i);
       if (this.#inString) {
         if (this.#escaped) this.#escaped = false;
-        else if (c === 0x5c) this.#escaped = true;
-        else if (c === 0x22) this.#inString = false;
-      } else if (c === 0x22) this.#inString = true;
-      else if (c === 0x7b) this.#depth++;
-      else if (c === 0x5b) this.#arrays++;
-      else if (c === 0x5d) this.#arrays--;
-      else if (c === 0x7d && --this.#depth === 0) {
-        this.#append(text.slice(start, i + 1));
-        values.push(JSON.parse(this.#pending));
-        this.#pending = '';
-        start = i + 1;
+        else if (code === backslash) this.#escaped = true;
+        else if (code === quote) this.#inString = false;
+      } else if (code === quote) this.#inString = true;
+      else if (code === openBrace) this.#openObjects++;
+      else if (code === openBracket) this.#openArrays++;
+      else if (code === closeBracket) this.#openArrays--;
+      else if (code === closeBrace) {
+        this.#openObjects--;
+        if (this.#openObjects === 0) {
+          this.#append(text.slice(start, i + 1));
+          values.push(JSON.parse(this.#pending));
+          this.#pending = '';
+          start = i + 1;
+        }
       }
-      if (this.#depth + this.#arrays > limits.depth)
+      if (this.#openObjects + this.#openArrays > limits.depth)
         throw new RangeError(`a message with more than ${limits.depth} levels`);
     }
     this.#append(text.slice(start));

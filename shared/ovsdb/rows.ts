@@ -16,8 +16,8 @@ export class OvsdbTables {
   #revision = 0;
 
   /**
-   * @param sets for each table, the columns that can have several elements. The protocol does not distinguish
-   * them from optional columns
+   * @param sets for each table, the columns that can have several elements. They must be listed, because the protocol
+   *   does not distinguish them from optional columns
    */
   constructor(private readonly sets: Readonly<Record<string, readonly string[]>> = {}) {}
 
@@ -48,32 +48,33 @@ export class OvsdbTables {
 }
 
 /**
- * Applies the `modify` part of an update to a row. Its sets and maps are differences: elements that already exist are
- * removed, others are added, and a map key with another value is replaced. Scalars and optional values are replaced
- * (`ovsdb_datum_diff` in ovsdb-data.c: only types with max > 1 use differences).
+ * Applies the `modify` part of an update to a row. The value of a set or map column is a difference: an element that
+ * the row already has is removed, any other is added, and a map key with another value gets the new value. Scalars and
+ * optional values are simply replaced (`ovsdb_datum_diff` in ovsdb-data.c).
+ * @param sets the names of the set columns
  */
 export function applyRowDiff(row: OvsdbRow, change: OvsdbRow, sets: readonly string[]): OvsdbRow {
-  const next: Record<string, Json> = { ...row };
+  const updated: Record<string, Json> = { ...row };
   for (const [column, value] of Object.entries(change)) {
     const before = row[column];
-    if (isTagged(value, 'map')) next[column] = ['map', mapDifference(pairs(before), pairs(value))];
-    else if (sets.includes(column)) next[column] = setDifference(before, value);
-    else next[column] = value;
+    if (isTagged(value, 'map')) updated[column] = ['map', applyMapDiff(readMapPairs(before), readMapPairs(value))];
+    else if (sets.includes(column)) updated[column] = applySetDiff(before, value);
+    else updated[column] = value;
   }
-  return next;
+  return updated;
 }
 
-function setDifference(before: Json | undefined, change: Json): Json {
+function applySetDiff(before: Json | undefined, change: Json): Json {
   const old = readSetColumn(before);
-  const flipped = readSetColumn(change);
+  const toggled = readSetColumn(change);
   const keys = (list: readonly Json[]) => new Set(list.map((item) => JSON.stringify(item)));
   const without = (list: readonly Json[], others: ReadonlySet<string>) =>
     list.filter((item) => !others.has(JSON.stringify(item)));
-  const result = [...without(old, keys(flipped)), ...without(flipped, keys(old))];
+  const result = [...without(old, keys(toggled)), ...without(toggled, keys(old))];
   return ['set', result];
 }
 
-function mapDifference(before: readonly (readonly [Json, Json])[], change: readonly (readonly [Json, Json])[]): Json {
+function applyMapDiff(before: readonly (readonly [Json, Json])[], change: readonly (readonly [Json, Json])[]): Json {
   const result = new Map(before.map(([key, value]) => [JSON.stringify(key), [key, value] as const]));
   for (const [key, value] of change) {
     const keyJson = JSON.stringify(key);
@@ -94,13 +95,13 @@ export function readSetColumn(value: Json | undefined): readonly Json[] {
   return isTagged(value, 'set') ? (value[1] as readonly Json[]) : [value];
 }
 
-function pairs(value: Json | undefined): readonly (readonly [Json, Json])[] {
+function readMapPairs(value: Json | undefined): readonly (readonly [Json, Json])[] {
   return isTagged(value, 'map') ? (value[1] as unknown as readonly (readonly [Json, Json])[]) : [];
 }
 
 /** A map column of strings, e.g. `external_ids`. */
 export function readMapColumn(value: Json | undefined): ReadonlyMap<string, string> {
-  return new Map(pairs(value).map(([key, item]) => [String(key), String(item)]));
+  return new Map(readMapPairs(value).map(([key, item]) => [String(key), String(item)]));
 }
 
 /** The UUIDs in a reference column. */

@@ -32,9 +32,9 @@ export interface Timers {
  */
 export class JsonRpcSession {
   #nextId = 0;
-  readonly #waiting = new Map<number, PendingCall>();
+  readonly #pendingCalls = new Map<number, PendingCall>();
   readonly #parser = new JsonStream();
-  readonly #closed: string[] = [];
+  #closeReason: string | undefined;
   #onNotify: (method: string, params: Json) => void = () => {};
   readonly #onClose = new Set<(reason: string) => void>();
 
@@ -48,7 +48,7 @@ export class JsonRpcSession {
   }
 
   get closed(): boolean {
-    return this.#closed.length > 0;
+    return this.#closeReason !== undefined;
   }
 
   onNotify(listener: (method: string, params: Json) => void): void {
@@ -56,7 +56,7 @@ export class JsonRpcSession {
   }
 
   onClose(listener: (reason: string) => void): void {
-    const reason = this.#closed[0];
+    const reason = this.#closeReason;
     if (reason === undefined) this.#onClose.add(listener);
     else listener(reason);
   }
@@ -68,17 +68,17 @@ export class JsonRpcSession {
    */
   call(method: string, params: Json, timeoutMs: number): Promise<Json> {
     return new Promise((resolve, reject) => {
-      const closeReason = this.#closed[0];
+      const closeReason = this.#closeReason;
       if (closeReason !== undefined) {
         reject(new LabError('source/silent', `${this.name} is closed: ${closeReason}`));
         return;
       }
       const id = this.#nextId++;
       const stop = this.timers.after(timeoutMs, () => {
-        this.#waiting.delete(id);
+        this.#pendingCalls.delete(id);
         reject(new LabError('source/silent', `${this.name} did not respond to ${method} within ${timeoutMs} ms`));
       });
-      this.#waiting.set(id, { resolve, reject, stop });
+      this.#pendingCalls.set(id, { resolve, reject, stop });
       this.stream.write(JSON.stringify({ method, params, id }));
     });
   }
@@ -106,26 +106,26 @@ export class JsonRpcSession {
       this.stream.write(JSON.stringify({ id: message.id, result: message.params ?? [], error: null }));
     } else if (message.method !== undefined) this.#onNotify(message.method, message.params ?? []);
     else if (typeof message.id === 'number') {
-      const waiting = this.#waiting.get(message.id);
-      if (waiting === undefined) return;
-      this.#waiting.delete(message.id);
-      waiting.stop();
-      if (message.error === null || message.error === undefined) waiting.resolve(message.result ?? null);
+      const pendingCall = this.#pendingCalls.get(message.id);
+      if (pendingCall === undefined) return;
+      this.#pendingCalls.delete(message.id);
+      pendingCall.stop();
+      if (message.error === null || message.error === undefined) pendingCall.resolve(message.result ?? null);
       else {
         const text = typeof message.error === 'string' ? message.error : JSON.stringify(message.error);
-        waiting.reject(new LabError('source/unreadable', `${this.name}: ${text.trim()}`, { detail: text }));
+        pendingCall.reject(new LabError('source/unreadable', `${this.name}: ${text.trim()}`, { detail: text }));
       }
     }
   }
 
   #end(reason: string): void {
     if (this.closed) return;
-    this.#closed.push(reason);
-    for (const waiting of this.#waiting.values()) {
-      waiting.stop();
-      waiting.reject(new LabError('source/silent', `${this.name} is closed: ${reason}`));
+    this.#closeReason = reason;
+    for (const pendingCall of this.#pendingCalls.values()) {
+      pendingCall.stop();
+      pendingCall.reject(new LabError('source/silent', `${this.name} is closed: ${reason}`));
     }
-    this.#waiting.clear();
+    this.#pendingCalls.clear();
     for (const listener of this.#onClose) listener(reason);
   }
 }

@@ -16,5 +16,6 @@ export const bringBackTitle = (node: string, role: string): string =>
 /** Like {@link menuTitle}, but appends the node if the title does not name it, e.g. `List the instances on node-2`. */
 export function actionTitle(action: Pick<ActionInfo, 'title'>, node: string | null, separator = ' on '): string {
   const title = menuTitle(action, node);
-  return node === null || title !== action.title ? title : `${title}${separator}${node}`;
+  const namesNode = title !== action.title;
+  return node === null || namesNode ? title : `${title}${separator}${node}`;
 }

@@ -11,8 +11,8 @@ const stackFramePattern = /^\s|^goroutine \d|^created by |^[\w./*()-]+\(.*\)$|^N
 const psqlHintPattern = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+Is the server running /;
 
 /**
- * Returns the index of the line that says why a program has failed: its last one, or the one before a stack trace at
- * its end. -1 if there are no lines.
+ * Returns the index of the line that says why a program has failed. That is the last line, unless the output ends in a
+ * stack trace: then it is the error line before the trace. -1 if there are no lines.
  */
 export function findCauseLineIndex(lines: readonly string[]): number {
   const last = lines.length - 1;

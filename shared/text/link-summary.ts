@@ -42,27 +42,32 @@ export function describeCuts(cuts: readonly Direction[]): string {
 }
 
 /**
- * Groups cuts into pairs of receivers and the senders that they all lack. The smaller side comes first, and each pair
- * of nodes is named once.
+ * Groups cuts into pairs `[receivers, senders]`, in which none of the receivers hears from any of the senders. The
+ * receivers that miss the most senders come first, so a partition is described from its smaller side. Each pair of
+ * nodes is named once.
  */
 function groupCuts(cuts: readonly Direction[]): readonly (readonly [readonly string[], readonly string[]])[] {
-  const senders = new Map<string, Set<string>>();
-  for (const { from, to } of cuts) senders.set(to, (senders.get(to) ?? new Set<string>()).add(from));
+  const cutSendersByReceiver = new Map<string, Set<string>>();
+  for (const { from, to } of cuts)
+    cutSendersByReceiver.set(to, (cutSendersByReceiver.get(to) ?? new Set<string>()).add(from));
   const sides: [string[], string[]][] = [];
-  const sendersOf = (node: string) => [...(senders.get(node) ?? [])];
-  const receivers = [...senders.keys()].toSorted(
-    (a, b) => (senders.get(b)?.size ?? 0) - (senders.get(a)?.size ?? 0) || compareNames(a, b),
+  const sendersOf = (node: string) => [...(cutSendersByReceiver.get(node) ?? [])];
+  const receivers = [...cutSendersByReceiver.keys()].toSorted(
+    (a, b) => (cutSendersByReceiver.get(b)?.size ?? 0) - (cutSendersByReceiver.get(a)?.size ?? 0) || compareNames(a, b),
   );
   for (const node of receivers) {
     const others = sendersOf(node);
     if (others.length === 0 || sides.length > maxClauses) continue;
     const group = receivers.filter(
-      (one) => senders.get(one)?.size === others.length && others.every((other) => senders.get(one)?.has(other)),
+      (one) =>
+        cutSendersByReceiver.get(one)?.size === others.length &&
+        others.every((other) => cutSendersByReceiver.get(one)?.has(other)),
     );
     sides.push([group, others]);
+    // Remove the cuts that this pair describes, in both directions.
     for (const one of group) {
-      senders.delete(one);
-      for (const other of others) senders.get(other)?.delete(one);
+      cutSendersByReceiver.delete(one);
+      for (const other of others) cutSendersByReceiver.get(other)?.delete(one);
     }
   }
   return sides;
@@ -72,13 +77,14 @@ function groupCuts(cuts: readonly Direction[]): readonly (readonly [readonly str
 export function describeSlowLinks(links: readonly LinkState[]): string {
   const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))].toSorted(compareNames);
   const faults = [...new Set(links.map(describeLinkEffect))];
-  const centre = nodes.find((node) => links.every(({ from, to }) => from === node || to === node));
-  const subject =
-    nodes.length === 2
-      ? `The link between ${formatList(nodes)} is`
-      : centre === undefined
-        ? `Links between ${formatNodeList(nodes)} are`
-        : `${centre}'s links to ${formatNodeList(nodes.filter((node) => node !== centre))} are`;
+  const commonNode = nodes.find((node) => links.every(({ from, to }) => from === node || to === node));
+  const describeSubject = () => {
+    if (nodes.length === 2) return `The link between ${formatList(nodes)} is`;
+    if (commonNode === undefined) return `Links between ${formatNodeList(nodes)} are`;
+    return `${commonNode}'s links to ${formatNodeList(nodes.filter((node) => node !== commonNode))} are`;
+  };
+  const subject = describeSubject();
+  // If the only fault is a plain delay, take its amount from e.g. `700 ms later`.
   const delay = faults.length === 1 ? /^([^,]+) later$/.exec(faults.join())?.[1] : undefined;
   if (delay !== undefined) return `${subject} delayed by ${delay}`;
   const more = faults.length > maxClauses ? ['and more'] : [];

@@ -11,9 +11,10 @@ export const describeLinkInput = (link: LinkInput): string =>
 /** Describes the effect of a link fault, e.g. `50 ± 10 ms later, 10 % lost, at most 1 Mbit/s`, or `normal`. */
 export function describeLinkEffect(fault: Omit<LinkInput, 'from' | 'to'>): string {
   const { delayMs, loss, jitterMs = 0, rateKbit } = fault;
+  const lossText = loss === 100 ? 'everything lost' : `${loss} % lost`;
   const parts = [
     delayMs === 0 ? '' : `${delayMs}${jitterMs === 0 ? '' : ` ± ${jitterMs}`} ms later`,
-    loss === 0 ? '' : loss === 100 ? 'everything lost' : `${loss} % lost`,
+    loss === 0 ? '' : lossText,
     rateKbit === undefined ? '' : `at most ${rateKbit < 1000 ? `${rateKbit} kbit/s` : `${rateKbit / 1000} Mbit/s`}`,
   ].filter((part) => part !== '');
   return parts.length === 0 ? 'normal' : parts.join(', ');
@@ -26,7 +27,8 @@ export function describeLinkEffect(fault: Omit<LinkInput, 'from' | 'to'>): strin
 export function formatNodeOrRole(word: string): string {
   const role = findRole(word);
   if (role === undefined) return word;
-  return `${role !== 'follower' ? 'the' : /^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
+  if (role !== 'follower') return `the ${word}`;
+  return `${/^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
 }
 
 /** Describes a requested partition, before its roles are resolved to nodes, e.g. `Isolate the leader`. */

@@ -1,6 +1,7 @@
 /**
- * Matches the names that can be compared without a collator: those of labs and nodes, and versions, whose numbers are
- * exact as a `number`. For these, the collator's order is that of ASCII: hyphen, dot, digits, letters.
+ * Matches the names that can be compared without a collator, such as those of labs, nodes and versions. They have at
+ * most 15 digits in a row, so each number is exact as a `number`. For these names, the collator's order is that of
+ * ASCII: hyphen, dot, digits, letters.
  */
 const plainName = /^(?!.*\d{16})[a-z\d.-]{0,32}$/;
 
@@ -12,22 +13,26 @@ let collator: Intl.Collator | undefined;
  */
 export function compareNames(a: string, b: string): number {
   // Once the collator exists, it is also the faster method.
-  if (collator !== undefined || !plainName.test(a) || !plainName.test(b))
-    return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
-  for (let i = 0, k = 0; ;) {
-    const [endA, endB] = [endOfDigits(a, i), endOfDigits(b, k)];
-    const areNumbers = endA > i && endB > k;
+  if (collator !== undefined || !plainName.test(a) || !plainName.test(b)) {
+    collator ??= new Intl.Collator('en', { numeric: true });
+    return collator.compare(a, b);
+  }
+  // Walk through both names. Runs of digits are compared as numbers, and the end of a name counts as character 0.
+  for (let indexA = 0, indexB = 0; ;) {
+    const [endA, endB] = [endOfDigits(a, indexA), endOfDigits(b, indexB)];
+    const areNumbers = endA > indexA && endB > indexB;
     const order = areNumbers
-      ? Number(a.slice(i, endA)) - Number(b.slice(k, endB))
-      : (a.charCodeAt(i) || 0) - (b.charCodeAt(k) || 0);
-    if (order !== 0 || i >= a.length) return Math.sign(order);
-    i = areNumbers ? endA : i + 1;
-    k = areNumbers ? endB : k + 1;
+      ? Number(a.slice(indexA, endA)) - Number(b.slice(indexB, endB))
+      : (a.charCodeAt(indexA) || 0) - (b.charCodeAt(indexB) || 0);
+    if (order !== 0 || indexA >= a.length) return Math.sign(order);
+    indexA = areNumbers ? endA : indexA + 1;
+    indexB = areNumbers ? endB : indexB + 1;
   }
 }
 
 function endOfDigits(name: string, from: number): number {
   let end = from;
+  // 48 to 57 are the codes of `0` to `9`.
   while (name.charCodeAt(end) >= 48 && name.charCodeAt(end) <= 57) end++;
   return end;
 }

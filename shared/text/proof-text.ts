@@ -13,12 +13,12 @@ import { formatList, plural } from './sentences.ts';
  * Returns the paragraphs that explain what a proof does to a lab. The app and the command line show them before they
  * ask for confirmation.
  */
-export function describeProofPlan({ nodes, database, held }: ProofPreview): readonly string[] {
+export function describeProofPlan({ nodes, database, held: stoppedDaemons }: ProofPreview): readonly string[] {
   const targets = nodes.length > 4 ? `${nodes.length} nodes` : formatList(nodes);
   return [
     `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
     'A snapshot holds disks, not processes. Daemons that you stopped or paused run again, settings and files that are only in memory are lost, and another node may lead.',
-    ...(held.length === 0 ? [] : [`In this lab, ${formatList(held)}.`]),
+    ...(stoppedDaemons.length === 0 ? [] : [`In this lab, ${formatList(stoppedDaemons)}.`]),
   ];
 }
 
@@ -40,15 +40,12 @@ const judgementTexts: Readonly<Record<ProofJudgement, string>> = {
 export function formatTrialCells({ predicted, maybe, happened, judgement, secondsWithoutWrites }: TrialResult) {
   const failedBeforeKill = happened === 'no-first-write';
   const predictionBeforeKill = predicted ? 'clients can write' : 'no writes now';
-  const hasNoEnd = failedBeforeKill || happened === 'no-writes';
+  const predictionAfterKill = maybe === true ? 'writes may stop' : outcomeTexts[predicted ? 'writes' : 'no-writes'];
+  const writesNeverResumed = failedBeforeKill || happened === 'no-writes';
   return {
-    predicted: failedBeforeKill
-      ? predictionBeforeKill
-      : maybe === true
-        ? 'writes may stop'
-        : outcomeTexts[predicted ? 'writes' : 'no-writes'],
+    predicted: failedBeforeKill ? predictionBeforeKill : predictionAfterKill,
     happened: outcomeTexts[happened],
-    seconds: `${hasNoEnd ? '> ' : ''}${secondsWithoutWrites.toFixed(1)} s`,
+    seconds: `${writesNeverResumed ? '> ' : ''}${secondsWithoutWrites.toFixed(1)} s`,
     judgement: judgementTexts[judgement],
   };
 }

@@ -178,7 +178,7 @@ function componentRequirements({
     // Only the instances that can reach the leader count. Without `reachedBy`, all can.
     const nodes = partNodes.filter((node) => node === leader || reachedBy?.includes(node) !== false);
     if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...unsatisfiable };
-    const only = nodes.length === 1 ? 'only ' : '';
+    const only = plural(nodes.length, 'only ', '');
     const where = nodes.length === 0 ? `${name} works on no node` : `${name} works ${only}on ${formatList(nodes)}`;
     return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, among: nodes, count: 1 };
   });

@@ -32,8 +32,8 @@ export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
 
 /**
  * Determines which privileges the labs of a walkthrough are actually granted.
- * @param existing the lab that is used instead of the first one. It can have more privileges than the file asks for,
- *   and containers instead of virtual machines
+ * @param existing an existing lab that is used instead of the walkthrough's first lab. It can have more privileges than
+ *   the walkthrough asks for, and containers instead of virtual machines
  */
 export function getWalkthroughRights(
   requestedLabs: readonly RequestedLab[],
@@ -41,9 +41,10 @@ export function getWalkthroughRights(
 ): WalkthroughRights {
   const overHost = new Set<string>();
   const labs = requestedLabs.map(({ title, needs, privileges }, index) => {
-    const used = index === 0 ? existing : null;
-    const isVirtual = used === null ? needs.on === 'vm' : usesVirtualMachines(used);
-    const isOn = (key: string) => [needs, used].some((lab) => lab?.settings?.[key] === true);
+    const reusedLab = index === 0 ? existing : null;
+    const isVirtual = reusedLab === null ? needs.on === 'vm' : usesVirtualMachines(reusedLab);
+    const isOn = (key: string) => [needs, reusedLab].some((lab) => lab?.settings?.[key] === true);
+    // Virtual machines need no privileges. A privilege with `with` is only granted if that setting is on.
     const granted = privileges.filter((one) => !isVirtual && (one.with === undefined || isOn(one.with)));
     for (const one of granted) if (one.overHost === true) overHost.add(one.text);
     const parts = [
@@ -52,7 +53,9 @@ export function getWalkthroughRights(
       ...(isVirtual ? ['virtual machines'] : []),
       ...(needs.memoryMiB === undefined ? [] : [`${needs.memoryMiB} MiB each`]),
       ...formatSettings(needs.settings),
-      ...(needs.then ?? []).map((next) => ['then', next.do, next.on ?? [], formatSettings(next.with)].flat().join(' ')),
+      ...(needs.then ?? []).map((followUp) =>
+        ['then', followUp.do, followUp.on ?? [], formatSettings(followUp.with)].flat().join(' '),
+      ),
     ];
     return { text: parts.join(', '), privileges: granted.filter((one) => !one.overHost).map(({ text }) => text) };
   });

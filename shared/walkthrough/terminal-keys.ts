@@ -1,9 +1,11 @@
 /**
- * Returns the keystrokes that put a command at the prompt of bash, replacing what is there (Ctrl-E, Ctrl-U). A command
- * with several lines or tabs is sent as a bracketed paste, so that no line runs before Enter, none becomes the input of
- * the one before it, and no tab completes a word.
+ * Returns the keystrokes that put a command at the prompt of bash. They begin with Ctrl-E and Ctrl-U, which clear the
+ * prompt. A command with several lines or tabs is sent as a bracketed paste. Otherwise a line could run before Enter or
+ * become the input of the previous line, and a tab would complete a word.
  */
 export function buildKeystrokes(command: string, enter: boolean): string {
-  const text = /[\n\t]/.test(command) ? `\x1b[200~${command}\x1b[201~` : command;
-  return `\x05\x15${text}${enter ? '\r' : ''}`;
+  const [ctrlE, ctrlU] = ['\x05', '\x15'];
+  const [pasteStart, pasteEnd] = ['\x1b[200~', '\x1b[201~'];
+  const text = /[\n\t]/.test(command) ? `${pasteStart}${command}${pasteEnd}` : command;
+  return `${ctrlE}${ctrlU}${text}${enter ? '\r' : ''}`;
 }

@@ -21,7 +21,9 @@ export interface CheckView {
 
 /** The state of a walkthrough's command, whether the learner typed it or Quorate ran it. */
 export interface CommandState {
-  /** `done`: it succeeded once, or failed if it is meant to. A later run does not reset that. */
+  /**
+   * `done`: the command has succeeded once, or has failed once if it is meant to fail. A later run does not reset that.
+   */
   readonly state: 'todo' | 'running' | 'done' | 'failed';
   /** About its last run, e.g. `It failed with exit code 1.` Can have `code`. Empty if there is nothing to say. */
   readonly note: string;
@@ -78,14 +80,17 @@ export interface WalkthroughView {
   readonly answers: Readonly<Record<string, readonly number[]>>;
   /** All checks are done now, and all questions are answered correctly. */
   readonly complete: boolean;
-  /** Indexes of skipped steps whose commands the lab lacks, so that this step may not work. */
+  /** Indices of earlier steps that were skipped without running their commands, so that this step may not work. */
   readonly missed: readonly number[];
   /** True while nodes that the step names, e.g. the leader, are still being looked up, so it cannot be shown yet. */
   readonly waiting: boolean;
   /** The closing summary. Set after the last step, in whose place it is shown. */
   readonly end: WalkthroughEnd | null;
   readonly work: WalkthroughWork | null;
-  /** Why the last task failed; null once another is started, or the learner has done what it could not. */
+  /**
+   * Why the last task (`work`) failed. Null again once another task starts, or the learner has done the failed task by
+   * hand.
+   */
   readonly error: WireError | null;
   /** Validation errors in a file that was changed meanwhile. The last valid version is shown. */
   readonly problems: readonly ValidationProblem[];

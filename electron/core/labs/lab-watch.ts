@@ -265,7 +265,7 @@ export class LabWatch {
 
   /**
    * How urgently the watchers need the next view, which decides how it is throttled: `awaited` at once, `shown` at the
-   * usual rate, `unused` not yet.
+   * usual rate, `unused` rarely.
    */
   #getViewDemand(): ViewDemand {
     const watchers = [...this.#watchers];

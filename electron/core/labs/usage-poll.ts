@@ -5,6 +5,7 @@ import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 
 const pollIntervalMs = 4000;
+const firstPollDelayMs = 500;
 /**
  * The number of concurrent measurements. An engine needs a second or two for each, and a low number leaves it time for
  * other requests.
@@ -14,7 +15,7 @@ const concurrency = 3;
 /** Measures the processor and memory usage of running nodes every few seconds, until it is closed. */
 export class UsagePoll {
   readonly #usage = new Map<string, NodeUsage>();
-  #nodes: readonly string[] = [];
+  #runningNodeIds: readonly string[] = [];
   #timer: NodeJS.Timeout | null = null;
   #closed = false;
 
@@ -25,7 +26,7 @@ export class UsagePoll {
       readonly onChange: () => void;
     },
   ) {
-    this.#timer = setTimeout(() => void this.#round(), 500);
+    this.#timer = setTimeout(() => void this.#measureAll(), firstPollDelayMs);
     this.#timer.unref();
   }
 
@@ -34,8 +35,9 @@ export class UsagePoll {
     return this.#usage;
   }
 
+  /** Sets the lab's current nodes. Only those that are running are measured. */
   nodes(nodes: readonly FoundNode[]): void {
-    this.#nodes = nodes.filter((node) => node.state === 'running').map((node) => node.id);
+    this.#runningNodeIds = nodes.filter((node) => node.state === 'running').map((node) => node.id);
   }
 
   close(): void {
@@ -43,15 +45,15 @@ export class UsagePoll {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  async #round(): Promise<void> {
-    const queue = [...this.#nodes];
+  async #measureAll(): Promise<void> {
+    const queue = [...this.#runningNodeIds];
     const worker = async () => {
       for (let id = queue.shift(); id !== undefined && !this.#closed; id = queue.shift()) await this.#measure(id);
     };
     await Promise.all(Array.from({ length: concurrency }, worker));
     if (this.#closed) return;
     this.options.onChange();
-    this.#timer = setTimeout(() => void this.#round(), pollIntervalMs);
+    this.#timer = setTimeout(() => void this.#measureAll(), pollIntervalMs);
     this.#timer.unref();
   }
 

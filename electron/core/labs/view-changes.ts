@@ -6,27 +6,30 @@ import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 
+/** An event before the recorder gives it a timestamp. */
 type EventDraft = Omit<LabEvent, 'timestamp'>;
 
 /**
  * Derives the flight recorder's events by comparing successive views of a lab. The first view only reports the leaders,
  * the link faults, and where virtual addresses and gateways are; after that, every change is an event. If something
  * stops responding, its last values are kept and compared with its next response.
+ * In an event, `was` is the old value and `is` the new one. An empty string means none, e.g. no leader.
  */
 export class ViewChanges {
-  readonly #known = new Map<string, string>();
+  readonly #lastValues = new Map<string, string>();
   #members: ReadonlyMap<string, string> | null = null;
   #voters = new Map<string, ReadonlySet<string>>();
   #gateways: ReadonlyMap<string, string> = new Map();
   #lastEntities: ReadonlyMap<string, EntityView> | null = null;
 
+  /** Returns the events for what has changed since the previous view. */
   next(view: LabView): readonly EventDraft[] {
-    const objects = [...this.#diffEntities(view), ...this.#diffGateways(view)];
+    const entityEvents = [...this.#diffEntities(view), ...this.#diffGateways(view)];
     return [
       ...this.#diffLinks(view),
       ...this.#diffDatabases(view),
       ...this.#diffMembers(view),
-      ...objects,
+      ...entityEvents,
       ...this.#diffNodes(view),
     ];
   }
@@ -35,7 +38,7 @@ export class ViewChanges {
   #diffLinks(view: LabView): readonly EventDraft[] {
     const overview = buildLinkOverview(view);
     const is = overview.all.map((link) => `${formatLinkEnds(link)}: ${link.short}`).join('; ');
-    const was = this.#swap('links', is) ?? '';
+    const was = this.#replaceLastValue('links', is) ?? '';
     if (was === is) return [];
     const action = is === '' ? 'heal' : 'change';
     const attributes = { is, ...(overview.sides && { sides: String(overview.sides.groups.length) }) };
@@ -66,23 +69,24 @@ export class ViewChanges {
       if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
         const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
         // A group that has never formed has lost no quorum, so an initial `no-quorum` is no event.
-        if ((this.#swap(`quorum ${id}`, action) ?? 'no-quorum') !== action) drafts.push(draft(action, {}));
+        const previousAction = this.#replaceLastValue(`quorum ${id}`, action) ?? 'no-quorum';
+        if (previousAction !== action) drafts.push(draft(action, {}));
       } else if (quorum.state !== 'unknown') {
         const isSplit = quorum.state === 'split';
         const leader = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
-        const was = this.#swap(`leader ${id}`, leader);
+        const was = this.#replaceLastValue(`leader ${id}`, leader);
         const [leaderAction, noLeaderAction] = quorum.votes ? ['leader', 'no-leader'] : ['active', 'none-active'];
         if (was !== leader && isSplit) drafts.push(draft('split', { nodes: leader, was: was ?? '' }));
         else if (was !== leader && leader !== '') drafts.push(draft(leaderAction, { node: leader, was: was ?? '' }));
         if (was !== undefined && was !== leader && leader === '') drafts.push(draft(noLeaderAction, { was }));
       }
       if (quorum.term !== null) {
-        const was = this.#swap(`term ${id}`, String(quorum.term));
+        const was = this.#replaceLastValue(`term ${id}`, String(quorum.term));
         if (was !== undefined && was !== String(quorum.term)) drafts.push(draft('term', { was }));
       }
       for (const replica of replicas) {
         if (!replica.answers || replica.role === null) continue;
-        const was = this.#swap(`role ${id} ${replica.node}`, replica.role);
+        const was = this.#replaceLastValue(`role ${id} ${replica.node}`, replica.role);
         const replicaTerm = replica.term === null ? {} : { term: String(replica.term) };
         if (was !== undefined && was !== replica.role)
           drafts.push(draft('role', { node: replica.node, was, is: replica.role, ...replicaTerm }));
@@ -90,7 +94,7 @@ export class ViewChanges {
       for (const replica of replicas) {
         const is = serverState(replica);
         if (is === null) continue;
-        const was = this.#swap(`server ${id} ${replica.node}`, is) ?? is;
+        const was = this.#replaceLastValue(`server ${id} ${replica.node}`, is) ?? is;
         if (was !== is) drafts.push(draft('server', { node: replica.node, was, is }));
       }
       if (quorum.state !== 'unknown') drafts.push(...this.#diffVoters(id, new Set(quorum.members), draft));
@@ -124,14 +128,14 @@ export class ViewChanges {
       actor_name: name,
       attributes,
     });
-    const statuses = view.members.flatMap((member) => {
+    const statusEvents = view.members.flatMap((member) => {
       if (member.status === null) return [];
-      const was = this.#swap(`status ${member.name}`, member.status);
+      const was = this.#replaceLastValue(`status ${member.name}`, member.status);
       return was === undefined || was === member.status
         ? []
         : [draft('status', member.name, { was, is: member.status })];
     });
-    if (before === null) return statuses;
+    if (before === null) return statusEvents;
     return [
       ...[...roles].flatMap(([name, is]) => {
         const was = before.get(name);
@@ -139,10 +143,14 @@ export class ViewChanges {
         return was === is ? [] : [draft('role', name, { was, is })];
       }),
       ...[...before.keys()].filter((name) => !roles.has(name)).map((name) => draft('removed', name, {})),
-      ...statuses,
+      ...statusEvents,
     ];
   }
 
+  /**
+   * Returns events for the product's objects (entities), e.g. instances and virtual addresses. `on` means that one has
+   * moved.
+   */
   #diffEntities({ entities }: LabView): readonly EventDraft[] {
     if (entities?.answers !== true) return [];
     const before = this.#lastEntities;
@@ -191,16 +199,16 @@ export class ViewChanges {
     return view.nodes.flatMap((node): readonly EventDraft[] => {
       if (node.answers.observedAt === null) return [];
       const state = node.answers.answers ? 'answers' : 'silent';
-      const was = this.#swap(`node ${node.name}`, state);
+      const was = this.#replaceLastValue(`node ${node.name}`, state);
       if (was === undefined || was === state) return [];
       return [{ type: 'node', action: state, actor_id: node.id, actor_name: node.name, attributes: {} }];
     });
   }
 
   /** Stores a value, and returns the previous one for this key. */
-  #swap(key: string, value: string): string | undefined {
-    const before = this.#known.get(key);
-    this.#known.set(key, value);
+  #replaceLastValue(key: string, value: string): string | undefined {
+    const before = this.#lastValues.get(key);
+    this.#lastValues.set(key, value);
     return before;
   }
 }

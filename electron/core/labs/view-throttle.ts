@@ -19,13 +19,18 @@ export class ViewThrottle {
   #timer: NodeJS.Timeout | undefined;
   #dueAt = Number.POSITIVE_INFINITY;
   /** The earliest time for the next `shown` view. */
-  #nextAt = Number.NEGATIVE_INFINITY;
+  #earliestShownAt = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly send: () => void) {}
 
+  /** Schedules the next view after a change, unless one is already due earlier. */
   changed(demand: ViewDemand): void {
     const now = performance.now();
-    const dueAt = { shown: this.#nextAt, awaited: now, unused: Math.max(this.#nextAt, now + unusedIntervalMs) }[demand];
+    const dueAt = {
+      shown: this.#earliestShownAt,
+      awaited: now,
+      unused: Math.max(this.#earliestShownAt, now + unusedIntervalMs),
+    }[demand];
     if (dueAt >= this.#dueAt) return;
     this.cancel();
     if (demand === 'shown' && dueAt <= now) return this.#send();
@@ -41,11 +46,14 @@ export class ViewThrottle {
   #send(): void {
     const startedAt = performance.now();
     this.#dueAt = Number.POSITIVE_INFINITY;
-    this.#nextAt = startedAt + frameMs;
+    this.#earliestShownAt = startedAt + frameMs;
     this.send();
     // The view of a large lab can take longer than a frame. Pause after it, so that the nodes' responses are still read
     // in time.
     const elapsedMs = performance.now() - startedAt;
-    this.#nextAt = Math.max(this.#nextAt, startedAt + elapsedMs + Math.min(2 * elapsedMs, maxPauseMs));
+    this.#earliestShownAt = Math.max(
+      this.#earliestShownAt,
+      startedAt + elapsedMs + Math.min(2 * elapsedMs, maxPauseMs),
+    );
   }
 }

@@ -27,17 +27,18 @@ export interface SettleOptions {
  */
 export function waitForSettledView(lab: string, watch: LabWatch, options: SettleOptions): Promise<LabView> {
   return new Promise((resolve, reject) => {
-    let last: LabView | null = null;
+    let latestView: LabView | null = null;
     const isSettled = () => watch.settled && !(options.warnings === true && watch.awaitsWarnings);
     const timer = setTimeout(() => {
-      if (last !== null && options.warnings === true && !isSettled()) last = { ...last, unsettled: true };
+      if (latestView !== null && options.warnings === true && !isSettled())
+        latestView = { ...latestView, unsettled: true };
       finish();
     }, options.timeout);
     const finish = () => {
       clearTimeout(timer);
       unsubscribe();
-      if (last === null) reject(createUnknownLabError(lab));
-      else resolve(last);
+      if (latestView === null) reject(createUnknownLabError(lab));
+      else resolve(latestView);
     };
     // `add` may send the first view before it returns.
     let unsubscribe = () => {};
@@ -46,7 +47,7 @@ export function waitForSettledView(lab: string, watch: LabWatch, options: Settle
       once: options.once === true,
       awaits: isSettled,
       onView: (view) => {
-        last = view;
+        latestView = view;
         if (isSettled()) queueMicrotask(finish);
       },
       onEnd: () => {
@@ -58,8 +59,8 @@ export function waitForSettledView(lab: string, watch: LabWatch, options: Settle
 }
 
 /**
- * Resolves when `unmet` returns null for a view. It is called with each view, and returns a description of what is
- * still missing. `onUnmet` gets that description when it changes.
+ * Resolves when `unmet` returns null for a view. `unmet` is called with each view, and otherwise returns a description
+ * of what is still missing. `onUnmet` gets that description whenever it changes.
  * @throws LabError 'step/timeout' with the last description, 'cancelled', 'input/unknown' if the lab is destroyed
  */
 export function waitForView(
@@ -74,6 +75,7 @@ export function waitForView(
     const finish = (error: unknown) => {
       clearTimeout(timer);
       signal.removeEventListener('abort', onAbort);
+      // Deferred, because `watch` may send the first view before it has returned `unsubscribe`.
       queueMicrotask(() => unsubscribe());
       if (error === null) resolve();
       else reject(error);

@@ -88,9 +88,9 @@ export function requireSuccess(result: NodeCommandResult, failurePrefix: string,
  */
 function buildPreamble(scripts: DataScripts, server: DataServer, { script, input }: ScriptCall): readonly string[] {
   const setArguments = input === undefined ? [] : [`set -- ${input}`];
-  const file = `export file=${getScriptFilePath(server, script)}; mkdir "\${file%/*}"`;
-  if (script === 'save') return [file];
+  const declareFile = `export file=${getScriptFilePath(server, script)}; mkdir "\${file%/*}"`;
+  if (script === 'save') return [declareFile];
   // A recipe that accepts no extra features (`accepts`) always gets `$file`.
   const needsFile = scripts.accepts.length === 0 || readsVariable(scripts[script] ?? '', 'file');
-  return needsFile ? [...setArguments, `${file}; cp -r "$1" "$file"`] : setArguments;
+  return needsFile ? [...setArguments, `${declareFile}; cp -r "$1" "$file"`] : setArguments;
 }
