@@ -71,12 +71,12 @@ function replicaRequirements({ database, tally }: TalliedDatabase): readonly Wri
   const requirements = listDatabaseRequirements(database, tally);
   // `withoutQuorum` says what the database does when its quorum is lost. With `freezes`, writes continue and only a
   // failover needs the quorum (see `managerRequirements`). With `continues`, one member is enough.
-  const withoutQuorumRequirement = requirements.filter(({ cause }) => cause !== 'no-quorum');
-  if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return withoutQuorumRequirement;
+  const otherRequirements = requirements.filter(({ cause }) => cause !== 'no-quorum');
+  if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return otherRequirements;
   if (database.withoutQuorum === undefined) return requirements;
   return [
     { cause: 'no-quorum', why: `${database.short} needs one member`, among: tally.voting, count: 1 },
-    ...withoutQuorumRequirement,
+    ...otherRequirements,
   ];
 }
 

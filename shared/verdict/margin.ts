@@ -167,12 +167,11 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
 
 /** Returns a note that a quorum is missing but clients can still write. Empty if there is no such cluster. */
 function ignoredQuorumNote(cells: readonly StripCell[]): string {
-  const withoutQuorum = cells.find(({ quorum }) => quorum.state === 'lost');
-  if (withoutQuorum === undefined) return '';
-  const { manager = 'the cluster' } = withoutQuorum.traits;
-  const effect =
-    withoutQuorum.withoutQuorum === 'freezes' ? 'nothing can be promoted' : `${manager} continues without it`;
-  return `${withoutQuorum.short} has no quorum: ${effect}`;
+  const lostCell = cells.find(({ quorum }) => quorum.state === 'lost');
+  if (lostCell === undefined) return '';
+  const { manager = 'the cluster' } = lostCell.traits;
+  const effect = lostCell.withoutQuorum === 'freezes' ? 'nothing can be promoted' : `${manager} continues without it`;
+  return `${lostCell.short} has no quorum: ${effect}`;
 }
 
 /** Returns a note that names the stand-bys, which can get the vote of a lost voter. Empty if there are none. */

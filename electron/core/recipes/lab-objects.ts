@@ -116,14 +116,15 @@ export function nodesStep(
 
 /** Builds the specification of a node's container. */
 export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: NodeKind): NodeSpec {
+  const { node, address: addressByRole } = addresses;
   const networks = kind.networks.map(({ role }) => ({
     name: `${request.name}-${role}`,
-    address: addresses.address[role] ?? '',
+    address: addressByRole[role] ?? '',
   }));
   return {
-    name: `${request.name}-${addresses.node}`,
+    name: `${request.name}-${node}`,
     lab: request.name,
-    node: addresses.node,
+    node,
     ...kind.names?.(addresses),
     image: kind.image,
     networks,
@@ -134,13 +135,10 @@ export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: No
     ...(request.vm ? { vm: true } : {}),
     ...(kind.data === undefined
       ? {}
-      : {
-          volumes: [{ name: `${request.name}-${addresses.node}-data`, path: kind.data }],
-          takesOver: kind.takesOver === true,
-        }),
+      : { volumes: [{ name: `${request.name}-${node}-data`, path: kind.data }], takesOver: kind.takesOver === true }),
     environment: kind.environment?.(addresses) ?? {},
     labels: {
-      ...buildLabLabels(request, { role: 'node', node: addresses.node }),
+      ...buildLabLabels(request, { role: 'node', node }),
       ...kind.labels,
       [labelKeys.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
     },
