@@ -14,14 +14,15 @@ import { backupCatchUp, describeUnreplicatedWrites, ovsdbReplicaComparer } from 
 /** Returns the path of the socket that is the only access to the active server while its clients are shut out. */
 const heldSocket = (id: string): string => `/var/run/ovn/ovn${id}_held.sock`;
 
+/** Returns the definition of the shell function `server`, which sends a command to a database's ovsdb-server. */
 const serverFunction = (id: string) =>
   `server() { ovn-appctl -T 5 -t /var/run/ovn/ovn${id}_db.ctl "ovsdb-server/$@"; }`;
 
 /**
  * Plans the guard steps of an action that makes Pacemaker promote another node. Pacemaker only checks that a server
  * runs, and the former active server then replicates from the new one. So promoting a backup that lacks rows, even only
- * the last writes, would erase them everywhere. The steps compare the rows, shut clients out of the active server, and
- * compare again.
+ * the last writes, would erase them everywhere. The steps compare the rows, shut clients out of the active server (the
+ * hold), and compare again.
  * @param move either `from` a node that gives up its roles to any other, or `to` one node
  */
 export function pacemakerSwitchoverGuardSteps(
@@ -31,9 +32,8 @@ export function pacemakerSwitchoverGuardSteps(
 ): readonly Step[] {
   const movedDatabases = (view?.databases ?? []).flatMap((database) => {
     const { leader: active } = getQuorum(database);
-    return hasVotes(database) || active === null || ('from' in move && move.from !== active)
-      ? []
-      : [{ database, active }];
+    const staysOnItsNode = 'from' in move && move.from !== active;
+    return hasVotes(database) || active === null || staysOnItsNode ? [] : [{ database, active }];
   });
   if (movedDatabases.length === 0) return [];
   const changes = movedDatabases.map(({ database }): GuardedChange => ({
@@ -43,26 +43,27 @@ export function pacemakerSwitchoverGuardSteps(
   }));
   const instead = 'Repair its replication, or put that node in standby so that it is not promoted.';
   const title = 'Check that the next active server has every write';
-  const guarded = { changes, copies: ovsdbReplicaComparer, consent, instead };
-  const actives = formatList([...new Set(movedDatabases.map(({ active }) => active))]);
-  const hold = movedDatabases.map(({ active, database }) => holdWrites(active, database.id));
-  const release = movedDatabases.map(({ active, database }) => releaseWrites(active, database.id));
+  const guardInput = { changes, copies: ovsdbReplicaComparer, consent, instead };
+  const activeNodeNames = formatList([...new Set(movedDatabases.map(({ active }) => active))]);
+  const holdCommands = movedDatabases.map(({ active, database }) => holdWrites(active, database.id));
+  const releaseCommands = movedDatabases.map(({ active, database }) => releaseWrites(active, database.id));
   const compareHeld = async (operator: Operator, retriesLeft = maxRetries): Promise<string> => {
     try {
-      return (await runGuard(operator, { ...guarded, copies: comparerDuringHold })) ?? 'No write is at risk.';
+      return (await runGuard(operator, { ...guardInput, copies: comparerDuringHold })) ?? 'No write is at risk.';
     } catch (error) {
       if (retriesLeft === 0 || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
     }
-    for (const command of release) await operator.run(command);
-    await runGuard(operator, { ...guarded, copies: comparerAfterRelease });
-    for (const command of hold) await operator.run(command);
+    // The guard has refused, because a backup lacks writes. Release the hold so that it can catch up, and try again.
+    for (const command of releaseCommands) await operator.run(command);
+    await runGuard(operator, { ...guardInput, copies: comparerAfterRelease });
+    for (const command of holdCommands) await operator.run(command);
     return compareHeld(operator, retriesLeft - 1);
   };
   return [
-    ...guardSteps('compare', guarded, title),
-    commandsStep('hold', `Keep clients away from ${actives}`, [hold], {
+    ...guardSteps('compare', guardInput, title),
+    commandsStep('hold', `Keep clients away from ${activeNodeNames}`, [holdCommands], {
       note: 'Pacemaker takes the address from the backups while the server still acknowledges writes.',
-      undo: release,
+      undo: releaseCommands,
       undoAtOnce: true,
     }),
     procedureStep('compare-again', 'Check that it has the last writes', (operator) => compareHeld(operator)),

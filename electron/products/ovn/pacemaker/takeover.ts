@@ -29,16 +29,20 @@ const activeScoreLead = 5;
  */
 export function findPromotingConstraints(text: string, node: string, active: string): readonly PacemakerConstraint[] {
   const cib = parseCib(text);
-  const moved = [ovndbClone, ovndbResource, ...listAddressResources(cib, ovndbResource)];
-  const relevantConstraints = cib.constraints.filter(({ resources }) => resources.some((id) => moved.includes(id)));
+  const movedResources = [ovndbClone, ovndbResource, ...listAddressResources(cib, ovndbResource)];
+  const relevantConstraints = cib.constraints.filter(({ resources }) =>
+    resources.some((id) => movedResources.includes(id)),
+  );
+  // A constraint's gain is the score that it gives `node`, minus the score that it gives `active`.
   const gains = relevantConstraints.map((constraint) => {
-    const { score = 0, on } = constraint.location ?? {};
+    const { score = 0, on: appliesTo } = constraint.location ?? {};
     // A rule that is not understood may hold for either node.
-    const gain = on === undefined ? Math.abs(score) : score * (Number(on(node)) - Number(on(active)));
+    const gain =
+      appliesTo === undefined ? Math.abs(score) : score * (Number(appliesTo(node)) - Number(appliesTo(active)));
     return { constraint, gain };
   });
-  const sum = gains.reduce((total, { gain }) => total + gain, 0);
-  return sum < activeScoreLead ? [] : gains.filter(({ gain }) => gain > 0).map(({ constraint }) => constraint);
+  const totalGain = gains.reduce((total, { gain }) => total + gain, 0);
+  return totalGain < activeScoreLead ? [] : gains.filter(({ gain }) => gain > 0).map(({ constraint }) => constraint);
 }
 
 /**

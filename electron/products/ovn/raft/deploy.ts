@@ -54,32 +54,33 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const labNodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
   const startedNodes = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
   const servers = filterServerNodes(request, labNodes);
-  const clients = labNodes.filter((labNode) => !servers.includes(labNode));
+  const chassisOnlyNodes = labNodes.filter((labNode) => !servers.includes(labNode));
   const chains = servers.map((labNode) => [
     ...buildRaftMemberChain(request, labNode, servers, lab.view, startedNodes.has(labNode.node)),
     ...(demo && labNode === labNodes[0] ? demoCommands(labNode, labNodes, lab.view === null) : []),
   ]);
   const withoutCertificate = labNodes.filter(({ node }) => !hasCertificate(lab, node));
+  const needsAuthority = withoutCertificate.length === labNodes.length;
   const health = ovnRaftHealthStep(request, labNodes);
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn', ovnNode(request, image)),
     nodesStep(request, labNodes, ovnNode(request, image)),
     ...(transport === 'ssl' && withoutCertificate.length > 0
-      ? certificateSteps(withoutCertificate, withoutCertificate.length === labNodes.length)
+      ? certificateSteps(withoutCertificate, needsAuthority)
       : []),
     commandsStep(
       'form',
       demo ? 'Form the Raft clusters, connect the workload ports' : 'Form the Raft clusters',
       chains,
-      { timeout: 30_000, ...(clients.length === 0 ? { asNodesStart: true } : {}) },
+      { timeout: 30_000, ...(chassisOnlyNodes.length === 0 ? { asNodesStart: true } : {}) },
     ),
-    ...(clients.length === 0
+    ...(chassisOnlyNodes.length === 0
       ? []
       : [
           commandsStep(
             'chassis',
             'Connect the other nodes as chassis',
-            clients.map((labNode) => chassisChain(request, labNode, servers)),
+            chassisOnlyNodes.map((labNode) => chassisChain(request, labNode, servers)),
             { timeout: 180_000 },
           ),
         ]),
@@ -104,8 +105,10 @@ export function buildRaftMemberChain(
 ): readonly NodeCommand[] {
   if (!hasRaftServers(request, labNode.node)) return chassisChain(request, labNode, labNodes);
   const { transport, electionTimer } = readOvnRaftSettings(request);
-  const missing = raftDatabases.filter((database) => !hasRunBefore || !hasDatabaseServer(view, database, labNode.node));
-  const files = missing.flatMap((database) => {
+  const missingDatabases = raftDatabases.filter(
+    (database) => !hasRunBefore || !hasDatabaseServer(view, database, labNode.node),
+  );
+  const fileCreationCommands = missingDatabases.flatMap((database) => {
     const remote = chooseServerToJoin(view, database, labNode, labNodes);
     return remote === null
       ? [
@@ -116,8 +119,10 @@ export function buildRaftMemberChain(
   });
   return [
     // An interrupted attempt can leave a file without a server.
-    ...(hasRunBefore && missing.length > 0 ? [on(labNode.node, 'rm', '-f', ...missing.map(getRaftDatabaseFile))] : []),
-    ...files,
+    ...(hasRunBefore && missingDatabases.length > 0
+      ? [on(labNode.node, 'rm', '-f', ...missingDatabases.map(getRaftDatabaseFile))]
+      : []),
+    ...fileCreationCommands,
     // The node has just started, so its supervisor may not be ready.
     on(labNode.node, 'wait-for', ...raftServices.servers.map(getSuperviseFile)),
     // The servers connect to each other while Open vSwitch creates its bridges.
@@ -174,10 +179,10 @@ function chooseServerToJoin(
   const others = labNodes.filter(({ node }) => node !== labNode.node);
   const leader = database === undefined ? null : getQuorum(database).leader;
   // A server that is still joining cannot accept others.
-  const serving = others.filter(({ node }) =>
+  const joinableNodes = others.filter(({ node }) =>
     database?.replicas.some((one) => one.node === node && one.answers && one.kind !== 'joining'),
   );
-  const server = serving.find(({ node }) => node === leader) ?? serving[0] ?? labNodes[0];
+  const server = joinableNodes.find(({ node }) => node === leader) ?? joinableNodes[0] ?? labNodes[0];
   return server === undefined || server.node === labNode.node ? null : server;
 }
 
@@ -224,10 +229,16 @@ function demoCommands(
   labNodes: readonly OvnNodeAddresses[],
   isNew: boolean,
 ): readonly NodeCommand[] {
-  const local = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
+  const localSocketOptions = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
   return [
     on(labNode.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
-    on(labNode.node, 'ovn-nbctl', ...(isNew ? local : []), '--timeout=20', ...buildDemoSwitchArgs(labNodes)),
+    on(
+      labNode.node,
+      'ovn-nbctl',
+      ...(isNew ? localSocketOptions : []),
+      '--timeout=20',
+      ...buildDemoSwitchArgs(labNodes),
+    ),
   ];
 }
 

@@ -17,10 +17,10 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
   byFiles: [],
   madeAgain: [],
   copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
-  steps: ({ node, view, found, request, subnets }, lost) => {
+  steps: ({ node, view, found, request, subnets }, lostNodes) => {
     const { transport, demo } = readOvnRaftSettings(request);
     const getAddresses = (name: string) => getNodeAddresses(name, subnets as OvnSubnets);
-    const survivors = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
+    const survivors = found.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
     return [
       commandsStep('stop', `Stop the servers of ${node}`, [buildStopServicesCommands(node, raftServices.servers)], {
         undo: [on(node, 'sv', 'up', ...raftServices.servers)],
@@ -46,7 +46,7 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
       commandsStep(
         'forget',
         'Remove the lost chassis',
-        [lost.flatMap((one) => buildChassisCleanupCommands(node, one, demo))],
+        [lostNodes.flatMap((one) => buildChassisCleanupCommands(node, one, demo))],
         {
           busy: hasNoLeader,
         },

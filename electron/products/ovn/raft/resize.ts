@@ -40,33 +40,34 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
   const isServer = hasRaftServers(request, node);
   const allServers = isServer ? [...existingServers, labNode] : existingServers;
   // The other nodes only need the new node's address if it has servers.
-  const toUpdate = isServer ? others : [];
+  const nodesToUpdate = isServer ? others : [];
+  const withAuthority = false;
   const peer = (others.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirst(others)).node;
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  // A rollback stops the new servers so that they cannot join late, unless the others could not commit their removal
-  // without their votes.
-  const needsItsVote = view.databases.map(getQuorum).some(({ voting, members }) => {
-    const count = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
-    return count(voting) < getMajority(count(members) + 1);
+  // A rollback stops the new servers, so that they cannot join late. But they keep running if the others have no
+  // majority without them, because their removal could not be committed then.
+  const needsNewNodesVote = view.databases.map(getQuorum).some(({ voting, members }) => {
+    const countOthers = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
+    return countOthers(voting) < getMajority(countOthers(members) + 1);
   });
   return [
     nodesStep(request, [labNode], ovnNode(request, image)),
-    ...(transport === 'ssl' ? certificateSteps([labNode], false) : []),
+    ...(transport === 'ssl' ? certificateSteps([labNode], withAuthority) : []),
     commandsStep(
       `join:${node}`,
       `Join ${node}`,
       [
         buildRaftMemberChain(request, labNode, allServers, view, hasRunBefore),
-        ...toUpdate.map((other) => updateAddresses(other, allServers, transport)),
+        ...nodesToUpdate.map((other) => updateAddresses(other, allServers, transport)),
       ],
       {
         timeout: 30_000,
         undo: [
-          on(node, 'sv', 'down', ...raftServices.clients, ...(needsItsVote ? [] : raftServices.servers)),
+          on(node, 'sv', 'down', ...raftServices.clients, ...(needsNewNodesVote ? [] : raftServices.servers)),
           ...(isServer ? raftDatabases : []).flatMap((database) =>
-            kick(peer, database, [formatRaftAddress(database, labNode, transport)]),
+            buildKickCommands(peer, database, [formatRaftAddress(database, labNode, transport)]),
           ),
-          ...toUpdate.map((other) => buildSetRemotesCommand(other, existingServers, transport)),
+          ...nodesToUpdate.map((other) => buildSetRemotesCommand(other, existingServers, transport)),
           ...buildChassisCleanupCommands(peer, node, demo),
         ],
       },
@@ -107,7 +108,8 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   const labNodes = listRunningNodes(lab, subnets);
   const others = labNodes.filter((other) => other.node !== node);
   const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
-  const graceful = !force && labNodes.some((other) => other.node === node);
+  const isRunning = labNodes.some((other) => other.node === node);
+  const leavesByItself = !force && isRunning;
   const peer = others.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirst(others).node;
   const removeStep: Step = {
     kind: 'remove-nodes',
@@ -118,7 +120,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   };
   if (!hasRaftServers(request, node)) {
     // ovn-controller is stopped first, because it would create the chassis again.
-    const stop = labNodes.some((other) => other.node === node) ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
+    const stop = isRunning ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
     return [
       commandsStep(
         `forget:${node}`,
@@ -133,8 +135,8 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
     ];
   }
   return [
-    graceful ? leaveStep(peer, node, view) : kickStep(peer, node, view),
-    ...(force && labNodes.some((other) => other.node === node) ? [killChassisStep(node)] : []),
+    leavesByItself ? leaveStep(peer, node, view) : kickStep(peer, node, view),
+    ...(force && isRunning ? [killChassisStep(node)] : []),
     commandsStep(
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
@@ -155,8 +157,8 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
 }
 
 /**
- * A step in which a node leaves both databases. If it has replaced an earlier server, that one may still be listed, and
- * is kicked.
+ * A step in which a node leaves both databases. If the node's server has replaced an earlier one (`old`) that is still
+ * listed, the earlier one is kicked.
  */
 function leaveStep(peer: string, node: string, view: LabView): Step {
   const joinedDatabases = raftDatabases.filter((database) => {
@@ -172,7 +174,9 @@ function leaveStep(peer: string, node: string, view: LabView): Step {
     [
       [
         on(node, 'sv', 'down', ...raftServices.clients),
-        ...raftDatabases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'old'))),
+        ...raftDatabases.flatMap((database) =>
+          buildKickCommands(peer, database, listServerIds(view, database, node, 'old')),
+        ),
         ...joinedDatabases.map((database) =>
           on(node, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/leave', database.name),
         ),
@@ -189,7 +193,11 @@ function kickStep(peer: string, node: string, view: LabView): Step {
   return commandsStep(
     `kick:${node}`,
     `Remove ${node} from both databases`,
-    [raftDatabases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'all')))],
+    [
+      raftDatabases.flatMap((database) =>
+        buildKickCommands(peer, database, listServerIds(view, database, node, 'all')),
+      ),
+    ],
     { timeout: 30_000 },
   );
 }
@@ -209,7 +217,11 @@ function listServerIds(
  * the leader.
  * @param servers server ids, or addresses if each belongs to only one server
  */
-function kick(peer: string, database: RaftOvnDatabase, servers: readonly string[]): readonly NodeCommand[] {
+function buildKickCommands(
+  peer: string,
+  database: RaftOvnDatabase,
+  servers: readonly string[],
+): readonly NodeCommand[] {
   return servers.map((server) =>
     on(peer, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/kick', database.name, server),
   );

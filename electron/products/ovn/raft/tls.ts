@@ -39,8 +39,9 @@ export const renewOvnCertificateAction = nodeAction({
       if (!found.nodes.some((one) => one.node === needed && one.state === 'running'))
         throw new LabError('node/not-running', `${needed} is not running.`, { field: 'node' });
     const { certificate, key } = getRaftTlsFiles(node);
+    const withAuthority = false;
     return [
-      ...certificateSteps([{ node }], false),
+      ...certificateSteps([{ node }], withAuthority),
       // Touch both files, because a daemon only loads the pair if it finds a new key and, at the same moment, a new
       // certificate.
       commandsStep('load', `Let the daemons of ${node} load it`, [[on(node, 'touch', certificate, key)]]),

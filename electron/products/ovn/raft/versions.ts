@@ -14,6 +14,7 @@ const currentVersion = '25.03';
 const pinKey = 'ovn-match-northd-version';
 
 const programs = { central: 'ovn-northd', chassis: 'ovn-controller' } as const;
+/** A part of OVN that is upgraded on its own: the databases with northd (`central`), or ovn-controller (`chassis`). */
 type Part = keyof typeof programs;
 
 const packages: Readonly<Record<Part, readonly string[]>> = {
@@ -65,8 +66,12 @@ const hasOldSchema = (view: LabView | null) =>
   view?.warnings.some(({ code }) => code === 'database/old-schema') === true;
 
 /**
- * Works out what an upgrade of one node with these settings does: the parts to install, the nodes whose servers and
- * controllers remain older, and whether it converts the schemas and pins the controllers.
+ * Works out what an upgrade of one node with these settings does.
+ * `parts`: the parts to install.
+ * `servers`, `controllers`: the nodes whose central part or chassis is still older afterwards.
+ * `isCentral`: whether the central part of this node is selected.
+ * `converts`: whether the schemas are converted.
+ * `pins`: whether the older controllers are pinned, i.e. told to keep their flows until they are upgraded.
  */
 function planUpgradeWork(actionRequest: NodeActionRequest) {
   const { node, settings, request } = actionRequest;
@@ -76,12 +81,12 @@ function planUpgradeWork(actionRequest: NodeActionRequest) {
   const parts = selectedParts.filter((part) => listOutdatedNodes(actionRequest, part).includes(node));
   const listStillOutdated = (part: Part) =>
     listOutdatedNodes(actionRequest, part).filter((one) => one !== node || !parts.includes(part));
-  const [servers, controllers] = [listStillOutdated('central'), listStillOutdated('chassis')];
+  const [olderServers, olderControllers] = [listStillOutdated('central'), listStillOutdated('chassis')];
   const isCentral = selectedParts.includes('central') && hasRaftServers(request, node);
   const converts =
-    isCentral && (settings['convert'] === 'now' || (settings['convert'] === 'last' && servers.length === 0));
+    isCentral && (settings['convert'] === 'now' || (settings['convert'] === 'last' && olderServers.length === 0));
   const pins = settings['part'] === 'central' && settings['pin'] === true;
-  return { parts, servers, controllers, isCentral, converts, pins };
+  return { parts, servers: olderServers, controllers: olderControllers, isCentral, converts, pins };
 }
 
 /**
@@ -103,11 +108,11 @@ const install = (node: string, parts: readonly Part[]): NodeCommand => {
 function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   refuseUnsafeRestart(actionRequest);
   const { node, view } = actionRequest;
-  const { parts, controllers, converts, pins } = planUpgradeWork(actionRequest);
-  const running = controllers.filter((one) =>
+  const { parts, controllers: olderControllers, converts, pins } = planUpgradeWork(actionRequest);
+  const runningControllers = olderControllers.filter((one) =>
     view?.nodes.some(({ name, state }) => name === one && state === 'running'),
   );
-  const restart: Readonly<Record<Part, Step>> = {
+  const restartStepByPart: Readonly<Record<Part, Step>> = {
     central: commandsStep('central', `Restart the databases and ovn-northd of ${node}`, [
       [on(node, 'sv', '-w', '30', 'restart', ...raftServices.servers, 'ovn-northd')],
     ]),
@@ -123,10 +128,10 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
       { note: 'Its flows stay in place. ovs-vswitchd keeps the older version until the node restarts.' },
     ),
   };
-  const pinning = running.map((one) => [
+  const pinChains = runningControllers.map((one) => [
     on(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
   ]);
-  const conversion = raftDatabases.map((database) => [
+  const conversionChains = raftDatabases.map((database) => [
     on(node, 'ovsdb-client', '--timeout=60', 'wait', getRaftClientSocket(database), database.name, 'connected'),
     on(
       node,
@@ -139,14 +144,16 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
     ),
   ]);
   return [
-    ...(pins && running.length > 0 ? [commandsStep('pin', 'Pin the older controllers to their version', pinning)] : []),
+    ...(pins && runningControllers.length > 0
+      ? [commandsStep('pin', 'Pin the older controllers to their version', pinChains)]
+      : []),
     ...(parts.length === 0
       ? []
       : [
           commandsStep('install', `Install OVN ${currentVersion} on ${node}`, [[install(node, parts)]], {
             timeout: 180_000,
           }),
-          ...parts.map((part) => restart[part]),
+          ...parts.map((part) => restartStepByPart[part]),
           waitForUpgradeStep(
             actionRequest,
             currentVersion,
@@ -155,7 +162,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
         ]),
     ...(converts
       ? [
-          commandsStep('convert', 'Convert the schemas', conversion, { timeout: 150_000, busy: hasNoLeader }),
+          commandsStep('convert', 'Convert the schemas', conversionChains, { timeout: 150_000, busy: hasNoLeader }),
           commandsStep(
             'sync',
             'Wait until ovn-northd works with them',
@@ -172,12 +179,18 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
 
 /** Describes what would break with these upgrade settings, or returns null if they are safe. */
 function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
-  const { servers, controllers, isCentral, converts, pins } = planUpgradeWork(actionRequest);
-  if (converts && servers.length > 0)
-    return `The older servers on ${formatList(servers)} cannot read the conversion, and crash at each start until they are upgraded.`;
-  if (isCentral && !converts && servers.length === 0)
+  const {
+    servers: olderServers,
+    controllers: olderControllers,
+    isCentral,
+    converts,
+    pins,
+  } = planUpgradeWork(actionRequest);
+  if (converts && olderServers.length > 0)
+    return `The older servers on ${formatList(olderServers)} cannot read the conversion, and crash at each start until they are upgraded.`;
+  if (isCentral && !converts && olderServers.length === 0)
     return 'Without the conversion, the newer ovn-northd cannot commit, so no change takes effect.';
-  const outdatedChassis = controllers.filter((one) => !servers.includes(one));
+  const outdatedChassis = olderControllers.filter((one) => !olderServers.includes(one));
   if (!isCentral || pins || outdatedChassis.length === 0) return null;
   return `OVN documents another order. The older ovn-controller on ${formatList(outdatedChassis)} cannot parse some flows of the newer ovn-northd, so ${plural(outdatedChassis.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
 }

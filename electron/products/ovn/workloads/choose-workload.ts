@@ -15,7 +15,7 @@ export interface WorkloadRequest {
 }
 
 /**
- * Resolves the user's request into a workload, choosing the name and address if they are left open. A port that exists
+ * Resolves the user's request into a workload, choosing the name and address if they are left empty. A port that exists
  * and is not bound keeps its addresses, and is returned as `known`.
  * @param isRetry whether this is a retry, so that the port may already be on this node
  * @throws LabError 'input/*'
@@ -30,13 +30,18 @@ export function chooseWorkload(
   const ports = logical.ports.filter(({ parent }) => parent === onSwitch);
   const name =
     request.name === '' ? chooseFreeName(logical, request.onSwitch) : resolvePortName(logical, ports, request.name);
-  const known = logical.ports.find((port) => port.name === name);
-  if (known !== undefined) checkFree(logical, known, { ...request, onSwitch }, isRetry);
-  const isOnlyIpv6 = known !== undefined && listIpv4(known).length === 0 && listIpv6(known).length > 0;
+  const existingPort = logical.ports.find((port) => port.name === name);
+  if (existingPort !== undefined) checkFree(logical, existingPort, { ...request, onSwitch }, isRetry);
+  const isOnlyIpv6 =
+    existingPort !== undefined && listIpv4(existingPort).length === 0 && listIpv6(existingPort).length > 0;
   const listIps = isOnlyIpv6 ? listIpv6 : listIpv4;
-  const routers = ports.flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer)).flatMap(listIps);
-  const taken = [...routers, ...ports.filter((port) => port !== known).flatMap(listIps)].map(stripPrefixLength);
-  const [existingAddress = ''] = known === undefined ? [] : listIps(known);
+  const routerAddresses = ports
+    .flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer))
+    .flatMap(listIps);
+  const takenAddresses = [...routerAddresses, ...ports.filter((port) => port !== existingPort).flatMap(listIps)].map(
+    stripPrefixLength,
+  );
+  const [existingAddress = ''] = existingPort === undefined ? [] : listIps(existingPort);
   if (
     existingAddress !== '' &&
     request.address !== '' &&
@@ -44,14 +49,15 @@ export function chooseWorkload(
   )
     throw invalid('address', `${request.name} already has the address ${existingAddress}.`, 'Leave the address empty.');
   const address = isOnlyIpv6
-    ? withLength(existingAddress, routers, 64)
-    : resolveAddress(request.address || existingAddress, routers, taken, request.onSwitch);
+    ? withLength(existingAddress, routerAddresses, 64)
+    : resolveAddress(request.address || existingAddress, routerAddresses, takenAddresses, request.onSwitch);
   const gateway =
-    routers
+    routerAddresses
       .map((router) => (isInSubnet(router, stripPrefixLength(address)) ? stripPrefixLength(router) : null))
       .find(Boolean) ?? null;
-  const mac = known && listAddressTokens(known).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
-  if (known !== undefined && mac === undefined && !known.addresses.includes('unknown'))
+  const mac =
+    existingPort && listAddressTokens(existingPort).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
+  if (existingPort !== undefined && mac === undefined && !existingPort.addresses.includes('unknown'))
     throw invalid(
       'name',
       `${request.name} has no MAC address, so OVN would send it nothing.`,
@@ -64,7 +70,7 @@ export function chooseWorkload(
     address,
     gateway,
     onSwitch,
-    known: known ?? null,
+    known: existingPort ?? null,
   };
 }
 
@@ -76,8 +82,8 @@ const listIpv6 = (port: LogicalPortView) =>
   listAddressTokens(port).filter((word) => isIpAddress(stripPrefixLength(word)) && isIpv6(word));
 
 /** Adds a prefix length to an address that has none: that of its router, or else the default. */
-function withLength(address: string, routers: readonly string[], defaultLength: number): string {
-  const length = routers.find((router) => isInSubnet(router, address))?.split('/')[1] ?? defaultLength;
+function withLength(address: string, routerAddresses: readonly string[], defaultLength: number): string {
+  const length = routerAddresses.find((router) => isInSubnet(router, address))?.split('/')[1] ?? defaultLength;
   return address.includes('/') ? address : `${address}/${length}`;
 }
 
@@ -95,12 +101,15 @@ function resolveSwitchName({ switches }: LogicalView, name: string): string {
   if (matches.length > 1) throw invalid('switch', `${matches.length} switches have the name ${name}.`, fix);
   if (matches[0] !== undefined) return matches[0].name;
   const displayNames = switches.map((one) => one.alias ?? one.name);
-  const names = displayNames
+  const uniqueNames = displayNames
     .filter((one) => one !== '' && displayNames.indexOf(one) === displayNames.lastIndexOf(one))
     .slice(0, 8);
   throw new LabError('input/unknown', `There is no switch "${name}".`, {
     field: 'settings.switch',
-    fix: names.length === 0 ? 'Create one with `ovn-nbctl ls-add`.' : `Choose e.g. ${formatList(names, 'or')}.`,
+    fix:
+      uniqueNames.length === 0
+        ? 'Create one with `ovn-nbctl ls-add`.'
+        : `Choose e.g. ${formatList(uniqueNames, 'or')}.`,
   });
 }
 
@@ -116,20 +125,19 @@ function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPo
   return matches[0] ?? ports.find(({ alias }) => alias === name)?.name ?? name;
 }
 
+/** Refuses an existing port that is on another switch, is not a workload's port, or is already bound to a node. */
 function checkFree(
   { switches }: LogicalView,
   { name, alias = name, parent, type, node, childOf }: LogicalPortView,
   request: WorkloadRequest,
   isRetry: boolean,
 ): void {
-  const problem =
-    parent !== request.onSwitch
-      ? `is a port of ${switches.find((one) => one.name === parent)?.alias ?? parent}`
-      : type !== ''
-        ? `is a port of the type ${type}`
-        : node !== null && childOf === undefined && !(isRetry && node === request.node)
-          ? `is already on ${node}`
-          : null;
+  const isBoundByEarlierAttempt = isRetry && node === request.node;
+  let problem: string | null = null;
+  if (parent !== request.onSwitch)
+    problem = `is a port of ${switches.find((one) => one.name === parent)?.alias ?? parent}`;
+  else if (type !== '') problem = `is a port of the type ${type}`;
+  else if (node !== null && childOf === undefined && !isBoundByEarlierAttempt) problem = `is already on ${node}`;
   if (problem !== null)
     throw new LabError('input/taken', `${alias} ${problem}.`, { field: 'settings.name', fix: 'Choose another name.' });
 }
@@ -147,19 +155,19 @@ function chooseFreeName({ ports }: LogicalView, onSwitch: string): string {
  */
 function resolveAddress(
   requestedAddress: string,
-  routers: readonly string[],
-  taken: readonly string[],
+  routerAddresses: readonly string[],
+  takenAddresses: readonly string[],
   onSwitch: string,
 ): string {
   if (requestedAddress === '') {
-    const subnet = getSubnet(routers[0] ?? `${taken[0]}/24`);
+    const subnet = getSubnet(routerAddresses[0] ?? `${takenAddresses[0]}/24`);
     if (subnet === null)
       throw invalid('address', `Nothing on ${onSwitch} has an IPv4 address yet.`, 'Give one, e.g. 10.3.0.10/24.');
     for (const host of iterateHostAddresses(subnet))
-      if (!taken.includes(host)) return `${host}/${subnet.split('/')[1]}`;
+      if (!takenAddresses.includes(host)) return `${host}/${subnet.split('/')[1]}`;
     throw invalid('address', `${subnet} has no free address.`);
   }
-  const address = withLength(requestedAddress, routers, 24);
+  const address = withLength(requestedAddress, routerAddresses, 24);
   if (!isIpv4(address) || getSubnet(address) === null)
     throw invalid('address', `"${requestedAddress}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
   if (!isHostAddress(address))
@@ -169,18 +177,18 @@ function resolveAddress(
     );
   if (
     !requestedAddress.includes('/') &&
-    routers.length > 0 &&
-    !routers.some((router) => isInSubnet(router, requestedAddress))
+    routerAddresses.length > 0 &&
+    !routerAddresses.some((router) => isInSubnet(router, requestedAddress))
   )
     throw invalid(
       'address',
       `${requestedAddress} is not in ${formatList(
-        routers.flatMap((router) => getSubnet(router) ?? []),
+        routerAddresses.flatMap((router) => getSubnet(router) ?? []),
         'or',
       )}, so no router could reach it.`,
       'If you want that, add a prefix length.',
     );
-  if (taken.includes(stripPrefixLength(address)))
+  if (takenAddresses.includes(stripPrefixLength(address)))
     throw new LabError('input/taken', `${stripPrefixLength(address)} is in use on ${onSwitch}.`, {
       field: 'settings.address',
     });

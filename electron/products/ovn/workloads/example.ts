@@ -28,8 +28,8 @@ const subnets = { web: '10.1.0', db: '10.2.0', public: '203.0.113' } as const;
 type Switch = keyof typeof subnets;
 
 /**
- * Each workload's name, switch, last byte of its address, and the index of its node. They are placed so that the first
- * gateway is on a node that no ping between `web-1` and `outside` needs.
+ * Each workload's name, switch, last byte of its address, and the index of its node. The preferred gateway is on the
+ * node with index 1, which no ping between `web-1` and `outside` needs.
  */
 const workloads: readonly (readonly [string, Switch, number, number])[] = [
   ['web-1', 'web', 11, 0],
@@ -62,9 +62,10 @@ export function exampleNetworkSteps(
     };
     return { onSwitch, workload };
   });
+  // The nodes of the gateway, from the highest priority to the lowest.
   const gateways = [...new Set([1, 2, 0].map(nodeAt))];
   const nbctl = (...args: readonly string[]) => on(nodeAt(0), `${prefix}ovn-nbctl`, '--timeout=20', ...args);
-  const network = [
+  const networkCommands = [
     nbctl('--may-exist', 'lr-add', 'edge'),
     ...(['web', 'db', 'public'] as const).map((name) =>
       nbctl(
@@ -86,7 +87,7 @@ export function exampleNetworkSteps(
       ...acl('db-default', 1001, 'ip', 'drop'),
     ),
   ];
-  const plugs = [...new Set(placedWorkloads.map(({ workload }) => workload.node))].map((node) =>
+  const plugChains = [...new Set(placedWorkloads.map(({ workload }) => workload.node))].map((node) =>
     placedWorkloads
       .filter(({ workload }) => workload.node === node)
       .flatMap(({ workload }) => [...plugCommands(request, prefix, workload), installedCommand(prefix, workload)]),
@@ -98,8 +99,8 @@ export function exampleNetworkSteps(
     on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
   );
   return [
-    commandsStep('example', 'Create the example network', [network], { timeout: 90_000, busy: hasNoLeader }),
-    commandsStep('example-workloads', 'Connect its workloads', plugs, { timeout: 90_000 }),
+    commandsStep('example', 'Create the example network', [networkCommands], { timeout: 90_000, busy: hasNoLeader }),
+    commandsStep('example-workloads', 'Connect its workloads', plugChains, { timeout: 90_000 }),
     // Only a new lab is tested. In one that has been in use, the user may have added ACLs, and a failure would roll
     // back the run.
     ...(view === null

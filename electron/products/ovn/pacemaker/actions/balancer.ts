@@ -21,7 +21,7 @@ import type { ServerCheck } from '../haproxy-config.ts';
 import { getPacemakerSettings } from '../settings.ts';
 import { waitForEffectStep, chooseControlNode } from './members.ts';
 
-const where = { setting: 'address', is: 'haproxy' } as const;
+const onlyWithHaproxy = { setting: 'address', is: 'haproxy' } as const;
 
 /**
  * The actions that replace HAProxy's health check with a weaker one and restore it. They show why a load balancer must
@@ -36,12 +36,12 @@ export const balancerActions: readonly RecipeAction[] = [
       group: 'Load balancer',
       on: 'lab',
       parameters: [],
-      where,
+      where: onlyWithHaproxy,
       loses: `Writes that reach a backup are refused until "${transactCheckTitle}" runs.`,
     },
     check: assertHasBalancer,
     plan: (actionRequest) => [
-      configure(actionRequest, 'Let HAProxy use every server that accepts connections', 'connect'),
+      reconfigureHaproxyStep(actionRequest, 'Let HAProxy use every server that accepts connections', 'connect'),
       waitForEffectStep(
         chooseControlNode(actionRequest),
         'Wait until HAProxy has checked every server',
@@ -61,11 +61,11 @@ export const balancerActions: readonly RecipeAction[] = [
       group: 'Load balancer',
       on: 'lab',
       parameters: [],
-      where,
+      where: onlyWithHaproxy,
     },
     check: assertHasBalancer,
     plan: (actionRequest) => [
-      configure(actionRequest, 'Let HAProxy send every server a delete that matches nothing', 'transact'),
+      reconfigureHaproxyStep(actionRequest, 'Let HAProxy send every server a delete that matches nothing', 'transact'),
       waitForEffectStep(
         chooseControlNode(actionRequest),
         'Wait until HAProxy only sends clients to the promoted server',
@@ -93,7 +93,7 @@ const listMembers = (lab: ActionRequest): readonly string[] =>
     .nodes.map(({ node }) => node)
     .toSorted();
 
-function configure(actionRequest: ActionRequest, title: string, check: ServerCheck): Step {
+function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, check: ServerCheck): Step {
   assertBalancerRunning(actionRequest.request, actionRequest.found);
   return configureHaproxyStep(
     title,
@@ -159,7 +159,7 @@ function sixWrites(actionRequest: ActionRequest): readonly NodeCommand[] {
     getMasterIp(getSubnets(actionRequest), getPacemakerSettings(actionRequest.request)),
     getPacemakerSettings(actionRequest.request),
   );
-  const loop =
+  const writeLoopScript =
     'for i in 1 2 3 4 5 6; do ovn-nbctl --db="$1" --timeout=5 set NB_Global . external_ids:check=$i && echo "$i written" || echo "$i refused"; done';
   const executingNode = chooseControlNode(actionRequest);
   const active =
@@ -167,5 +167,5 @@ function sixWrites(actionRequest: ActionRequest): readonly NodeCommand[] {
   const cleanupArgs = '--db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 remove NB_Global . external_ids check'.split(
     ' ',
   );
-  return [on(executingNode, 'sh', '-c', loop, 'sh', nb), on(active, 'ovn-nbctl', ...cleanupArgs)];
+  return [on(executingNode, 'sh', '-c', writeLoopScript, 'sh', nb), on(active, 'ovn-nbctl', ...cleanupArgs)];
 }

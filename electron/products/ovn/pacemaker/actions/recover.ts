@@ -16,10 +16,10 @@ export const pacemakerRecoverAction = recoverQuorumAction({
   byFiles: ['nb'],
   madeAgain: ['corosync', 'sb'],
   copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
-  steps: ({ node, view, request, subnets }, lost) => {
+  steps: ({ node, view, request, subnets }, lostNodes) => {
     const settings = getPacemakerSettings(request);
-    const configured = lost.filter((one) => view?.members.some(({ name }) => name === one) !== false);
-    const removal = pcs(node, 'cluster node remove', ...configured, '--force', '--skip-offline');
+    const lostMembers = lostNodes.filter((one) => view?.members.some(({ name }) => name === one) !== false);
+    const removal = pcs(node, 'cluster node remove', ...lostMembers, '--force', '--skip-offline');
     return [
       commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]], {
         timeout: 60_000,
@@ -29,7 +29,12 @@ export const pacemakerRecoverAction = recoverQuorumAction({
       commandsStep(
         'remove',
         'Remove the lost nodes from the cluster',
-        [[...(configured.length === 0 ? [] : [removal]), ...lost.map((one) => buildForgetNodeCommand(node, one))]],
+        [
+          [
+            ...(lostMembers.length === 0 ? [] : [removal]),
+            ...lostNodes.map((one) => buildForgetNodeCommand(node, one)),
+          ],
+        ],
         { timeout: 180_000 },
       ),
       ...(settings.balanced
@@ -45,7 +50,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         script: [],
       },
       commandsStep('forget', 'Remove the lost chassis', [
-        lost.flatMap((one) => [
+        lostNodes.flatMap((one) => [
           on(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', one),
           ...(settings.demo
             ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(one))]

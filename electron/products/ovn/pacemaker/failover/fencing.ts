@@ -29,28 +29,32 @@ export async function findFencingFailure(
   runQuery: ClusterQueryRunner,
   cib: Element,
   target: string,
-  remaining: readonly string[],
+  remainingNodes: readonly string[],
 ): Promise<FencingFailure | null> {
   const levels = listFencingLevels(cib, target);
-  const working = new Set<string>();
+  const workingDevices = new Set<string>();
   let quote: Quote | undefined;
-  for (const node of remaining) {
-    const admin = (...args: readonly string[]) =>
+  for (const node of remainingNodes) {
+    const runStonithAdmin = (...args: readonly string[]) =>
       runQuery({
         label: `${node}: stonith_admin ${args.join(' ')}`,
         node,
         words: ['stonith_admin', ...args, statusTimeoutOption],
       });
-    const capableDevices = (await admin('--list', target)).stdout.split('\n').map((line) => line.trim());
-    for (const device of listFenceDevices(cib).filter((one) => capableDevices.includes(one) && !working.has(one))) {
-      const { exitCode, stdout, stderr } = await admin('--query', device);
+    const capableDevices = (await runStonithAdmin('--list', target)).stdout.split('\n').map((line) => line.trim());
+    for (const device of listFenceDevices(cib).filter(
+      (one) => capableDevices.includes(one) && !workingDevices.has(one),
+    )) {
+      const { exitCode, stdout, stderr } = await runStonithAdmin('--query', device);
       const text = `${stdout}\n${stderr}`.trim().split('\n').at(-1) ?? '';
-      if (exitCode === 0) working.add(device);
+      if (exitCode === 0) workingDevices.add(device);
       else if (text !== '') quote ??= { node, text };
     }
-    const isEnough =
-      levels.length === 0 ? working.size > 0 : levels.some((level) => level.every((one) => working.has(one)));
-    if (isEnough) return null;
+    const canFence =
+      levels.length === 0
+        ? workingDevices.size > 0
+        : levels.some((level) => level.every((one) => workingDevices.has(one)));
+    if (canFence) return null;
   }
   return { target, ...(quote === undefined ? {} : { quote }) };
 }

@@ -63,13 +63,20 @@ export interface ForecastOptions {
 const maxRepairs = 24;
 
 /**
- * Simulates with `crm_simulate` what Pacemaker would do without each node, and finds out what blocks a failover.
+ * Simulates with `crm_simulate` what Pacemaker would do without each node, and finds out what blocks a failover. It
+ * simulates the loss of each online node, then the successive losses of the active node and its successors, and finally
+ * checks each backup for why it could not take over.
  * @throws LabError if Pacemaker's tools fail
  */
-export async function forecastFailovers({ ask, node, mon, resource }: ForecastOptions): Promise<FailoverForecast> {
-  const { stdout: cib } = await runRequiredQuery(ask, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
+export async function forecastFailovers({
+  ask: runQuery,
+  node,
+  mon,
+  resource,
+}: ForecastOptions): Promise<FailoverForecast> {
+  const { stdout: cib } = await runRequiredQuery(runQuery, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
   const online = mon.nodes.filter((one) => one.online).map(({ name }) => name);
-  const scheduler = new PacemakerScheduler({ ask, node, resource, online, cib });
+  const scheduler = new PacemakerScheduler({ ask: runQuery, node, resource, online, cib });
   const commonFields = { repairs: scheduler.repairs, dependsOnTime: cib.includes('<date_expression') };
   const currentOutcome = scheduler.judge(
     mon.instances.flatMap(({ id, role, nodes }) =>
@@ -106,10 +113,10 @@ export async function forecastFailovers({ ask, node, mon, resource }: ForecastOp
   }
   const backups = online.filter((one) => one !== active);
   const findObstacle = async (backup: string): Promise<FailoverObstacle | undefined> => {
-    const runsThere = ({ serving }: SchedulerOutcome) => serving.includes(backup);
+    const runsServerOnBackup = ({ serving }: SchedulerOutcome) => serving.includes(backup);
     const hasServer = mon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
-    if (!hasServer && !runsThere(await scheduler.simulateFailure([])))
-      return { would: 'run no server there', ...(await findCause(scheduler, [], runsThere)) };
+    if (!hasServer && !runsServerOnBackup(await scheduler.simulateFailure([])))
+      return { would: 'run no server there', ...(await findCause(scheduler, [], runsServerOnBackup)) };
     return succession.includes(backup)
       ? undefined
       : (await simulateLoss(online.filter((one) => one !== backup))).obstacle;
@@ -123,8 +130,9 @@ export async function forecastFailovers({ ask, node, mon, resource }: ForecastOp
 }
 
 /**
- * Finds the cause of an unwanted outcome. It applies all repairs to a copy of the CIB, then drops each repair without
- * which the outcome is still the expected one.
+ * Finds the cause of an unwanted outcome, as a minimal set of repairs. A repair reverts one setting or failure in a
+ * copy of Pacemaker's configuration (the CIB). The search starts with all repairs, and drops each one that is not
+ * needed for the expected outcome.
  */
 async function findCause(
   scheduler: PacemakerScheduler,
@@ -132,19 +140,20 @@ async function findCause(
   isExpected: (outcome: SchedulerOutcome) => boolean,
 ): Promise<Omit<FailoverObstacle, 'would'>> {
   const { quotes } = await scheduler.simulateFailure(without);
-  const quoting = ([quote]: readonly Quote[]) => (quote === undefined ? {} : { quote });
-  const helps = async (repairs: readonly ConfigurationRepair[]) =>
+  const firstQuoteField = ([quote]: readonly Quote[]) => (quote === undefined ? {} : { quote });
+  const areSufficient = async (repairs: readonly ConfigurationRepair[]) =>
     isExpected(await scheduler.simulateAfterRepairs(without, repairs));
-  let needed = scheduler.repairs;
-  if (needed.length > maxRepairs || !(await helps(needed))) return { repairs: null, ...quoting(quotes) };
+  let neededRepairs = scheduler.repairs;
+  if (neededRepairs.length > maxRepairs || !(await areSufficient(neededRepairs)))
+    return { repairs: null, ...firstQuoteField(quotes) };
   for (const repair of scheduler.repairs.toReversed()) {
-    const fewer = needed.filter((one) => one !== repair);
-    if (await helps(fewer)) needed = fewer;
+    const fewer = neededRepairs.filter((one) => one !== repair);
+    if (await areSufficient(fewer)) neededRepairs = fewer;
   }
   // Messages that Pacemaker still prints after the repairs are about something else.
-  const unrelatedQuotes = (await scheduler.simulateAfterRepairs(without, needed)).quotes;
+  const unrelatedQuotes = (await scheduler.simulateAfterRepairs(without, neededRepairs)).quotes;
   return {
-    repairs: needed,
-    ...quoting(quotes.filter(({ text }) => !unrelatedQuotes.some((one) => one.text === text))),
+    repairs: neededRepairs,
+    ...firstQuoteField(quotes.filter(({ text }) => !unrelatedQuotes.some((one) => one.text === text))),
   };
 }

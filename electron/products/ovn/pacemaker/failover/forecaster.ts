@@ -87,10 +87,11 @@ export class FailoverForecaster implements ObserverPart {
     const now = this.lab.now();
     this.#changedAt ??= now;
     const remainingMs = this.#changedAt + forecastTimingMs.latest - now;
-    this.#after(this.#simulatedDigest === null ? 0 : Math.max(0, Math.min(forecastTimingMs.quiet, remainingMs)));
+    const isFirstSimulation = this.#simulatedDigest === null;
+    this.#attemptAfter(isFirstSimulation ? 0 : Math.max(0, Math.min(forecastTimingMs.quiet, remainingMs)));
   }
 
-  #after(ms: number): void {
+  #attemptAfter(ms: number): void {
     if (!this.#closing.signal.aborted) this.#stopTimer = nodeTimers.after(ms, () => void this.#attempt());
   }
 
@@ -107,20 +108,20 @@ export class FailoverForecaster implements ObserverPart {
       // will show.
       if (this.#currentState?.mon.digest === state.mon.digest && this.lab.nodes.getState(state.node) === 'running')
         [this.forecast, this.failure] = [null, { node: state.node, text: error.message }];
-      return this.#ended(state, forecastTimingMs.retry);
+      return this.#finishAttempt(state, forecastTimingMs.retry);
     }
-    this.#ended(state, this.forecast.dependsOnTime ? forecastTimingMs.dated : null);
+    this.#finishAttempt(state, this.forecast.dependsOnTime ? forecastTimingMs.dated : null);
   }
 
   /**
    * Records that an attempt has finished, and schedules the next.
    * @param repeatAfterMs the delay until the same state is simulated again, or null for never
    */
-  #ended({ mon }: PacemakerClusterState, repeatAfterMs: number | null): void {
+  #finishAttempt({ mon }: PacemakerClusterState, repeatAfterMs: number | null): void {
     this.#isSimulating = false;
     this.#simulatedDigest = mon.digest;
     if (this.waiting) this.#schedule();
-    else if (repeatAfterMs !== null) this.#after(repeatAfterMs);
+    else if (repeatAfterMs !== null) this.#attemptAfter(repeatAfterMs);
     if (!this.#closing.signal.aborted) this.lab.changed();
   }
 
@@ -130,9 +131,9 @@ export class FailoverForecaster implements ObserverPart {
     const timeoutMs = forecastTimingMs.tool * sockets(getNodeId(node)).timeoutFactor;
     const cachedResults = await readCachedQueryResults(sockets(getNodeId(node)), mon.digest, timeoutMs);
     const results = new Map(Object.entries(cachedResults).map(([label, result]) => [label, Promise.resolve(result)]));
-    const run: ClusterQueryRunner = async ({ words, stdin, node: on = node }): Promise<ClusterQueryResult> => {
+    const run: ClusterQueryRunner = async ({ words, stdin, node: targetNode = node }): Promise<ClusterQueryResult> => {
       const options = { timeout: timeoutMs, signal: this.#closing.signal, ...(stdin === undefined ? {} : { stdin }) };
-      const { timedOut, ...result } = await engine.exec(getNodeId(on), words, options);
+      const { timedOut, ...result } = await engine.exec(getNodeId(targetNode), words, options);
       if (timedOut) throw new LabError('source/silent', `${words[0]} did not end within ${timeoutMs / 1000} s`);
       return result;
     };
@@ -142,7 +143,8 @@ export class FailoverForecaster implements ObserverPart {
       return result;
     };
     const forecast = await forecastFailovers({ ask: runCachedQuery, node, mon, resource: this.resource });
-    if (!forecast.dependsOnTime && results.size > Object.keys(cachedResults).length) {
+    const hasNewResults = results.size > Object.keys(cachedResults).length;
+    if (!forecast.dependsOnTime && hasNewResults) {
       const resolvedResults = await Promise.all(
         [...results].map(async ([label, result]) => [label, await result] as const),
       );

@@ -10,14 +10,15 @@ export const formatRepairCauses = (repairs: readonly ConfigurationRepair[]): str
   repairs.map(({ cause }) => cause).join(', and ');
 
 /**
- * Returns advice with one command that makes all repairs, because each of them is needed. Without any, the advice says
- * that the cause is unknown.
+ * Returns advice with one command that makes all repairs, because each of them is needed. If there are no repairs, the
+ * advice says that the cause is unknown.
  */
 export function adviseCibRepairs(repairs: readonly ConfigurationRepair[] | null): Advice {
   const [first, second] = repairs ?? [];
   if (repairs === null || first === undefined) return unknownCause();
   const command = repairs.map((one) => one.command).join(' && ');
-  return { fix: command, remedies: [(second === undefined ? first.remedy : undefined) ?? { do: 'type', command }] };
+  const actionOfOnlyRepair = second === undefined ? first.remedy : undefined;
+  return { fix: command, remedies: [actionOfOnlyRepair ?? { do: 'type', command }] };
 }
 
 /** Returns the advice that removes an obstacle to a Pacemaker failover, with Pacemaker's own message about it. */
@@ -36,8 +37,9 @@ export function describeBlockedTakeover(node: string, obstacle: FailoverObstacle
   const { repairs } = obstacle;
   if (repairs?.length === 0) return `${node} cannot take over yet: it has no promotion score`;
   if (repairs === null) return `${node} cannot take over: ${describeFailoverObstacle(obstacle)}`;
-  const worded = repairs.map((one, index) =>
+  // If the first cause is about this node, say "it is in standby" instead of repeating the node's name.
+  const rewordedRepairs = repairs.map((one, index) =>
     index === 0 && one.subject?.node === node ? { ...one, cause: `it ${one.subject.says}` } : one,
   );
-  return `${node} cannot take over: ${formatRepairCauses(worded)}`;
+  return `${node} cannot take over: ${formatRepairCauses(rewordedRepairs)}`;
 }

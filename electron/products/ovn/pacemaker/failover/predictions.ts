@@ -42,8 +42,9 @@ export function addFailoverPredictions(database: DatabaseView, { forecast, failu
 }
 
 /**
- * Whether the obstacle of a backup deserves a warning about that node. An obstacle that blocks every failover is
- * reported only once, for the cluster.
+ * Whether the obstacle of a backup deserves a warning about that node. It does not if there is nothing to repair,
+ * because the server only has to start. An obstacle that blocks every failover is reported only once, for the cluster,
+ * unless one of its repairs concerns individual nodes (`local`).
  */
 export function isNodeSpecificObstacle({ losses, active }: FailoverForecast, { repairs }: FailoverObstacle): boolean {
   if (repairs?.length === 0) return false;

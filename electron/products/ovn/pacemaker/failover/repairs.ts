@@ -20,9 +20,9 @@ export interface ConfigurationRepair {
   readonly local?: true;
 }
 
-const buildNodeCause = (node: string, says: string): Omit<ConfigurationRepair, 'name' | 'command'> => ({
-  cause: `${node} ${says}`,
-  subject: { node, says },
+const buildNodeCause = (node: string, predicate: string): Omit<ConfigurationRepair, 'name' | 'command'> => ({
+  cause: `${node} ${predicate}`,
+  subject: { node, says: predicate },
 });
 
 export interface CibRepair extends ConfigurationRepair {
@@ -41,8 +41,8 @@ const ignoredNames = [
 
 /**
  * Lists everything that has been added to a whole `<cib>` (xml/pacemaker-3.9.rng) since the deploy, each with its
- * repair. It does not know which of them blocks a failover: a simulation with each repair shows that. The commands are
- * those of pcs 0.11.
+ * repair. This function does not decide which differences block a failover: a simulation with each repair shows that.
+ * The commands are those of pcs 0.11.
  * @param addresses the resources that have to run beside the promoted server
  */
 export function findCibRepairs(cib: Element, addresses: readonly string[]): readonly CibRepair[] {
@@ -60,9 +60,9 @@ export function findCibRepairs(cib: Element, addresses: readonly string[]): read
   return repairs
     .filter((one) => repairs.find(({ command }) => command === one.command) === one)
     .map((first) => {
-      const same = repairs.filter(({ command }) => command === first.command);
-      const cause = [...new Set(same.map((one) => one.cause))].join(', ');
-      return { ...first, cause, apply: () => same.forEach((one) => one.apply()) };
+      const withSameCommand = repairs.filter(({ command }) => command === first.command);
+      const cause = [...new Set(withSameCommand.map((one) => one.cause))].join(', ');
+      return { ...first, cause, apply: () => withSameCommand.forEach((one) => one.apply()) };
     });
 }
 
@@ -75,7 +75,7 @@ export function appendXmlElement(parent: Element, name: string, attributes: Read
   return element;
 }
 
-const remove = (element: Element) => () => void element.parentNode?.removeChild(element);
+const createRemover = (element: Element) => () => void element.parentNode?.removeChild(element);
 
 /** Lists the name-value pairs in the children of `parent` that have the tag `set`. */
 const listPairs = (parent: Element | null, set: string) =>
@@ -106,7 +106,7 @@ function findPropertyRepairs(configuration: Element | null): readonly CibRepair[
       name,
       cause: `the cluster has ${name}=${value}`,
       command: formatShellLine(['pcs', 'property', 'set', `${name}=${name === 'maintenance-mode' ? 'false' : ''}`]),
-      apply: remove(element),
+      apply: createRemover(element),
     }));
 }
 
@@ -119,16 +119,14 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
       .filter(isUserSetting)
       .map(({ element, name, value }) => {
         const id = xmlAttribute(resource, 'id');
-        // These two verbs change the clone and its resource together.
-        const inner = resource.tagName === 'clone' ? xmlAttribute(xmlChild(resource, 'primitive'), 'id') || id : id;
-        const args =
-          name === 'target-role'
-            ? ['enable', inner]
-            : name === 'is-managed'
-              ? ['manage', inner]
-              : ['meta', id, `${name}=`];
+        // `enable` and `manage` are given the resource inside a clone, and then change both.
+        const primitiveId =
+          resource.tagName === 'clone' ? xmlAttribute(xmlChild(resource, 'primitive'), 'id') || id : id;
+        let args = ['meta', id, `${name}=`];
+        if (name === 'target-role') args = ['enable', primitiveId];
+        else if (name === 'is-managed') args = ['manage', primitiveId];
         const command = formatShellLine(['pcs', 'resource', ...args]);
-        return { name, cause: `${id} has ${name}=${value}`, command, apply: remove(element) };
+        return { name, cause: `${id} has ${name}=${value}`, command, apply: createRemover(element) };
       }),
   );
   const defaults = listPairs(xmlChild(configuration, 'rsc_defaults'), 'meta_attributes').map(
@@ -139,7 +137,7 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
         ...['pcs', 'resource', 'defaults', 'set', 'update'],
         ...[xmlAttribute(element.parentNode as Element, 'id'), 'meta', `${name}=`],
       ]),
-      apply: remove(element),
+      apply: createRemover(element),
     }),
   );
   return [...resourceRepairs, ...defaults];
@@ -149,20 +147,20 @@ function findNodeAttributeRepairs(configuration: Element | null): readonly CibRe
   return xmlChildren(xmlChild(configuration, 'nodes'), 'node').flatMap((one) => {
     const node = xmlAttribute(one, 'uname');
     return listPairs(one, 'instance_attributes').flatMap(({ element, name, value }): readonly CibRepair[] => {
-      const isMode = name === 'standby' || name === 'maintenance';
-      if (isMode && !isTrueValue(value)) return [];
+      const isStandbyOrMaintenance = name === 'standby' || name === 'maintenance';
+      if (isStandbyOrMaintenance && !isTrueValue(value)) return [];
       return [
         {
           name,
-          ...buildNodeCause(node, isMode ? `is in ${name}` : `has the attribute ${name}=${value}`),
+          ...buildNodeCause(node, isStandbyOrMaintenance ? `is in ${name}` : `has the attribute ${name}=${value}`),
           command: formatShellLine([
             'pcs',
             'node',
-            ...(isMode ? [`un${name}`, node] : ['attribute', node, `${name}=`]),
+            ...(isStandbyOrMaintenance ? [`un${name}`, node] : ['attribute', node, `${name}=`]),
           ]),
           ...(name === 'standby' ? { remedy: actionRemedy('unstandby', node) } : {}),
           local: true,
-          apply: remove(element),
+          apply: createRemover(element),
         },
       ];
     });
@@ -186,18 +184,22 @@ function findHealthRepairs(cib: Element): readonly CibRepair[] {
         ...buildNodeCause(node, `has the attribute ${name}=${value}`),
         command: formatShellLine(['attrd_updater', '--node', node, '--name', name, '--delete']),
         local: true,
-        apply: remove(element),
+        apply: createRemover(element),
       })),
   );
 }
 
+/**
+ * Returns the repairs that delete constraints which the recipe did not create, and restore its colocation if that is
+ * missing.
+ */
 function findConstraintRepairs(configuration: Element | null, addresses: readonly string[]): readonly CibRepair[] {
   const parent = xmlChild(configuration, 'constraints');
   if (parent === null) return [];
   const constraintElements = ['rsc_location', 'rsc_colocation', 'rsc_order', 'rsc_ticket'].flatMap((kind) =>
     xmlChildren(parent, kind),
   );
-  const has = (element: Element, values: Readonly<Record<string, string>>) =>
+  const hasAttributes = (element: Element, values: Readonly<Record<string, string>>) =>
     Object.entries(values).every(([name, value]) => xmlAttribute(element, name) === value);
   const colocationAttributes = (rsc: string) => ({
     rsc,
@@ -208,8 +210,8 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
   const isRecipeConstraint = (element: Element) =>
     addresses.some(
       (then) =>
-        has(element, colocationAttributes(then)) ||
-        has(element, { first: ovndbClone, 'first-action': 'promote', then }),
+        hasAttributes(element, colocationAttributes(then)) ||
+        hasAttributes(element, { first: ovndbClone, 'first-action': 'promote', then }),
     );
   const added = constraintElements
     .filter((element) => !isRecipeConstraint(element))
@@ -222,11 +224,11 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
           ? buildClearRepair(resources[0] ?? '')
           : { command: formatShellLine(['pcs', 'constraint', 'delete', id]) }),
         ...(element.tagName === 'rsc_location' ? { local: true } : {}),
-        apply: remove(element),
+        apply: createRemover(element),
       };
     });
   const missing = addresses
-    .filter((address) => !constraintElements.some((element) => has(element, colocationAttributes(address))))
+    .filter((address) => !constraintElements.some((element) => hasAttributes(element, colocationAttributes(address))))
     .map((address) => ({
       name: 'constraint',
       cause: `no constraint keeps ${address} with the promoted server`,
@@ -266,7 +268,7 @@ function findFailureRepairs(cib: Element): readonly CibRepair[] {
           command: `pcs resource cleanup ${resource}`,
           remedy: actionRemedy('cleanup'),
           local: true,
-          apply: () => [element, ...history].forEach((one) => remove(one)()),
+          apply: () => [element, ...history].forEach((one) => createRemover(one)()),
         },
       ];
     }),

@@ -56,7 +56,7 @@ export class PacemakerScheduler {
 
   constructor(private readonly options: SchedulerOptions) {
     this.#addresses = listAddressResources(parseCib(options.cib), options.resource);
-    this.repairs = findCibRepairs(this.#parse(), this.#addresses);
+    this.repairs = findCibRepairs(this.#parseCibXml(), this.#addresses);
   }
 
   /** Simulates the failure of these nodes. */
@@ -70,7 +70,7 @@ export class PacemakerScheduler {
    */
   simulateAfterRepairs(nodes: readonly string[], repairs: readonly ConfigurationRepair[]): Promise<SchedulerOutcome> {
     const commands = repairs.map(({ command }) => command);
-    const cib = this.#parse();
+    const cib = this.#parseCibXml();
     for (const repair of findCibRepairs(cib, this.#addresses)) if (commands.includes(repair.command)) repair.apply();
     this.#addScores(cib);
     const label = `without ${nodes.join(' ')}, after: ${commands.join('; ')}`;
@@ -81,9 +81,9 @@ export class PacemakerScheduler {
    * Judges whether clients can write with this placement of resources. Returns the promoted node if they can, otherwise
    * what is wrong.
    */
-  judge(places: readonly ResourcePlacement[]): { readonly active: string } | { readonly would: string } {
+  judge(placements: readonly ResourcePlacement[]): { readonly active: string } | { readonly would: string } {
     const listNodes = (resource: string, role: string) =>
-      places.filter((one) => one.resource === resource && one.role === role).map(({ node }) => node);
+      placements.filter((one) => one.resource === resource && one.role === role).map(({ node }) => node);
     const promoted = listNodes(this.options.resource, 'Promoted').toSorted();
     const [active] = promoted;
     if (active === undefined) return { would: 'promote no server' };
@@ -95,42 +95,42 @@ export class PacemakerScheduler {
   }
 
   async #simulate(label: string, stdin: string, without: readonly string[]): Promise<SchedulerOutcome> {
-    const { ask, node, resource } = this.options;
-    const result = await runRequiredQuery(ask, { label, words: buildCrmSimulateArgv(without), stdin });
+    const { ask: runQuery, node, resource } = this.options;
+    const result = await runRequiredQuery(runQuery, { label, words: buildCrmSimulateArgv(without), stdin });
     const { before, after, fences, favourites, complaints } = parseCrmSimulation(result, without);
     const fencingFailure = await this.#findFencingFailure(fences, without);
     // While Pacemaker waits for a fencing that cannot succeed, the resources stay where they are.
-    const places = fencingFailure === null ? after : before;
-    const judged = this.judge(places);
+    const placements = fencingFailure === null ? after : before;
+    const judgement = this.judge(placements);
     const commonFields = {
-      serving: places.filter((one) => one.resource === resource).map((one) => one.node),
+      serving: placements.filter((one) => one.resource === resource).map((one) => one.node),
       quotes: [
         ...(fencingFailure?.quote === undefined ? [] : [fencingFailure.quote]),
         ...complaints.map((text) => ({ node, text })),
       ],
     };
-    if ('would' in judged)
+    if ('would' in judgement)
       return {
         ...commonFields,
         works: false,
-        would: fencingFailure === null ? judged.would : `wait for the fencing of ${fencingFailure.target}`,
+        would: fencingFailure === null ? judgement.would : `wait for the fencing of ${fencingFailure.target}`,
       };
-    const { active } = judged;
+    const { active } = judgement;
     const wasPromoted = before.some((one) => one.node === active && one.role === 'Promoted');
     return { ...commonFields, works: true, active, isTie: !wasPromoted && favourites.some((one) => one !== active) };
   }
 
   async #findFencingFailure(targets: readonly string[], without: readonly string[]): Promise<FencingFailure | null> {
-    const { ask, online } = this.options;
+    const { ask: runQuery, online } = this.options;
     const remaining = online.filter((node) => !without.includes(node) && !targets.includes(node));
     for (const target of targets) {
-      const problem = await findFencingFailure(ask, this.#parse(), target, remaining);
+      const problem = await findFencingFailure(runQuery, this.#parseCibXml(), target, remaining);
       if (problem !== null) return problem;
     }
     return null;
   }
 
-  #parse(): Element {
+  #parseCibXml(): Element {
     return parsePacemakerXml(this.options.cib, 'cib');
   }
 

@@ -30,21 +30,27 @@ export interface WarningWithCommands {
 export function listPacemakerFailoverWarnings(
   { forecast, failure }: FailoverOutlook,
   { database, others }: { readonly database: string; readonly others: readonly WarningWithCommands[] },
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  if (failure !== null && lasts('no forecast', unknownCauseDebounceMs)) {
+  if (failure !== null && hasPersisted('no forecast', unknownCauseDebounceMs)) {
     const message = 'Pacemaker could not simulate a failover, so it is not known whether one would work.';
     return [{ code: 'failover/unknown', message, ...unknownCause(), quote: failure, node: failure.node }];
   }
   if (forecast === null) return [];
+  /**
+   * Returns the warning with its advice. Returns nothing if a shown warning already advises all its commands, or if the
+   * cause is unknown and the problem is new.
+   */
   const warn = (
     warning: Warning,
     obstacle: FailoverObstacle,
     shown: readonly WarningWithCommands[],
   ): readonly WarningWithCommands[] => {
     const commands = obstacle.repairs?.map(({ command }) => command);
-    const isAdvised = commands?.every((command) => shown.some((other) => other.commands.includes(command)));
-    if (isAdvised ?? !lasts(warning.message, unknownCauseDebounceMs)) return [];
+    const isAdvised = (command: string) => shown.some((other) => other.commands.includes(command));
+    const isSuppressed =
+      commands === undefined ? !hasPersisted(warning.message, unknownCauseDebounceMs) : commands.every(isAdvised);
+    if (isSuppressed) return [];
     return [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands: commands ?? [] }];
   };
   const { stuck, passedOver, losses } = forecast;
@@ -62,6 +68,7 @@ export function listPacemakerFailoverWarnings(
         others,
       ),
     );
+  // Only the loss of a single node gets a warning.
   const failovers = losses.flatMap(({ without: [node, second], obstacle }) => {
     if (node === undefined || second !== undefined || obstacle === undefined) return [];
     const message = `If ${node} fails, ${describeFailoverObstacle(obstacle)}.`;

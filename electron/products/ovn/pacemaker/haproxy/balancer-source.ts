@@ -74,8 +74,8 @@ export class BalancerSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    const served = this.#backends.every(({ servers }) => servers.some(({ up }) => up));
-    return this.answers && served ? timingMs.usual : timingMs.withoutServer;
+    const hasServerForEachBackend = this.#backends.every(({ servers }) => servers.some(({ up }) => up));
+    return this.answers && hasServerForEachBackend ? timingMs.usual : timingMs.withoutServer;
   }
 }
 
@@ -92,12 +92,10 @@ function withSince(
     ...backend,
     servers: backend.servers.map((server) => {
       const since = server.lastChange === null ? null : now - server.lastChange * 1000;
-      const earlier = before.find(({ name }) => name === backend.name)?.servers;
-      const earlierSince = earlier?.find(({ name }) => name === server.name)?.since ?? null;
-      return {
-        ...server,
-        since: since !== null && earlierSince !== null && Math.abs(since - earlierSince) < 2000 ? earlierSince : since,
-      };
+      const earlierServers = before.find(({ name }) => name === backend.name)?.servers;
+      const earlierSince = earlierServers?.find(({ name }) => name === server.name)?.since ?? null;
+      const isSameChange = since !== null && earlierSince !== null && Math.abs(since - earlierSince) < 2000;
+      return { ...server, since: isSameChange ? earlierSince : since };
     }),
   }));
 }

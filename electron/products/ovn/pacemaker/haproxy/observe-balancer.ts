@@ -33,7 +33,7 @@ export function watchBalancer(lab: ObservedLab, { node, backends, resource, behi
   const sources = lab.sources((options) => new BalancerSource(options), isBalancer);
   const observeCluster = lab.nest(behind, (one) => !isBalancer(one));
   return {
-    current: (lasts) => {
+    current: (hasPersisted) => {
       const cluster = observeCluster();
       const balancer = collectFacts(node, sources);
       const observed = toObserved('show stat of HAProxy', balancer);
@@ -50,7 +50,7 @@ export function watchBalancer(lab: ObservedLab, { node, backends, resource, behi
         entities: mergeEntities(cluster.entities ?? null, observed, buildBackendEntities(balancer, backends)),
         services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
         answers: new Map([...cluster.answers, [node, observed]]),
-        warnings: [...listBalancerWarnings({ balancer, backends, promoted }, lasts), ...cluster.warnings],
+        warnings: [...listBalancerWarnings({ balancer, backends, promoted }, hasPersisted), ...cluster.warnings],
       };
     },
   };

@@ -20,15 +20,17 @@ export interface BalancerWarningFacts {
 }
 
 /** Returns the warnings about a load balancer, and about differences between its view and Pacemaker's. */
-export function listBalancerWarnings(facts: BalancerWarningFacts, lasts: HasPersisted): readonly Warning[] {
+export function listBalancerWarnings(facts: BalancerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const condition = describeBalancerProblem(facts.balancer);
-  return condition === null ? listBackendWarnings(facts, lasts) : [unavailableWarning(facts.balancer, condition)];
+  return condition === null
+    ? listBackendWarnings(facts, hasPersisted)
+    : [unavailableWarning(facts.balancer, condition)];
 }
 
 /** Warns about each backend that has no server, several, or another one than Pacemaker has promoted. */
 function listBackendWarnings(
   { balancer, backends, promoted }: BalancerWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { node, answers, stats } = balancer;
   if (!answers) return [];
@@ -36,9 +38,9 @@ function listBackendWarnings(
     const servers = stats.find((one) => one.name === name)?.servers;
     if (servers === undefined) return [];
     const up = servers.filter((server) => server.up);
-    const names = up.map((server) => server.name);
-    if (names.length === 0) {
-      if (!lasts(`${name} none`, debounceMs.noServer)) return [];
+    const upNames = up.map((server) => server.name);
+    if (upNames.length === 0) {
+      if (!hasPersisted(`${name} none`, debounceMs.noServer)) return [];
       const checks = servers
         .map(
           (server) => `${server.name} ${server.status === 'MAINT' ? server.status : (server.check ?? server.status)}`,
@@ -57,14 +59,14 @@ function listBackendWarnings(
       return [{ code: 'balancer/no-server', message, ...advice, node, peers: [], database }];
     }
     if (up.length > 1) {
-      const why = explainSeveralServers({ name, up }, promoted, lasts);
+      const why = explainSeveralServers({ name, up }, promoted, hasPersisted);
       if (why === null) return [];
-      const message = `${node} considers ${formatList(names)} active in ${short}, and sends clients to each in turn. ${why.text}`;
+      const message = `${node} considers ${formatList(upNames)} active in ${short}, and sends clients to each in turn. ${why.text}`;
       return [{ code: 'balancer/several-servers', message, ...why.advice, node, database }];
     }
-    if (promoted === null || promoted.length !== 1 || promoted[0] === names[0]) return [];
-    if (!lasts(`${name} differs`, debounceMs.differs)) return [];
-    const message = `${node} sends clients of ${short} to ${formatList(names)}, but Pacemaker promoted ${formatList(promoted)}.`;
+    if (promoted === null || promoted.length !== 1 || promoted[0] === upNames[0]) return [];
+    if (!hasPersisted(`${name} differs`, debounceMs.differs)) return [];
+    const message = `${node} sends clients of ${short} to ${formatList(upNames)}, but Pacemaker promoted ${formatList(promoted)}.`;
     return [
       { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
     ];
@@ -78,8 +80,9 @@ function listBackendWarnings(
 function explainSeveralServers(
   { name: backend, up }: { readonly name: string; readonly up: readonly WatchedServer[] },
   promoted: readonly string[] | null,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): { readonly text: string; readonly advice: Advice } | null {
+  // `L4OK` is the result of a check that only connects. `L7OK` means that the server has accepted the test write.
   if (up.every(({ check }) => check === 'L4OK')) {
     const text = 'Its check only opens a connection, which standbys also accept. They refuse the writes of clients.';
     return {
@@ -89,25 +92,21 @@ function explainSeveralServers(
   }
   // The last check can predate a failover. By the end of the debounce delay, there is a newer one.
   const writableServers = up.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
-  const persists = lasts(`${backend} takes writes ${writableServers.join(' ')}`, debounceMs.several);
-  if (
-    writableServers.length > 1 &&
-    (persists || writableServers.filter((name) => promoted?.includes(name)).length > 1)
-  ) {
+  const persists = hasPersisted(`${backend} takes writes ${writableServers.join(' ')}`, debounceMs.several);
+  const areSeveralPromoted = writableServers.filter((name) => promoted?.includes(name)).length > 1;
+  if (writableServers.length > 1 && (persists || areSeveralPromoted)) {
     const text = `${writableServers.length === 2 ? 'Both accept' : `${formatList(writableServers)} accept`} writes: the database is split.`;
     return { text, advice: { fix: 'Demote one of them.' } };
   }
-  if (!lasts(`${backend} several`, debounceMs.several)) return null;
-  const others = up.filter(({ name }) => promoted?.includes(name) !== true);
-  const statuses = (others.length > 0 ? others : up).map(
+  if (!hasPersisted(`${backend} several`, debounceMs.several)) return null;
+  const unpromotedServers = up.filter(({ name }) => promoted?.includes(name) !== true);
+  const statuses = (unpromotedServers.length > 0 ? unpromotedServers : up).map(
     ({ name, status, check }) => `${name} ${formatStatus(status, check)}`,
   );
-  const promotionText =
-    promoted === null
-      ? 'It is unknown which of them Pacemaker promoted'
-      : promoted.length === 0
-        ? 'Pacemaker promoted none of them'
-        : `Pacemaker promoted ${formatList(promoted)}`;
+  let promotionText: string;
+  if (promoted === null) promotionText = 'It is unknown which of them Pacemaker promoted';
+  else if (promoted.length === 0) promotionText = 'Pacemaker promoted none of them';
+  else promotionText = `Pacemaker promoted ${formatList(promoted)}`;
   const delayNote = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
   return {
     text: `${promotionText}${delayNote} (${statuses.join(', ')}).`,

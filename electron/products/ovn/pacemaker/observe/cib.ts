@@ -49,26 +49,29 @@ export interface Cib {
  * @throws LabError 'source/unreadable'
  */
 export function parseCib(text: string): Cib {
-  const whole = /^\s*<cib[ >]/.test(text);
-  const root = parsePacemakerXml(text, whole ? 'cib' : 'configuration');
-  const configuration = whole ? xmlChild(root, 'configuration') : root;
+  const isWholeCib = /^\s*<cib[ >]/.test(text);
+  const root = parsePacemakerXml(text, isWholeCib ? 'cib' : 'configuration');
+  const configuration = isWholeCib ? xmlChild(root, 'configuration') : root;
   const resources = xmlChild(configuration, 'resources');
   return {
     properties: Object.fromEntries(
-      xmlChildren(xmlChild(configuration, 'crm_config'), 'cluster_property_set').flatMap((set) => pairs(set)),
+      xmlChildren(xmlChild(configuration, 'crm_config'), 'cluster_property_set').flatMap((set) =>
+        listNameValuePairs(set),
+      ),
     ),
     resources: xmlDescendants(resources, 'primitive').map((primitive) => {
       const clone = primitive.parentNode?.nodeName === 'clone' ? (primitive.parentNode as Element) : null;
       const notifies = (element: Element | null) =>
         xmlChildren(element, 'meta_attributes')
-          .flatMap(pairs)
+          .flatMap(listNameValuePairs)
           .some(([name, value]) => name === 'notify' && isTrueValue(value));
+      const notifyOutsideClone = notifies(primitive) ? 'primitive' : 'none';
       return {
         id: xmlAttribute(primitive, 'id'),
         clone: clone === null ? null : xmlAttribute(clone, 'id'),
         agent: `${xmlAttribute(primitive, 'provider')}:${xmlAttribute(primitive, 'type')}`,
-        parameters: Object.fromEntries(xmlChildren(primitive, 'instance_attributes').flatMap(pairs)),
-        notify: notifies(clone) ? 'clone' : notifies(primitive) ? 'primitive' : 'none',
+        parameters: Object.fromEntries(xmlChildren(primitive, 'instance_attributes').flatMap(listNameValuePairs)),
+        notify: notifies(clone) ? 'clone' : notifyOutsideClone,
       };
     }),
     constraints: Array.from(xmlChild(configuration, 'constraints')?.childNodes ?? [])
@@ -77,7 +80,7 @@ export function parseCib(text: string): Cib {
   };
 }
 
-const pairs = (set: Element): readonly (readonly [string, string])[] =>
+const listNameValuePairs = (set: Element): readonly (readonly [string, string])[] =>
   xmlChildren(set, 'nvpair').map((pair) => [xmlAttribute(pair, 'name'), xmlAttribute(pair, 'value')] as const);
 
 /**
@@ -96,7 +99,7 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
   const getAttribute = (name: string) => xmlAttribute(element, name);
   const id = getAttribute('id');
   const leftByMove = /^cli-(prefer|ban)-/.test(id);
-  const role = (name: string) =>
+  const formatRolePrefix = (name: string) =>
     getAttribute(name) === '' || getAttribute(name) === 'Started' ? '' : `${getAttribute(name)} `;
   switch (element.tagName) {
     case 'rsc_order': {
@@ -112,14 +115,16 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
       };
     }
     case 'rsc_colocation': {
-      const text = `${role('rsc-role')}${getAttribute('rsc')} with ${role('with-rsc-role')}${getAttribute('with-rsc')} (score ${getAttribute('score')})`;
+      const text = `${formatRolePrefix('rsc-role')}${getAttribute('rsc')} with ${formatRolePrefix('with-rsc-role')}${getAttribute('with-rsc')} (score ${getAttribute('score')})`;
       return { id, resources: [getAttribute('rsc'), getAttribute('with-rsc')], text, leftByMove, ties: 'colocated' };
     }
     case 'rsc_location': {
       const rule = xmlChild(element, 'rule');
       const score = getAttribute('score') || xmlAttribute(rule, 'score') || xmlAttribute(rule, 'score-attribute');
       const where = getAttribute('node') || `the nodes of a rule`;
-      const subject = `${role('role') || (xmlAttribute(rule, 'role') && `${xmlAttribute(rule, 'role')} `)}${getAttribute('rsc') || getAttribute('rsc-pattern')}`;
+      const ruleRole = xmlAttribute(rule, 'role');
+      const rolePrefix = formatRolePrefix('role') || (ruleRole === '' ? '' : `${ruleRole} `);
+      const subject = `${rolePrefix}${getAttribute('rsc') || getAttribute('rsc-pattern')}`;
       const text = `${subject} ${score.startsWith('-') ? 'avoids' : 'prefers'} ${where} (score ${score})`;
       return {
         id,
@@ -139,11 +144,14 @@ const infinity = 1_000_000;
 
 function parseLocation(node: string, text: string, rule: Element | null): NonNullable<PacemakerConstraint['location']> {
   // A score can also be the name of an attribute, which could have any value. It counts as infinite.
-  const score = /^[+-]?\d+$/.test(text) ? Number(text) : text === '-INFINITY' ? -infinity : infinity;
+  const nonNumericScore = text === '-INFINITY' ? -infinity : infinity;
+  const score = /^[+-]?\d+$/.test(text) ? Number(text) : nonNumericScore;
   if (node !== '') return { score, on: (one) => one === node };
-  const [only, another] = xmlChildren(rule, 'expression');
-  if (only === undefined || another !== undefined || xmlAttribute(only, 'attribute') !== '#uname') return { score };
-  const [operation, value] = [xmlAttribute(only, 'operation'), xmlAttribute(only, 'value')];
+  // The only rule that is understood is a single comparison of the node's name, e.g. `#uname eq node-2`.
+  const [expression, secondExpression] = xmlChildren(rule, 'expression');
+  if (expression === undefined || secondExpression !== undefined || xmlAttribute(expression, 'attribute') !== '#uname')
+    return { score };
+  const [operation, value] = [xmlAttribute(expression, 'operation'), xmlAttribute(expression, 'value')];
   return ['eq', 'ne'].includes(operation)
     ? { score, on: (one) => (one === value) === (operation === 'eq') }
     : { score };

@@ -24,6 +24,8 @@ export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): Prod
       const probe = probeClients(lab, {
         ...createOvsdbProbe(lab, database, { getTls: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
         getAddress: ({ node }, writes) => {
+          // The first three bytes of the management network. Only the server that accepts writes is behind the shared
+          // address.
           const mgmt = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
           return writes && mgmt !== undefined
             ? formatMasterRemotes(getMasterIp({ mgmt, underlay: '' }, settings), settings)[id]
@@ -33,11 +35,11 @@ export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): Prod
       return [database.id, probe] as const;
     }),
   );
-  const probed = (database: DatabaseView) => probes.get(database.id)?.(database) ?? { database, warnings: [] };
+  const probeDatabase = (database: DatabaseView) => probes.get(database.id)?.(database) ?? { database, warnings: [] };
   return {
     current: () => {
       const observations = observe();
-      const probeResults = observations.databases.map(probed);
+      const probeResults = observations.databases.map(probeDatabase);
       return {
         ...observations,
         databases: probeResults.map(({ database }) => database),
@@ -57,8 +59,8 @@ export function markFormingWarnings({
   unfinished = new Set(),
   services,
 }: Pick<Observations, 'warnings' | 'unfinished' | 'services'>): readonly Warning[] {
-  const isNew = unfinished.size > 0 && ![...services.values()].flat().includes('chassis');
+  const isNewCluster = unfinished.size > 0 && ![...services.values()].flat().includes('chassis');
   return warnings.map((warning) =>
-    isNew || unfinished.has(warning.node ?? '') ? { ...warning, unfinished: true } : warning,
+    isNewCluster || unfinished.has(warning.node ?? '') ? { ...warning, unfinished: true } : warning,
   );
 }

@@ -15,9 +15,9 @@ import { explainResourcePlacement } from './placement.ts';
 /**
  * Converts the nodes' reports into the entities that Quorate shows: Pacemaker's resources and where they run, including
  * the virtual IP address.
- * @param reasons the configuration and scores that explain the placement; null until they have been read
- * @param lastCib the previous configuration, which keeps the address from disappearing after each change until
- *   `reasons` has been read again
+ * @param reasons the configuration (CIB) and scores that explain the placement; null until they have been read, which
+ *   happens after each change
+ * @param lastCib the previous configuration. It supplies the address while `reasons` is null
  */
 export function buildPacemakerEntities(
   reports: readonly NodeReport[],
@@ -36,7 +36,7 @@ export function buildPacemakerEntities(
     const primaryPlacement =
       resourceRoles.find(({ role }) => role === 'Promoted') ?? resourceRoles.find(({ role }) => role === 'Started');
     const { cib, scores } = reasons ?? { cib: null, scores: null };
-    const why =
+    const placementExplanation =
       primaryPlacement === undefined || cib === null || scores === null
         ? null
         : explainResourcePlacement(resource, primaryPlacement.node, { cib, scores, mon });
@@ -55,7 +55,7 @@ export function buildPacemakerEntities(
         ...fact('Address', ip, 'address'),
         ...fact('Agent', agent),
         ...fact('Clone', first?.clone ?? undefined, 'clone'),
-        ...explanatoryFact('Why here', why ?? undefined, 'placement'),
+        ...explanatoryFact('Why here', placementExplanation ?? undefined, 'placement'),
         ...describeConstraints(cib, [resource, first?.clone]),
         ...explanatoryFact(
           'Fail count',
@@ -85,9 +85,11 @@ export function buildPacemakerEntities(
  */
 function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
   const isUnresponsive = listUnresponsivePacemakers(reports).length > 0;
-  const stored = reports.flatMap(({ answers, opinion }) => (answers && opinion !== null ? (opinion.stored ?? []) : []));
-  const weight = ({ resources, constraints }: Cib) => resources.length + constraints.length;
-  const [cib] = stored.toSorted((a, b) => weight(b) - weight(a));
+  const stored = reports.flatMap(({ answers, opinion: clusterView }) =>
+    answers && clusterView !== null ? (clusterView.stored ?? []) : [],
+  );
+  const countEntries = ({ resources, constraints }: Cib) => resources.length + constraints.length;
+  const [cib] = stored.toSorted((a, b) => countEntries(b) - countEntries(a));
   return (cib?.resources ?? []).map(({ id, clone, agent, parameters }) => ({
     kind: agent.endsWith(':IPaddr2') ? 'address' : 'resource',
     name: id,
@@ -112,14 +114,15 @@ function describeConstraints(
   names: readonly (string | null | undefined)[],
 ): readonly EntityFact[] {
   const constraints = (cib?.constraints ?? []).filter(({ resources }) => resources.some((id) => names.includes(id)));
-  const tied = constraints.flatMap(({ ties, resources: [first = '', second = ''] }) => {
+  // In a colocation, the first resource depends on the second. In an order, the second depends on the first.
+  const dependencies = constraints.flatMap(({ ties, resources: [first = '', second = ''] }) => {
     const [subject, other] = ties === 'colocated' ? [first, second] : [second, first];
     return ties !== undefined && names.includes(subject) ? [[ties, other] as const] : [];
   });
   const line = constraints.map(({ text }) => text).join('; ');
   return explanatoryFact('Constraints', line, 'constraints').map((one) => ({
     ...one,
-    parts: Object.fromEntries(tied),
+    parts: Object.fromEntries(dependencies),
   }));
 }
 
@@ -148,17 +151,14 @@ function listAddressHolders(
     const reported = roles.find(({ node }) => node === report.node);
     const hasAddress = report.answers && report.opinion?.addresses.includes(ip) === true;
     if (reported === undefined && !hasAddress) return [];
-    const missing = reported !== undefined && report.answers && !hasAddress;
+    const isAddressMissing = reported !== undefined && report.answers && !hasAddress;
+    let state = 'has the address';
+    if (reported !== undefined) state = isAddressMissing ? `${reported.role}, not on an interface` : reported.role;
     return [
       {
         node: report.node,
-        state:
-          reported === undefined
-            ? 'has the address'
-            : missing
-              ? `${reported.role}, not on an interface`
-              : reported.role,
-        ...(missing ? { absent: true as const } : {}),
+        state,
+        ...(isAddressMissing ? { absent: true as const } : {}),
       },
     ];
   });

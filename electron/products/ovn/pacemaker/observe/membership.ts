@@ -29,7 +29,7 @@ export interface MembershipFacts {
   readonly answers: boolean;
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** The node's own view of the cluster. While it does not respond, this is the last known one. */
+  /** The node's own view of the cluster. While the node does not respond, this is the last known view. */
   readonly opinion: NodeClusterView | null;
 }
 
@@ -41,24 +41,26 @@ export interface MembershipFacts {
 export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = listKnownServers(nodeFacts);
   // Corosync's own number of needed votes is used, because with `two_node` one of two is enough (votequorum(5)).
-  const responding = nodeFacts.filter(({ answers, opinion }) => answers && opinion?.corosync != null);
-  const best = responding.find(({ opinion }) => opinion?.corosync?.quorate) ?? responding[0];
+  const responding = nodeFacts.filter(({ answers, opinion: clusterView }) => answers && clusterView?.corosync != null);
+  const best = responding.find(({ opinion: clusterView }) => clusterView?.corosync?.quorate) ?? responding[0];
   const needed = best?.opinion?.corosync?.needed;
-  // Only Pacemaker knows the DC. If it runs but responds on no node, the DC is unknown. That does not mean that there
-  // is an election.
-  const isDcUnknown = !nodeFacts.some(({ answers, opinion }) => answers && opinion?.pacemaker != null);
+  // Only Pacemaker knows the DC. If Pacemaker runs but responds on no node, the DC is unknown. That does not mean that
+  // there is an election.
+  const isDcUnknown = !nodeFacts.some(({ answers, opinion: clusterView }) => answers && clusterView?.pacemaker != null);
   // If too few nodes respond to Quorate, but Corosync on one of them has a quorum, then its members are present and
   // only respond late.
-  const present =
+  const lateMembers =
     best?.opinion?.corosync?.quorate === true && responding.length < (needed ?? 0) ? best.opinion.corosync.members : [];
-  // There is no election either if the other nodes name a DC whose own tools are slow or hang.
-  const isNamed = (node: string) =>
-    nodeFacts.some(({ answers, opinion }) => answers && opinion?.pacemaker?.dc === node);
+  // Nor is there an election if other nodes name a DC whose own tools are slow or hang. In both cases, the node counts
+  // as not having responded yet (`asking`).
+  const isNamedAsDc = (node: string) =>
+    nodeFacts.some(({ answers, opinion: clusterView }) => answers && clusterView?.pacemaker?.dc === node);
   const replicas = nodeFacts.map((facts): Replica => {
-    if ((isDcUnknown || isNamed(facts.node)) && facts.answers && facts.opinion?.silent.includes('pacemaker') === true)
+    const isPacemakerUnresponsive = facts.answers && facts.opinion?.silent.includes('pacemaker') === true;
+    if ((isDcUnknown || isNamedAsDc(facts.node)) && isPacemakerUnresponsive)
       return { ...buildReplica({ ...facts, answers: false }, servers), asking: true };
     const replica = buildReplica(facts, servers);
-    const isLate = replica.kind === 'unknown' && present.some(({ name }) => name === facts.node);
+    const isLate = replica.kind === 'unknown' && lateMembers.some(({ name }) => name === facts.node);
     return isLate ? { ...replica, observedAt: null, asking: true } : replica;
   });
   return {
@@ -87,18 +89,20 @@ function withoutQuorum(policy: string | undefined): Pick<DatabaseView, 'withoutQ
 function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly KnownServer[] {
   const names = new Map<string, string>();
   const ids = new Set<string>();
-  const isRunning = nodeFacts.some(({ answers, opinion }) => answers && opinion?.links != null);
-  for (const { answers, opinion } of nodeFacts) {
-    if (opinion === null) continue;
+  const isCorosyncRunning = nodeFacts.some(
+    ({ answers, opinion: clusterView }) => answers && clusterView?.links != null,
+  );
+  for (const { answers, opinion: clusterView } of nodeFacts) {
+    if (clusterView === null) continue;
     for (const { id, name } of [
-      ...opinion.configured,
-      ...(opinion.pacemaker?.nodes ?? []),
-      ...(opinion.corosync?.members ?? []),
+      ...clusterView.configured,
+      ...(clusterView.pacemaker?.nodes ?? []),
+      ...(clusterView.corosync?.members ?? []),
     ])
       names.set(id, name);
-    if (!isRunning) for (const { id } of opinion.configured) ids.add(id);
-    if (isRunning && !answers) continue;
-    for (const { id } of opinion.links?.links[0]?.nodes ?? []) ids.add(id);
+    if (!isCorosyncRunning) for (const { id } of clusterView.configured) ids.add(id);
+    if (isCorosyncRunning && !answers) continue;
+    for (const { id } of clusterView.links?.links[0]?.nodes ?? []) ids.add(id);
   }
   return [...ids].toSorted().map((id) => {
     const name = names.get(id) ?? null;
@@ -108,36 +112,38 @@ function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly Known
 }
 
 function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): Replica {
-  const { node, answers, opinion, cut, asking } = facts;
+  const { node, answers, opinion: clusterView, cut, asking } = facts;
   const isConfigured = servers.some((server) => server.node === node);
-  const corosync = opinion?.corosync ?? null;
-  const dc = opinion?.pacemaker?.dc ?? null;
+  const corosync = clusterView?.corosync ?? null;
+  const dc = clusterView?.pacemaker?.dc ?? null;
   const ownServer = corosync === null ? undefined : servers.find(({ id }) => id === corosync.nodeId);
   const leads = corosync === null ? null : dc === node;
+  let role: string | null = null;
+  let status: string | null = null;
+  if (corosync !== null) {
+    role = leads === true ? 'DC' : 'member';
+    const blockedSuffix = corosync.blocked ? ': Activity blocked' : '';
+    status = corosync.quorate ? 'Quorate' : `not quorate${blockedSuffix}`;
+  }
   return createReplica({
     node,
     kind: getKind(facts, leads === true, isConfigured),
-    role: corosync === null ? null : leads === true ? 'DC' : 'member',
-    status:
-      corosync === null
-        ? null
-        : corosync.quorate
-          ? 'Quorate'
-          : `not quorate${corosync.blocked ? ': Activity blocked' : ''}`,
+    role,
+    status,
     connected: corosync?.quorate ?? null,
     leads,
-    votes: corosync === null ? (opinion === null ? null : false) : true,
+    votes: clusterView === null ? null : corosync !== null,
     leader: dc !== null && servers.some((server) => server.node === dc) ? dc : null,
     serverId: corosync?.nodeId ?? null,
-    address: opinion?.links?.links[0]?.address ?? null,
-    connections: (opinion?.links?.links ?? []).flatMap((link) =>
+    address: clusterView?.links?.links[0]?.address ?? null,
+    connections: (clusterView?.links?.links ?? []).flatMap((link) =>
       link.nodes
         .filter(({ id }) => id !== ownServer?.id)
         .map(({ id, state }) => (state === 'connected' ? `->${id}` : `(->${id})`)),
     ),
     // The list is empty if other nodes list this node but it has no configuration itself, i.e. pcs was interrupted
     // between writing the files.
-    servers: corosync === null && (!isConfigured || opinion?.configured.length === 0) ? [] : servers,
+    servers: corosync === null && (!isConfigured || clusterView?.configured.length === 0) ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
     observedAt: facts.lastAnswerAt,
     // A member whose Corosync is stopped counts as not responding. A node outside the cluster needs no Corosync to
@@ -148,13 +154,17 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
   });
 }
 
-function getKind({ state, answers, opinion }: MembershipFacts, leads: boolean, isConfigured: boolean): ReplicaKind {
+function getKind(
+  { state, answers, opinion: clusterView }: MembershipFacts,
+  leads: boolean,
+  isConfigured: boolean,
+): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';
-  if (opinion === null || opinion.corosync === null) {
+  if (clusterView === null || clusterView.corosync === null) {
     if (!isConfigured) return 'none';
-    return opinion?.stopped.includes('corosync') === true ? 'stopped' : 'unknown';
+    return clusterView?.stopped.includes('corosync') === true ? 'stopped' : 'unknown';
   }
   return leads ? 'leader' : 'voter';
 }

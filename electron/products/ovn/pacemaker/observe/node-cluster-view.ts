@@ -70,26 +70,28 @@ export function parseNodeClusterView(report: string): NodeClusterView {
 const timeoutExitCodes: readonly (number | undefined)[] = [124, 137];
 
 /**
- * Determines which daemons do not run, and which run but do not respond. `cluster-state` only queries daemons that run.
- * In older node images it always queries them, so a refused connection says nothing about Corosync. For Pacemaker it
- * means "does not respond" if Corosync, which is started first, runs.
+ * Determines which daemons do not run (`stopped`), and which run but do not respond (`silent`).
+ * `cluster-state` only queries daemons that run, so a daemon without an exit code is stopped, and one whose tool timed
+ * out is unresponsive.
+ * Older node images query both daemons in any case, so another failure of a tool proves little. It only counts for
+ * Pacemaker, and only while Corosync runs, which is started first.
  */
 function classifyDaemons(
   parts: ReadonlyMap<string, ReportPart>,
-  corosync: boolean,
-  pacemaker: boolean,
+  hasCorosyncResponded: boolean,
+  hasPacemakerResponded: boolean,
 ): Pick<NodeClusterView, 'stopped' | 'silent'> {
-  const codes = { corosync: parts.get('corosync-quorumtool')?.code, pacemaker: parts.get('crm_mon')?.code };
-  const missing: ClusterDaemon[] = [
-    ...(corosync ? [] : (['corosync'] as const)),
-    ...(pacemaker ? [] : (['pacemaker'] as const)),
+  const exitCodes = { corosync: parts.get('corosync-quorumtool')?.code, pacemaker: parts.get('crm_mon')?.code };
+  const daemonsWithoutResponse: ClusterDaemon[] = [
+    ...(hasCorosyncResponded ? [] : (['corosync'] as const)),
+    ...(hasPacemakerResponded ? [] : (['pacemaker'] as const)),
   ];
   return {
-    stopped: missing.filter((daemon) => codes[daemon] === undefined),
-    silent: missing.filter(
+    stopped: daemonsWithoutResponse.filter((daemon) => exitCodes[daemon] === undefined),
+    silent: daemonsWithoutResponse.filter(
       (daemon) =>
-        timeoutExitCodes.includes(codes[daemon]) ||
-        (daemon === 'pacemaker' && corosync && codes.pacemaker !== undefined),
+        timeoutExitCodes.includes(exitCodes[daemon]) ||
+        (daemon === 'pacemaker' && hasCorosyncResponded && exitCodes.pacemaker !== undefined),
     ),
   };
 }

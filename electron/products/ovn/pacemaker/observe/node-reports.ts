@@ -4,7 +4,7 @@ import type { NodeClusterView } from './node-cluster-view.ts';
 /** What one node has reported about the Pacemaker cluster. */
 export interface NodeReport {
   readonly node: string;
-  /** Whether the node currently responds. If not, `opinion` is its last known view of the cluster. */
+  /** Whether the node currently responds. If not, `clusterView` is its last known view of the cluster. */
   readonly answers: boolean;
   /** Whether the engine has disconnected it from the others. */
   readonly cut: boolean;
@@ -27,21 +27,22 @@ export interface ReportedRole {
  * responds on no node.
  */
 export function chooseBestReport<T extends NodeReport>(reports: readonly T[]): T | null {
-  const rank = ({ node, cut, opinion }: T) =>
-    (opinion?.pacemaker?.quorate === true ? 0 : 4) + (cut ? 2 : 0) + (opinion?.pacemaker?.dc === node ? 0 : 1);
-  const usable = reports.filter(({ answers, opinion }) => answers && opinion?.pacemaker != null);
+  // Lower is better, and each criterion outweighs all later ones.
+  const rank = ({ node, cut, opinion: clusterView }: T) =>
+    (clusterView?.pacemaker?.quorate === true ? 0 : 4) + (cut ? 2 : 0) + (clusterView?.pacemaker?.dc === node ? 0 : 1);
+  const usable = reports.filter(({ answers, opinion: clusterView }) => answers && clusterView?.pacemaker != null);
   return usable.toSorted((a, b) => rank(a) - rank(b))[0] ?? null;
 }
 
 /**
- * Lists the nodes on which Pacemaker runs but does not respond. If it responds on any node, that is enough to know the
- * cluster, and only the DC is considered.
+ * Lists the nodes on which Pacemaker runs but does not respond. If Pacemaker responds on any node, the state of the
+ * cluster is known, so only an unresponsive DC is listed.
  */
 export function listUnresponsivePacemakers(reports: readonly NodeReport[]): readonly string[] {
   const best = chooseBestReport(reports);
   return reports
     .filter(({ node }) => best === null || best.opinion?.pacemaker?.dc === node)
-    .filter(({ answers, opinion }) => answers && opinion?.silent.includes('pacemaker') === true)
+    .filter(({ answers, opinion: clusterView }) => answers && clusterView?.silent.includes('pacemaker') === true)
     .map(({ node }) => node);
 }
 

@@ -32,10 +32,10 @@ const timingMs = {
 /** How long a plan waits for a response that is late or incomplete. After that, it is made without the response. */
 const lateResponseTimeoutMs = 15_000;
 /**
- * The minimum time between two polls after a change: `times` as long as the last poll took, but between `least` and
- * `most` milliseconds.
+ * The minimum time between two polls after a change: `factor` times as long as the last poll took, but between `minMs`
+ * and `maxMs`.
  */
-const pollThrottle = { times: 2, least: 250, most: 750 };
+const pollThrottle = { factor: 2, minMs: 250, maxMs: 750 };
 
 export interface NodeSourceOptions extends SourceOptions {
   /**
@@ -57,7 +57,7 @@ const socket = '/run/cluster-state.sock';
  * explain where resources run.
  */
 export class PacemakerNodeSource extends PolledSource {
-  #opinion: NodeClusterView | null = null;
+  #clusterView: NodeClusterView | null = null;
   #reasons: PlacementInputs | null = null;
   /** The last response, without its timestamps. */
   #response = '';
@@ -90,7 +90,7 @@ export class PacemakerNodeSource extends PolledSource {
 
   /** The node's view of the cluster in its last response. It is kept while the node does not respond. */
   get opinion(): NodeClusterView | null {
-    return this.#opinion;
+    return this.#clusterView;
   }
 
   /** The reasons for the current view, or null while they are not known. */
@@ -100,7 +100,7 @@ export class PacemakerNodeSource extends PolledSource {
 
   /** Whether the reasons were requested and may still arrive. Plans wait for them. */
   get explaining(): boolean {
-    return this.answers && this.#requestsReasons && this.#opinion?.pacemaker != null && !this.#isExplained();
+    return this.answers && this.#requestsReasons && this.#clusterView?.pacemaker != null && !this.#isExplained();
   }
 
   /**
@@ -118,7 +118,7 @@ export class PacemakerNodeSource extends PolledSource {
   /** Sets whether the reasons are requested after each change. */
   setRequestsReasons(isEnabled: boolean): void {
     this.#requestsReasons = isEnabled;
-    if (isEnabled && this.#opinion?.pacemaker != null && this.#explainedResponse !== this.#response)
+    if (isEnabled && this.#clusterView?.pacemaker != null && this.#explainedResponse !== this.#response)
       this.notifyChange();
   }
 
@@ -140,22 +140,24 @@ export class PacemakerNodeSource extends PolledSource {
     try {
       const report = await this.#request('state', timingMs.response);
       const response = withoutTimes(report);
-      const opinion = response === this.#response ? this.#opinion : parseNodeClusterView(report);
-      const explains = this.#requestsReasons || this.#opinion === null;
-      if (explains && opinion?.pacemaker != null && this.#explainedResponse !== response) {
+      const clusterView = response === this.#response ? this.#clusterView : parseNodeClusterView(report);
+      // The first response always gets its reasons, because it is not known yet which node has the best report.
+      const needsReasons = this.#requestsReasons || this.#clusterView === null;
+      if (needsReasons && clusterView?.pacemaker != null && this.#explainedResponse !== response) {
         // The response and its reasons are shown together, unless crm_simulate takes long.
-        const stop = nodeTimers.after(timingMs.reasons, () => {
-          this.#acceptResponse(response, opinion);
+        const cancelTimer = nodeTimers.after(timingMs.reasons, () => {
+          this.#acceptResponse(response, clusterView);
           this.recordResponse();
           if (this.open) this.options.onChange();
         });
-        await this.#readReasons(response).finally(stop);
+        await this.#readReasons(response).finally(cancelTimer);
       }
-      this.#acceptResponse(response, opinion);
+      this.#acceptResponse(response, clusterView);
       this.recordResponse();
-      this.#noteLate(opinion !== null && opinion.silent.length > 0);
+      this.#noteLate(clusterView !== null && clusterView.silent.length > 0);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
+      // A watch that failed on an unresponsive node proves nothing about its image, so it is tried again.
       this.#cannotWatch = false;
       this.recordNoResponse();
       this.#noteLate(true);
@@ -184,7 +186,8 @@ export class PacemakerNodeSource extends PolledSource {
   /** Returns the earliest time of the next poll after a change. */
   #getEarliestPollTime(): number {
     return (
-      this.#polledAt + Math.min(pollThrottle.most, Math.max(pollThrottle.least, pollThrottle.times * this.#lastPollMs))
+      this.#polledAt +
+      Math.min(pollThrottle.maxMs, Math.max(pollThrottle.minMs, pollThrottle.factor * this.#lastPollMs))
     );
   }
 
@@ -192,11 +195,11 @@ export class PacemakerNodeSource extends PolledSource {
     this.#lateSince = late ? (this.#lateSince ?? this.#polledAt) : null;
   }
 
-  #acceptResponse(response: string, opinion: NodeClusterView | null): void {
-    if (response === this.#response || opinion === null) return;
-    const before = this.#opinion;
-    [this.#opinion, this.#response] = [opinion, response];
-    if (before !== null && getMembershipKey(before) !== getMembershipKey(opinion)) this.options.onMembers();
+  #acceptResponse(response: string, clusterView: NodeClusterView | null): void {
+    if (response === this.#response || clusterView === null) return;
+    const before = this.#clusterView;
+    [this.#clusterView, this.#response] = [clusterView, response];
+    if (before !== null && getMembershipKey(before) !== getMembershipKey(clusterView)) this.options.onMembers();
   }
 
   /** Whether the reasons for the last response are known, or did not arrive in time. */

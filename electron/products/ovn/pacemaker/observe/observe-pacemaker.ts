@@ -67,15 +67,15 @@ class PacemakerWatch implements ProductWatch {
     if (state !== 'unknown') this.#leaderless.record(leader !== null, this.lab.now());
     const best = chooseBestReport(this.#collectReports());
     const mon = best?.opinion?.pacemaker;
-    const exists = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
+    const hasResource = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
     // The forecast waits for the DC instead of using a node that only responds sooner, because the DC has the cached
     // results of earlier simulations.
     const awaitsDc = this.#sources.of(mon?.dc ?? '')?.asking === true && mon?.dc !== best?.node;
-    this.#forecaster.setState(best !== null && exists && !awaitsDc ? { node: best.node, mon } : null);
+    this.#forecaster.setState(best !== null && hasResource && !awaitsDc ? { node: best.node, mon } : null);
     if (mon != null) this.#failureLines.setFailures(mon.failures);
   }
 
-  current(lasts: HasPersisted): Observations {
+  current(hasPersisted: HasPersisted): Observations {
     const managed = this.#managed();
     const reports = this.#collectReports();
     const best = chooseBestReport(reports);
@@ -91,11 +91,11 @@ class PacemakerWatch implements ProductWatch {
     const entities = buildPacemakerEntities(reports, reasons, this.#lastCib);
     const mon = best?.opinion?.pacemaker ?? null;
     const members: readonly MemberView[] =
-      mon === null ? [] : buildPacemakerMembers(mon, observed, (node) => this.#address(node));
+      mon === null ? [] : buildPacemakerMembers(mon, observed, (node) => this.#getCorosyncAddress(node));
     const corosync = markOfflineReplicas(this.#buildMembership(), reports);
-    const names =
+    const addressResourceNames =
       this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.sources.resource);
-    const addresses = entities.filter(({ name }) => names.includes(name));
+    const addresses = entities.filter(({ name }) => addressResourceNames.includes(name));
     const outlook = mon === null ? { forecast: null, failure: null } : this.#forecaster;
     const databases = managed.databases.map((database): DatabaseView => {
       const outage = mon === null ? null : diagnoseAddressOutage(database, addresses);
@@ -120,7 +120,7 @@ class PacemakerWatch implements ProductWatch {
       ),
       unfinished: new Set(
         reports
-          .filter(({ opinion }) => opinion?.unstarted.includes('ovn-controller'))
+          .filter(({ opinion: clusterView }) => clusterView?.unstarted.includes('ovn-controller'))
           .map(({ node }) => node)
           // The Southbound database knows a new chassis immediately, whereas the node only reports it in its next
           // response.
@@ -143,7 +143,7 @@ class PacemakerWatch implements ProductWatch {
               .filter(({ node }) => this.#sources.of(node)?.answers === true)
               .map(({ node }) => node),
           },
-          lasts,
+          hasPersisted,
         ),
         ...managed.warnings,
       ],
@@ -187,7 +187,7 @@ class PacemakerWatch implements ProductWatch {
     return corosync !== null || silent.includes('corosync') ? ['corosync'] : [];
   }
 
-  #address(node: string): string {
+  #getCorosyncAddress(node: string): string {
     return this.#sources.of(node)?.opinion?.links?.links[0]?.address ?? '';
   }
 

@@ -9,30 +9,31 @@ import { chooseBestReport, type NodeReport } from './node-reports.ts';
  * because the engine's state explains them better.
  */
 export function markOfflineReplicas(database: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
-  const best = chooseBestReport(reports)?.opinion;
+  const bestView = chooseBestReport(reports)?.opinion;
   const replicas = database.replicas.map((replica) => {
     const report = reports.find(({ node }) => node === replica.node);
-    const status = best?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
+    const status = bestView?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
     if (report?.answers !== true || report.cut || !/^(?:OFFLINE|UNCLEAN|pending)/.test(status)) return replica;
-    const votes = best?.corosync?.members.some(({ name }) => name === replica.node) === true;
-    const isExempt = database.protocol === 'corosync' ? votes : replica.leads === true;
-    return isExempt ? replica : { ...replica, impaired: explainOffline(report, status, votes) };
+    const hasVote = bestView?.corosync?.members.some(({ name }) => name === replica.node) === true;
+    // Corosync's replica is unaffected while the node votes, and an active server still accepts writes.
+    const isExempt = database.protocol === 'corosync' ? hasVote : replica.leads === true;
+    return isExempt ? replica : { ...replica, impaired: explainOffline(report, status, hasVote) };
   });
   return { ...database, replicas };
 }
 
-function explainOffline({ node, opinion }: NodeReport, status: string, votes: boolean): Impairment {
+function explainOffline({ node, opinion: clusterView }: NodeReport, status: string, hasVote: boolean): Impairment {
   const cause = 'offline';
-  if (opinion !== null && opinion.stopped.length > 0) {
+  if (clusterView !== null && clusterView.stopped.length > 0) {
     const situation =
-      votes && !opinion.stopped.includes('corosync') ? 'still votes, but Pacemaker' : 'responds, but the cluster';
+      hasVote && !clusterView.stopped.includes('corosync') ? 'still votes, but Pacemaker' : 'responds, but the cluster';
     const advice = adviseCommand(`pcs cluster start ${node}`, actionRemedy('start-cluster', node));
     return { cause, message: `${node} ${situation} is stopped there`, ...advice };
   }
   if (status === 'pending') return { cause, message: `${node} is still joining the cluster` };
   const message = `${node} responds, but its status in Pacemaker is ${status}`;
-  if (votes) return { cause, message, ...unknownCause() };
-  if (opinion?.corosync == null)
+  if (hasVote) return { cause, message, ...unknownCause() };
+  if (clusterView?.corosync == null)
     return {
       cause,
       message,

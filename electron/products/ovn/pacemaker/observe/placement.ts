@@ -14,10 +14,11 @@ export function explainResourcePlacement(
 ): string | null {
   const clone = cib.resources.find(({ id }) => id === resource)?.clone ?? resource;
   const promotion = scores.promotion.filter((one) => one.resource === resource);
-  const relevant = promotion.length > 0 ? promotion : scores.allocation.filter((one) => one.resource === resource);
-  const hostScore = relevant.find(({ node }) => node === hostNode);
+  const relevantScores =
+    promotion.length > 0 ? promotion : scores.allocation.filter((one) => one.resource === resource);
+  const hostScore = relevantScores.find(({ node }) => node === hostNode);
   if (hostScore === undefined) return null;
-  const others = relevant.filter(({ node }) => node !== hostNode);
+  const others = relevantScores.filter(({ node }) => node !== hostNode);
   const kind = promotion.length > 0 ? 'promotion score' : 'score';
   const isBest = others.every(({ score }) => parseScoreValue(score) < parseScoreValue(hostScore.score));
   const otherScores = others.map(({ node, score }) => `${node} ${score}`).join(', ');
@@ -25,6 +26,7 @@ export function explainResourcePlacement(
     `${hostNode} has the ${isBest ? 'highest ' : ''}${kind}, ${hostScore.score}${otherScores === '' ? '' : ` (${otherScores})`}`,
     ...cib.constraints
       .filter(({ resources }) => resources[0] === resource || resources[0] === clone)
+      // Constraints on the resource itself, and those left by a move or ban, whose ids start with `cli-`.
       .filter(({ id, text }) => text.startsWith(resource) || /^cli-/.test(id))
       .map(({ text }) => text),
     ...mon.nodes

@@ -16,12 +16,12 @@ const causeTimeoutMs = 5000;
 /** Returns the warnings about the configuration and the failures of Pacemaker's resources. */
 export function listResourceWarnings(
   facts: PacemakerWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly WarningWithCommands[] {
   return [
     ...notifyWarnings(facts),
     ...disabledWarnings(facts),
-    ...unmanagedWarnings(facts, lasts),
+    ...unmanagedWarnings(facts, hasPersisted),
     ...failureWarnings(facts),
     ...leftoverConstraintWarnings(facts),
   ];
@@ -61,12 +61,13 @@ function disabledWarnings({ reports }: PacemakerWarningFacts): readonly WarningW
  */
 function unmanagedWarnings(
   { reports, resource, outlook }: PacemakerWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly WarningWithCommands[] {
   const instances = chooseBestReport(reports)?.opinion?.pacemaker?.instances ?? [];
   const unmanagedInstances = instances.filter(({ id, managed }) => id === resource && !managed);
   const repairs = (outlook.forecast?.repairs ?? []).filter(({ name }) => /^(?:is-managed|maintenance)/.test(name));
-  if (unmanagedInstances.length === 0 || (repairs.length === 0 && !lasts('unmanaged', causeTimeoutMs))) return [];
+  if (unmanagedInstances.length === 0 || (repairs.length === 0 && !hasPersisted('unmanaged', causeTimeoutMs)))
+    return [];
   const nodes = unmanagedInstances.flatMap((one) => one.nodes).toSorted();
   const where = nodes.length === 0 ? '' : ` on ${formatList(nodes)}`;
   const why = repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;

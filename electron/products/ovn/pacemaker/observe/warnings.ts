@@ -21,21 +21,21 @@ import type { PacemakerWarningFacts } from './warning-facts.ts';
 const debounceMs = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
 /** Returns all warnings about a Pacemaker cluster. */
-export function listPacemakerWarnings(facts: PacemakerWarningFacts, lasts: HasPersisted): readonly Warning[] {
-  const resources = listResourceWarnings(facts, lasts);
+export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+  const resourceWarnings = listResourceWarnings(facts, hasPersisted);
   const warnings = [
     ...quorumWarning(facts),
-    ...unresponsiveWarnings(facts, lasts),
-    ...disagreementWarnings(facts.corosync, lasts),
+    ...unresponsiveWarnings(facts, hasPersisted),
+    ...disagreementWarnings(facts.corosync, hasPersisted),
     ...splitBrainWarnings(facts),
     // Causes come before their effects.
-    ...resources.map(({ warning }) => warning),
-    ...missingAddressWarnings(facts, lasts),
-    ...roleMismatchWarnings(facts, lasts),
-    ...nonMemberWarnings(facts, lasts),
+    ...resourceWarnings.map(({ warning }) => warning),
+    ...missingAddressWarnings(facts, hasPersisted),
+    ...roleMismatchWarnings(facts, hasPersisted),
+    ...nonMemberWarnings(facts, hasPersisted),
     ...offlineWarnings(facts),
   ];
-  return [...warnings, ...forecastWarnings(facts, resources, lasts)];
+  return [...warnings, ...forecastWarnings(facts, resourceWarnings, hasPersisted)];
 }
 
 /**
@@ -45,11 +45,11 @@ export function listPacemakerWarnings(facts: PacemakerWarningFacts, lasts: HasPe
 function forecastWarnings(
   { reports, outlook, databases }: PacemakerWarningFacts,
   others: readonly WarningWithCommands[],
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ) {
   const mon = chooseBestReport(reports)?.opinion?.pacemaker;
   if (mon == null || (!mon.quorate && mon.noQuorumPolicy !== 'ignore')) return [];
-  return listPacemakerFailoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, lasts);
+  return listPacemakerFailoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, hasPersisted);
 }
 
 /**
@@ -58,17 +58,17 @@ function forecastWarnings(
  */
 function roleMismatchWarnings(
   { roles, reports, resource, reasons }: PacemakerWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const reported = listReportedRoles(reports).filter((one) => one.resource === resource);
   const clone = reasons?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
   return roles.flatMap(({ database, short, node, state, line }) => {
     const role = reported.find((one) => one.node === node)?.role;
-    const expected = role === 'Promoted' ? 'active' : role === 'Unpromoted' ? 'backup' : null;
-    if (expected === null) return [];
+    if (role !== 'Promoted' && role !== 'Unpromoted') return [];
+    const expected = role === 'Promoted' ? 'active' : 'backup';
     const replicates = state === 'active' || line?.startsWith('replicating: ') === true;
     if (state === expected && replicates) return [];
-    if (!lasts(`${database} ${node} ${role} ${state}`, debounceMs.differ)) return [];
+    if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.differ)) return [];
     const problem =
       state === expected
         ? `replicates nothing, and Pacemaker does not notice. Its status is \`${line ?? state}\``
@@ -92,13 +92,13 @@ function roleMismatchWarnings(
  */
 function missingAddressWarnings(
   { addresses, reports, databases }: PacemakerWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   if (chooseBestReport(reports) === null) return [];
   return addresses
     .filter((entity) => listEntityHolders(entity).length === 0)
     .filter(() => databases.some((database) => getQuorum(database).leaders.length > 0))
-    .filter(({ name }) => lasts(`address ${name}`, debounceMs.address))
+    .filter(({ name }) => hasPersisted(`address ${name}`, debounceMs.address))
     .map(({ name, on }) => ({
       code: 'address/nowhere',
       message: `No node has the address of ${name}, so clients cannot reach the databases.${on.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(on.map(({ node }) => node))}.`}`,
@@ -106,20 +106,23 @@ function missingAddressWarnings(
     }));
 }
 
-function unresponsiveWarnings({ reports }: PacemakerWarningFacts, lasts: HasPersisted): readonly Warning[] {
+function unresponsiveWarnings({ reports }: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const unresponsiveNodes = listUnresponsivePacemakers(reports);
   const [node] = unresponsiveNodes;
-  if (node === undefined || !lasts('silent', debounceMs.silent)) return [];
+  if (node === undefined || !hasPersisted('silent', debounceMs.silent)) return [];
   const message = `Pacemaker runs on ${formatList(unresponsiveNodes)} but has not responded for ${debounceMs.silent / 1000} s, so the state of the cluster is unknown.`;
   return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
 }
 
 /** Warns about running nodes that Pacemaker does not list as members. */
-function nonMemberWarnings({ running, reports }: PacemakerWarningFacts, lasts: HasPersisted): readonly Warning[] {
+function nonMemberWarnings(
+  { running, reports }: PacemakerWarningFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
   const members = chooseBestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
   if (members === undefined) return [];
   return running
-    .filter((node) => !members.includes(node) && lasts(`outsider ${node}`, debounceMs.outsider))
+    .filter((node) => !members.includes(node) && hasPersisted(`outsider ${node}`, debounceMs.outsider))
     .map((node) => ({
       code: 'node/not-a-member',
       message: `${node} is running, but is not a member of the cluster.`,
@@ -168,9 +171,10 @@ function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly W
  * about itself is trusted.
  */
 function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
-  const promoted = new Map<string, readonly string[]>();
+  const promotedNodesByResource = new Map<string, readonly string[]>();
   for (const { resource, role, node, by } of listReportedRoles(reports))
-    if (role === 'Promoted' && node === by) promoted.set(resource, [...(promoted.get(resource) ?? []), node]);
+    if (role === 'Promoted' && node === by)
+      promotedNodesByResource.set(resource, [...(promotedNodesByResource.get(resource) ?? []), node]);
   const isOnline = (node: string) =>
     chooseBestReport(reports)?.opinion?.pacemaker?.nodes.some(({ name, online }) => name === node && online) === true;
   const holders = entities
@@ -180,11 +184,11 @@ function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFac
       nodes: listEntityHolders(address).filter((node) => reports.some((one) => one.node === node && one.answers)),
     }));
   return [
-    ...[...promoted]
+    ...[...promotedNodesByResource]
       .filter(([, nodes]) => nodes.length > 1)
       .map(([resource, nodes]): Warning => ({
         code: 'resource/two-promoted',
-        ...twoPromoted(
+        ...describeTwoPromoted(
           `${resource} is promoted on ${formatList(nodes)} at the same time, and both take writes`,
           nodes.every(isOnline),
         ),
@@ -205,7 +209,7 @@ function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFac
  * Words the warning about two promoted nodes.
  * @param isIntended whether Pacemaker sees both, so that its configuration must allow it
  */
-const twoPromoted = (fact: string, isIntended: boolean) =>
+const describeTwoPromoted = (fact: string, isIntended: boolean) =>
   isIntended
     ? {
         message: `${fact}.`,

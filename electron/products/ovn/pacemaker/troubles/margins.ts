@@ -63,11 +63,14 @@ export const pacemakerQuorumTroubles: readonly Trouble[] = [
   }),
 ];
 
-const file = `${debianOvnFolders.data}/ovnnb_db.db`;
-const server = `${appctlScript(debianOvnFolders)} ovsdb-server`;
+const northboundFile = `${debianOvnFolders.data}/ovnnb_db.db`;
+const serverCommandPrefix = `${appctlScript(debianOvnFolders)} ovsdb-server`;
 
+/**
+ * A script that moves the Northbound's file to the small file system /run while the node is in standby, and fills that.
+ */
 const fillDisk = `pcs node standby "$node" --wait=60
-mkdir /run/small && mv ${file} /run/small/ && ln -s /run/small/ovnnb_db.db ${file}
+mkdir /run/small && mv ${northboundFile} /run/small/ && ln -s /run/small/ovnnb_db.db ${northboundFile}
 pcs node unstandby "$node" --wait=60
 head -c 70M /dev/zero >/run/small/fill || df --output=avail /run | grep -x " *0"`;
 
@@ -82,7 +85,7 @@ const untilBlocked: FaultStep = {
 
 const scoreRule = (score: string, node: string) =>
   `pcs constraint location ${databaseClone} rule role=Promoted score=${score} '#uname' eq ${node}`;
-const fencing = (hosts: string) =>
+const enableFencingFor = (hosts: string) =>
   configureCluster(`pcs stonith create fence null hostlist="${hosts}"\npcs property set stonith-enabled=true`);
 
 /** Troubles that check the headline's fault tolerance where it depends on which nodes Pacemaker could promote. */
@@ -132,7 +135,7 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
       configureCluster(scoreRule('3', '$follower')),
       {
         on: 'follower',
-        run: `${server}/set-active-ovsdb-server tcp:192.0.2.254:6641\n${server}/connect-active-ovsdb-server\n${server}/set-sync-exclude-tables ''`,
+        run: `${serverCommandPrefix}/set-active-ovsdb-server tcp:192.0.2.254:6641\n${serverCommandPrefix}/connect-active-ovsdb-server\n${serverCommandPrefix}/set-sync-exclude-tables ''`,
       },
     ],
     margin: survivesOnlyFollowers,
@@ -157,14 +160,14 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'fencing-incomplete',
     title: 'The fencing device lacks the promoted node',
-    stage: [fencing('$follower $other')],
+    stage: [enableFencingFor('$follower $other')],
     margin: survivesOnlyFollowers,
     warning: 'failover/blocked',
   }),
   marginTrouble({
     name: 'fencing-works',
     title: 'Fencing is on with a device that works',
-    stage: [fencing('$leader $follower $other')],
+    stage: [enableFencingFor('$leader $follower $other')],
     margin: survivesAnyNode,
   }),
   marginTrouble({

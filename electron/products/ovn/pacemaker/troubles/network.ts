@@ -10,13 +10,13 @@ import {
 import { appctlScript, debianOvnFolders } from '../../troubles/layout.ts';
 import { nodeLosses } from '../../../../core/recipes/troubles/common.ts';
 
-const server = `${appctlScript(debianOvnFolders)} ovsdb-server`;
+const serverCommandPrefix = `${appctlScript(debianOvnFolders)} ovsdb-server`;
 const settings = { address: 'haproxy' };
 
 /**
- * Returns a script that lets a backup replicate from the promoted node instead of the balancer. If the balancer
- * connected it to itself, it would stop replicating, and Pacemaker would restart it without a listener, which would end
- * the trouble by chance.
+ * Returns a script that lets a backup replicate from the promoted node instead of the balancer. The balancer could
+ * connect the backup to itself. The backup would then stop replicating, and Pacemaker would restart it without a
+ * listener, which would end the trouble by chance.
  */
 function replicateDirectly(id: 'nb' | 'sb', port: number): string {
   const database = `${appctlScript(debianOvnFolders, id)} ovsdb-server`;
@@ -28,7 +28,12 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'promoted-without-remote',
     title: 'The promoted server does not listen for clients',
-    stage: [{ on: 'leader', run: `${server}/list-remotes | grep -v ^punix | xargs -n 1 ${server}/remove-remote` }],
+    stage: [
+      {
+        on: 'leader',
+        run: `${serverCommandPrefix}/list-remotes | grep -v ^punix | xargs -n 1 ${serverCommandPrefix}/remove-remote`,
+      },
+    ],
     // The outage must last: Pacemaker must not end it by a failover either.
     margin: { ...expectsOutage, stableMs: 30_000 },
     warning: 'client/unreachable',
@@ -81,7 +86,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
     stage: [
       { on: 'followers', run: `${replicateDirectly('nb', 6641)}\n${replicateDirectly('sb', 6642)}` },
       // Whether a backup listens depends on the order in which the servers were started.
-      { on: 'followers', run: `${server}/add-remote ptcp:6641` },
+      { on: 'followers', run: `${serverCommandPrefix}/add-remote ptcp:6641` },
       { on: 'entry', run: "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy" },
     ],
     margin: expectsOutage,
