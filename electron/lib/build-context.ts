@@ -10,7 +10,7 @@ import { packTar, type TarFile } from './tar.ts';
 export interface BuildContext {
   readonly files: readonly TarFile[];
   /**
-   * Name of the parent image, e.g. `ovn`, or `base:bookworm` for a Debian release. It is `base:trixie` if the
+   * The name of the parent image, e.g. `ovn`, or `base:bookworm` for a Debian release. It is `base:trixie` if the
    * Dockerfile names no image of Quorate.
    */
   readonly parent: string;
@@ -41,7 +41,7 @@ export async function readBuildContext(folder: string, name: string): Promise<Bu
   if (dockerfile === undefined) throw new LabError('input/unknown', `The image "${name}" has no Dockerfile.`);
   const text = Buffer.from(dockerfile.content).toString();
   const [, , parent = 'base', suite = 'trixie'] = parentLine.exec(text) ?? [];
-  const shared = await Promise.all(
+  const borrowedFiles = await Promise.all(
     [...text.matchAll(withLine)].map(([line, image = '', path = '']) =>
       readFiles(join(folder, '..', image), path).catch((cause: unknown) => {
         throw new LabError(
@@ -52,7 +52,10 @@ export async function readBuildContext(folder: string, name: string): Promise<Bu
       }),
     ),
   );
-  return { files: sortByPath([...files, ...shared.flat()]), parent: parent === 'base' ? `base:${suite}` : parent };
+  return {
+    files: sortByPath([...files, ...borrowedFiles.flat()]),
+    parent: parent === 'base' ? `base:${suite}` : parent,
+  };
 }
 
 /** Returns the first 8 hexadecimal digits of the SHA-256 of the context and the parent's tag. */
@@ -70,8 +73,8 @@ export function packBuildContext(context: BuildContext, parentTag: string): Prom
     context.files.map((file) => {
       if (file.path !== 'Dockerfile') return file;
       const text = Buffer.from(file.content).toString();
-      const withParent = text.replace(parentLine, (_line, word: string) =>
-        word.toUpperCase() === 'FROM' ? `FROM ${parentTag}` : `ARG PARENT=${parentTag}`,
+      const withParent = text.replace(parentLine, (_line, instruction: string) =>
+        instruction.toUpperCase() === 'FROM' ? `FROM ${parentTag}` : `ARG PARENT=${parentTag}`,
       );
       return { ...file, content: Buffer.from(withParent) };
     }),

@@ -1,8 +1,8 @@
 import { distance } from 'fastest-levenshtein';
 
 /**
- * Returns the known word that is most similar to a mistyped one, for a "Did you mean" hint. Null if more than a third
- * of its letters differ (in short words, more than two).
+ * Returns the known word that is most similar to a mistyped one, for a "Did you mean" hint. Null if even that word
+ * needs too many edits: more than two, and more than a third of its length.
  */
 export function didYouMean(word: string, known: readonly string[]): string | null {
   // Longer input is never a mistyped word, and comparing it could take long.

@@ -51,13 +51,13 @@ export function flattenErrors(error: LabError): readonly [WireError, ...WireErro
  * retained, except for errors with a position in a text.
  */
 export function joinErrors(first: LabError, second: LabError): LabError {
-  const [wire, ...others] = flattenErrors(first);
+  const [firstError, ...others] = flattenErrors(first);
   const getLocationKey = ({ field, at, message }: WireError) =>
     at === undefined ? field : `${field} ${at.line}:${at.column} ${message}`;
-  const known = new Set([wire, ...others].map(getLocationKey));
-  const added = flattenErrors(second).filter((error) => !known.has(getLocationKey(error)));
+  const knownLocations = new Set([firstError, ...others].map(getLocationKey));
+  const added = flattenErrors(second).filter((error) => !knownLocations.has(getLocationKey(error)));
   if (added.length === 0) return first;
-  return new LabError(first.code, first.message, { ...wire, cause: first, others: [...others, ...added] });
+  return new LabError(first.code, first.message, { ...firstError, cause: first, others: [...others, ...added] });
 }
 
 /**

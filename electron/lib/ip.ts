@@ -2,8 +2,8 @@ import { isIPv4, isIPv6 } from 'node:net';
 import ipaddr from 'ipaddr.js';
 
 /**
- * A cheap pre-check for IPv6. Node's own pattern takes 6 ms to compile, which is wasted on MAC addresses and names.
- * This one also rejects a zone (`%eth0`), which Node accepts.
+ * A cheap pre-check for IPv6: the text has `::` or at least six colons. Node's own pattern takes 6 ms to compile, which
+ * is wasted on MAC addresses and names. This pattern also rejects a zone (`%eth0`), which Node accepts.
  */
 const mayBeIpv6 = /^(?=.*::|(?:[^:]*:){6})[^%]*$/;
 
@@ -41,6 +41,7 @@ export const isBroadcastAddress = (subnet: string, address: string): boolean =>
   !isIpv6(subnet) &&
   isInSubnet(subnet, address) &&
   !isHostAddress(`${address}/${subnet.split('/')[1]}`) &&
+  // Of the two addresses that no host can have, exclude the network address.
   !subnet.startsWith(`${address}/`);
 
 /** Returns the 4 or 16 bytes of a valid address. */

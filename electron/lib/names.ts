@@ -20,6 +20,7 @@ export function suggestName(name: string): string | null {
   const sanitised = name
     .normalize('NFKD')
     .toLowerCase()
+    // Remove the accents that NFKD has separated from their letters.
     .replaceAll(/[\u0300-\u036f]/g, '')
     .replaceAll(/[^a-z0-9]+/g, '-')
     .replace(/^[^a-z]+/, '')

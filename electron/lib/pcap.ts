@@ -20,6 +20,7 @@ const snapLengthBytes = 262_144;
 export function buildPcapHeader(): Buffer {
   const header = Buffer.alloc(pcapSizes.header);
   header.writeUInt32LE(magic.micros, 0);
+  // The format's version, 2.4.
   header.writeUInt16LE(2, 4);
   header.writeUInt16LE(4, 6);
   header.writeUInt32LE(snapLengthBytes, 16);
@@ -44,7 +45,8 @@ export function buildPcapRecords(frames: readonly CapturedFrame[]): Buffer {
 /** Parses a pcap stream in either byte order, from chunks that can end anywhere. */
 export class PcapReader {
   #unparsed: Buffer = Buffer.alloc(0);
-  #format: { readonly isBig: boolean; readonly perMicro: number } | null = null;
+  /** Null until the file header is read. `unitsPerMicro` is 1000 if times are in nanoseconds, and otherwise 1. */
+  #format: { readonly isBigEndian: boolean; readonly unitsPerMicro: number } | null = null;
 
   /** Whether the file header has been read. */
   get hasReadHeader(): boolean {
@@ -52,8 +54,8 @@ export class PcapReader {
   }
 
   /** Adds a chunk, and returns the frames that it completes. @throws LabError 'source/unreadable' */
-  push(piece: Uint8Array): readonly CapturedFrame[] {
-    const buffer = Buffer.concat([this.#unparsed, piece]);
+  push(chunk: Uint8Array): readonly CapturedFrame[] {
+    const buffer = Buffer.concat([this.#unparsed, chunk]);
     let offset = 0;
     if (this.#format === null && buffer.length >= pcapSizes.header) {
       this.#format = parseFileHeader(buffer);
@@ -61,14 +63,21 @@ export class PcapReader {
     }
     const frames: CapturedFrame[] = [];
     while (this.#format !== null && buffer.length >= offset + pcapSizes.record) {
-      const { isBig, perMicro } = this.#format;
-      const field = (index: number) => readUint32(buffer, offset + 4 * index, isBig);
-      const fraction = Math.floor(field(1) / perMicro);
-      if (field(2) > snapLengthBytes || fraction >= 1e6)
+      const { isBigEndian, unitsPerMicro } = this.#format;
+      const field = (index: number) => readUint32(buffer, offset + 4 * index, isBigEndian);
+      const seconds = field(0);
+      const fractionMicros = Math.floor(field(1) / unitsPerMicro);
+      const capturedLength = field(2);
+      const wireLength = field(3);
+      if (capturedLength > snapLengthBytes || fractionMicros >= 1e6)
         throw createUnreadableError('a packet has an impossible length or time');
-      const end = offset + pcapSizes.record + field(2);
+      const end = offset + pcapSizes.record + capturedLength;
       if (buffer.length < end) break;
-      frames.push({ micros: field(0) * 1e6 + fraction, length: field(3), bytes: buffer.subarray(end - field(2), end) });
+      frames.push({
+        micros: seconds * 1e6 + fractionMicros,
+        length: wireLength,
+        bytes: buffer.subarray(end - capturedLength, end),
+      });
       offset = end;
     }
     this.#unparsed = buffer.subarray(offset);
@@ -76,16 +85,18 @@ export class PcapReader {
   }
 }
 
-const readUint32 = (bytes: Buffer, offset: number, isBig: boolean) =>
-  isBig ? bytes.readUInt32BE(offset) : bytes.readUInt32LE(offset);
+const readUint32 = (bytes: Buffer, offset: number, isBigEndian: boolean) =>
+  isBigEndian ? bytes.readUInt32BE(offset) : bytes.readUInt32LE(offset);
 
-function parseFileHeader(header: Buffer): { isBig: boolean; perMicro: number } {
-  const isBig = header[0] === 0xa1;
-  const magicNumber = readUint32(header, 0, isBig);
+function parseFileHeader(header: Buffer): { isBigEndian: boolean; unitsPerMicro: number } {
+  // Both magic numbers have 0xa1 as their most significant byte.
+  const isBigEndian = header[0] === 0xa1;
+  const magicNumber = readUint32(header, 0, isBigEndian);
   if (magicNumber !== magic.micros && magicNumber !== magic.nanos)
     throw createUnreadableError('it is not in the format pcap');
-  if (readUint32(header, 20, isBig) !== linkTypeEthernet) throw createUnreadableError('its frames are not Ethernet');
-  return { isBig, perMicro: magicNumber === magic.nanos ? 1000 : 1 };
+  if (readUint32(header, 20, isBigEndian) !== linkTypeEthernet)
+    throw createUnreadableError('its frames are not Ethernet');
+  return { isBigEndian, unitsPerMicro: magicNumber === magic.nanos ? 1000 : 1 };
 }
 
 const createUnreadableError = (why: string) => new LabError('source/unreadable', `The capture cannot be read: ${why}.`);

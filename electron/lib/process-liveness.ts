@@ -26,8 +26,8 @@ export interface OwnerProcess {
 export const thisProcess = (): OwnerProcess => ({ host: hostname(), pid: process.pid, at: Date.now() });
 
 /**
- * Whether the owner of a record is still running on this machine. Its PID can have been reused, so work that began
- * before the machine started, or before this process if the PID is its own, does not count.
+ * Whether the owner of a record is still running on this machine. A PID can be reused, so the work must also have begun
+ * after the machine started. If the PID is that of this process, the work must have begun after this process started.
  */
 export function isOwnerRunning({ host, pid, at }: OwnerProcess): boolean {
   const uptimeSeconds = pid === process.pid ? process.uptime() : uptime();

@@ -21,6 +21,7 @@ export function parseProcessStat(text: string): ProcessStat | null {
   const [, name, state, rest] = /^\d+ \((.*)\) (\S) ([^)]*)$/s.exec(text) ?? [];
   if (name === undefined || state === undefined || rest === undefined) return null;
   const numbers = rest.split(' ');
+  // The manual counts the fields from 1, and `numbers` begins with the fourth.
   const field = (position: number): number => Number(numbers[position - 4]);
   return { name, state, group: field(5), foregroundGroup: field(8), ticks: field(14) + field(15), pages: field(24) };
 }

@@ -57,6 +57,7 @@ async function visitFolderEntries(archive: Archive, visit: (name: string, entry:
   for await (const entry of openEntries(archive)) {
     const { name, type } = entry.header;
     if (folder === null && type !== 'directory') return false;
+    // The first entry's name, with exactly one slash at its end.
     folder ??= name.replace(/\/?$/, '/');
     const relativeName = name.slice(folder.length).replace(/\/$/, '');
     if (relativeName !== '' && !relativeName.includes('/')) await visit(relativeName, entry);

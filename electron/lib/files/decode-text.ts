@@ -38,10 +38,10 @@ function detectUnicodeEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-1
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
   const start = bytes.subarray(0, 64);
-  const zeros = [0, 1].map((odd) => start.filter((byte, index) => index % 2 === odd && byte === 0).length);
-  const [even = 0, odd = 0] = zeros;
-  if (odd > start.length / 4 && even === 0) return 'utf-16le';
-  return even > start.length / 4 && odd === 0 ? 'utf-16be' : 'utf-8';
+  const zerosAtEvenOffsets = start.filter((byte, index) => index % 2 === 0 && byte === 0).length;
+  const zerosAtOddOffsets = start.filter((byte, index) => index % 2 === 1 && byte === 0).length;
+  if (zerosAtOddOffsets > start.length / 4 && zerosAtEvenOffsets === 0) return 'utf-16le';
+  return zerosAtEvenOffsets > start.length / 4 && zerosAtOddOffsets === 0 ? 'utf-16be' : 'utf-8';
 }
 
 function decodeUnicode(bytes: Uint8Array, encoding: string): string | null {
@@ -69,8 +69,8 @@ function decodeWindows(bytes: Uint8Array): string {
   const lossyUtf8 = new TextDecoder().decode(bytes);
   const invalidCount = lossyUtf8.split('\ufffd').length - 1;
   // Refuse a file that is mostly valid UTF-8, e.g. because two files with different encodings were joined.
-  if (lossyUtf8.replaceAll(/[\u0000-\u007f\ufffd]/g, '').length >= invalidCount)
-    throw createEncodingError(lossyUtf8, /\ufffd/);
+  const validNonAsciiCount = lossyUtf8.replaceAll(/[\u0000-\u007f\ufffd]/g, '').length;
+  if (validNonAsciiCount >= invalidCount) throw createEncodingError(lossyUtf8, /\ufffd/);
   const text = Buffer.from(bytes)
     .toString('latin1')
     .replaceAll(/[\u0080-\u009f]/g, (letter) => windows1252Extras.charAt(letter.charCodeAt(0) - 0x80));
@@ -78,7 +78,7 @@ function decodeWindows(bytes: Uint8Array): string {
   return text;
 }
 
-function createEncodingError(text: string, reason: RegExp): Error {
-  const line = text.split(/\r\n?|\n/).findIndex((one) => reason.test(one));
+function createEncodingError(text: string, offendingPattern: RegExp): Error {
+  const line = text.split(/\r\n?|\n/).findIndex((one) => offendingPattern.test(one));
   return new Error(`line ${line + 1} is not in UTF-8. Save the file as UTF-8`);
 }

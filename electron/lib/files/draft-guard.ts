@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 
 /**
- * The shell's first input. It reads further lines from its stdin, and runs this trap when that closes, i.e. when this
- * process dies.
+ * The shell's first input. The shell reads further lines from its stdin, and runs the trap when stdin closes, i.e. when
+ * this process dies. The trap copies `$from` over `$to` if they are set, and removes the folders in `$@`.
  */
 const exitTrapScript = `from= to=
 trap '[ -z "$from" ] || cat -- "$from" >"$to"; for folder; do rm -rf -- "$folder"; done' EXIT
@@ -11,8 +11,9 @@ trap '[ -z "$from" ] || cat -- "$from" >"$to"; for folder; do rm -rf -- "$folder
 const quotePath = (path: Buffer) => `'${path.toString('latin1').replaceAll("'", "'\\''")}'`;
 
 /**
- * A watchdog shell that cleans up if this process is killed while it writes files through `Drafts`: it completes an
- * interrupted copy, and removes the draft folders. Windows has no `/bin/sh`, so there it does nothing.
+ * A watchdog shell that cleans up if this process is killed while it writes files through `FileDrafts`. A draft is the
+ * temporary copy of a file's new content. The shell completes an interrupted copy, and removes the draft folders.
+ * Windows has no `/bin/sh`, so there it does nothing.
  */
 export class DraftGuard {
   readonly #shell = spawn('/bin/sh', [], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });

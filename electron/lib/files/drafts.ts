@@ -62,6 +62,7 @@ export class FileDrafts {
   commit(): void {
     for (const { draft, path, isLink } of this.#drafts.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
       const old = fs.lstatSync(path, { throwIfNoEntry: false });
+      // A new symbolic link may replace a file or another link.
       if (old === undefined || (isLink && (old.isFile() || old.isSymbolicLink()))) fs.renameSync(draft, path);
       else if (!old.isFile() || !fs.lstatSync(draft).isFile())
         throw createFsError(path, 'It has appeared during the copy');
@@ -107,7 +108,9 @@ export class FileDrafts {
         // Node cannot preallocate space. Check that there is enough for the holes of a sparse file, and write the new
         // end first, so that a full disk fails before old content is overwritten.
         const { bavail, bsize } = fs.statfsSync(path);
-        if (old.blocks * 512 < old.size && bavail * bsize < size - old.blocks * 512)
+        const allocatedBytes = old.blocks * 512;
+        const isSparse = allocatedBytes < old.size;
+        if (isSparse && bavail * bsize < size - allocatedBytes)
           throw createFsError(path, 'No space left on device', 'ENOSPC');
         this.#guard.withCopyOnExit(draft, path, () => {
           try {
@@ -138,8 +141,9 @@ export async function replaceFile(
 ): Promise<void> {
   const target = Buffer.from(path);
   const old = fs.statSync(target, { throwIfNoEntry: false });
-  const isDangling = old === undefined && fs.lstatSync(target, { throwIfNoEntry: false }) !== undefined;
-  if (isDangling || old?.isFile() === false || /[/\\]$/.test(path))
+  const isDanglingLink = old === undefined && fs.lstatSync(target, { throwIfNoEntry: false }) !== undefined;
+  const hasTrailingSlash = /[/\\]$/.test(path);
+  if (isDanglingLink || old?.isFile() === false || hasTrailingSlash)
     return fs.promises.writeFile(path, content, { mode });
   const drafts = new FileDrafts();
   try {

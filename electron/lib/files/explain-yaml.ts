@@ -42,8 +42,10 @@ const explanationByCode: Partial<Record<YAMLError['code'], Explanation>> = {
   ],
 };
 
+/** Returns the column at which a line's content begins, after any `- ` of list items. */
 const getIndent = (line: string) => /^ *(?:- +)*/.exec(line)?.[0].length ?? 0;
 const hasContent = (line: string) => !/^\s*(?:#|$)/.test(line);
+/** Matches `key: value`, even after `- `, and captures the key and the value. The key may be quoted. */
 const keyLinePattern = /^\s*(?:- +)*("[^"]*"|'[^']*'|(?!- )[^\s:#"'[{?][^:#]*):(?:\s+(.*))?$/;
 
 /**
@@ -71,8 +73,8 @@ function findCause(
   lineIndex: number,
 ): readonly [number, Explanation] {
   // Look for a tab first: the parser can mistake it for something else, and then fails on a later line.
-  const tabbed = lines.slice(0, lineIndex + 1).findLastIndex((line) => line.startsWith('\t') && hasContent(line));
-  if (tabbed !== -1) return [tabbed, tabIndentation];
+  const tabLine = lines.slice(0, lineIndex + 1).findLastIndex((line) => line.startsWith('\t') && hasContent(line));
+  if (tabLine !== -1) return [tabLine, tabIndentation];
   const known = explanationByCode[code];
   if (known !== undefined) return [lineIndex, known];
   const findLastLine = (isCause: (line: string) => boolean) => {
@@ -101,19 +103,25 @@ function findCause(
   if (/\bflow\b/i.test(message)) return [lineIndex, explanationByCode.BLOCK_IN_FLOW ?? badIndentation];
   const line = lines[lineIndex] ?? '';
   const [, key, value = ''] = keyLinePattern.exec(line) ?? [];
-  if (key === undefined && hasContent(line) && !/^\s*-(?:\s|$)/.test(line)) return [lineIndex, explainMissingKey(line)];
-  if (/^["']/.test(value) && !/^(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')\s*(?:#.*)?$/.test(value))
+  const isListItem = /^\s*-(?:\s|$)/.test(line);
+  if (key === undefined && hasContent(line) && !isListItem) return [lineIndex, explainMissingKey(line)];
+  // E.g. `"a" b`: only a comment may follow the closing quote.
+  const hasTextAfterQuote = /^["']/.test(value) && !/^(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')\s*(?:#.*)?$/.test(value);
+  if (hasTextAfterQuote)
     return [
       lineIndex,
       ['There is more text after the closing quote.', 'Put the whole value in the other kind of quotes.'],
     ];
-  if (/^[^"'[{#][^#]*:(?:\s|$)/.test(value))
-    return [lineIndex, ['This value contains a colon, which would begin another key.', quoteFix]];
-  if (/^(?:[|>][^\s\d+-]|[|>]\s+[^\s#]|- |[\]}*&!])|^\[.*\]\s*[^\s#]/.test(value)) return [lineIndex, specialCharacter];
-  const next = lines.findIndex((one, index) => index > lineIndex && hasContent(one));
-  if (code.endsWith('_IMPLICIT_KEY') && value !== '' && getIndent(lines[next] ?? '') > getIndent(line))
+  // E.g. `Note: this`, without quotes.
+  const hasUnquotedColon = /^[^"'[{#][^#]*:(?:\s|$)/.test(value);
+  if (hasUnquotedColon) return [lineIndex, ['This value contains a colon, which would begin another key.', quoteFix]];
+  // E.g. `> text`, `- text`, `*text` or `[a] text`.
+  const beginsWithSyntax = /^(?:[|>][^\s\d+-]|[|>]\s+[^\s#]|- |[\]}*&!])|^\[.*\]\s*[^\s#]/.test(value);
+  if (beginsWithSyntax) return [lineIndex, specialCharacter];
+  const nextContentLine = lines.findIndex((one, index) => index > lineIndex && hasContent(one));
+  if (code.endsWith('_IMPLICIT_KEY') && value !== '' && getIndent(lines[nextContentLine] ?? '') > getIndent(line))
     return [
-      next,
+      nextContentLine,
       [
         `This line is indented, but \`${key ?? ''}\` above it has a value already.`,
         `Begin it in the same column as \`${key ?? ''}\`.`,
@@ -143,8 +151,9 @@ function listEnclosingKeys(lines: readonly string[], lineIndex: number): readonl
     const line = (lines[index] ?? '').replaceAll('\t', '  ');
     if (!hasContent(line) || getIndent(line) >= indent) continue;
     const [, key, value = ''] = keyLinePattern.exec(line) ?? [];
-    if (key !== undefined && (index === lineIndex || !hasContent(value) || /^[|>]/.test(value)))
-      keys.unshift(key.trim());
+    // A key can only have lines under it if it has no value, or begins a block of text (`|` or `>`).
+    const canEnclose = !hasContent(value) || /^[|>]/.test(value);
+    if (key !== undefined && (index === lineIndex || canEnclose)) keys.unshift(key.trim());
     indent = getIndent(line);
   }
   return keys;

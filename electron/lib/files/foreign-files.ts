@@ -83,6 +83,7 @@ function recogniseForeignText(text: string): ForeignFile | null {
     });
   const status = /^Server ID: /m;
   if (!status.test(text) || !/^Role: /m.test(text)) return null;
+  // Each server has a line that begins with its id, such as `    1a2b (1a2b at tcp:…`.
   const servers = text.split('\n').filter((line) => /^ +[0-9a-f]{4} \(/.test(line)).length;
   return describeForeignFile(findPosition(status), 'the output of `cluster/status`', {
     recipe: 'ovn-raft',

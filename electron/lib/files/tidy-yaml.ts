@@ -1,10 +1,13 @@
 import { CST, Lexer } from 'yaml';
 
 /**
- * Repairs what people paste or type into YAML but no parser accepts in its structure: the special spaces of web pages
- * and East Asian keyboards, curly quotes around a value, and tabs between a value and a comment or on an empty line,
- * which LXD's parser refuses. Values and comments stay as they are, and so does the length of the text, so positions
- * remain valid. Tabs as indentation stay too, because their width is not known.
+ * Repairs characters that people paste or type into YAML, but that no parser accepts in its structure:
+ * - The special spaces of web pages and East Asian keyboards.
+ * - Curly quotes around a value.
+ * - Tabs before a comment or on an empty line, which LXD's parser refuses.
+ *
+ * Values and comments stay as they are, and so does the length of the text, so positions remain valid. Tabs as
+ * indentation stay too, because their width is not known.
  */
 export function tidyYaml(source: string): string {
   // Blank out the fences of a Markdown code block, if they were copied too.
@@ -12,26 +15,28 @@ export function tidyYaml(source: string): string {
     mark.replaceAll(/[`\w]/g, ' '),
   );
   if (!/[\t\u00a0\u2000-\u200a\u202f\u205f\u3000“”„‘’‚]/.test(text)) return text;
-  const plain = text
+  // Replace all special spaces, and the pairs of curly quotes that enclose a whole key or value.
+  const normalised = text
     .replaceAll(/[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g, ' ')
     .replaceAll(/[“”„](?<=(?:^|[-:,[{]) *.)([^“”„"\\\n]*)[“”](?= *(?:$|[:,\]}]| #))/gm, '"$1"')
     .replaceAll(/[‘’‚](?<=(?:^|[-:,[{]) *.)([^‘’‚'\n]*)[‘’](?= *(?:$|[:,\]}]| #))/gm, "'$1'");
-  const parts = [...tokenise(plain)];
-  return parts
+  // Then put the original characters back into values, comments and the inside of quotes.
+  const tokens = [...tokenise(normalised)];
+  return tokens
     .map(({ part, at, isContent }, index) => {
       const original = text.slice(at, at + part.length);
       if (isContent || part.startsWith('#')) return original;
       if (/^["']/.test(part)) return part.charAt(0) + original.slice(1, -1) + part.slice(-1);
       const isIndent = at === 0 || text[at - 1] === '\n';
-      const isEmptyLine = parts[index + 1]?.part.startsWith('\n') !== false;
+      const isEmptyLine = tokens[index + 1]?.part.startsWith('\n') !== false;
       return isIndent && !isEmptyLine ? part : part.replaceAll('\t', ' ');
     })
     .join('');
 }
 
 /**
- * Replaces a trailing `---`, which tools that join files leave behind and which would begin a second, empty document,
- * with `...`, which only ends the first.
+ * Replaces a trailing `---` with `...`. Tools that join files leave such a marker behind. It would begin a second,
+ * empty document, whereas `...` only ends the first.
  */
 function dropTrailingDocumentMarker(text: string): string {
   const lines = text.split('\n');

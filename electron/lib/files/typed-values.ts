@@ -12,5 +12,7 @@ export const preserveSpelling = (value: unknown, text: string): Setting =>
  * Parses `true` and `false`, 1 and 0, and the YAML 1.1 words `yes`, `no`, `on` and `off`, which people type everywhere.
  * Undefined for any other word.
  */
-export const parseBooleanWord = (text: string): boolean | undefined =>
-  /^(?:true|yes|on|1)$/i.test(text) ? true : /^(?:false|no|off|0)$/i.test(text) ? false : undefined;
+export const parseBooleanWord = (text: string): boolean | undefined => {
+  if (/^(?:true|yes|on|1)$/i.test(text)) return true;
+  return /^(?:false|no|off|0)$/i.test(text) ? false : undefined;
+};

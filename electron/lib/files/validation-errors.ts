@@ -56,13 +56,13 @@ export function truncateProblems(
 export function combineValidationErrors(errors: readonly ValidationError[], path: string | null): LabError {
   const [first, ...others] = sortByPosition(errors)
     .slice(0, maxReportedErrors)
-    .map(({ file, ...one }): WireError => {
-      if (one.at === undefined) return one;
-      const { line, column } = one.at;
+    .map(({ file, ...error }): WireError => {
+      if (error.at === undefined) return error;
+      const { line, column } = error.at;
       const isInLabFile = file === undefined && path !== null;
-      const name = basename(file ?? path ?? one.field ?? '');
-      const field = [...(isInLabFile ? [`line ${line}`] : []), ...(one.field ? [one.field] : [])].join(': ');
-      return { ...one, message: `${name}:${line}:${column}: ${one.message}`, field };
+      const name = basename(file ?? path ?? error.field ?? '');
+      const field = [...(isInLabFile ? [`line ${line}`] : []), ...(error.field ? [error.field] : [])].join(': ');
+      return { ...error, message: `${name}:${line}:${column}: ${error.message}`, field };
     });
   if (first === undefined) throw new LabError('internal', 'The file was refused without a reason.');
   return new LabError(first.code, first.message, { ...first, ...(others.length === 0 ? {} : { others }) });

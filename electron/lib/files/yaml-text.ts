@@ -60,6 +60,7 @@ export class YamlText {
     const options = { lineCounter: this.#lines, prettyErrors: false, stringKeys: true, uniqueKeys: false } as const;
     this.#document = measureYamlNesting(this.#text) > maxNestingDepth ? null : parseDocument(this.#text, options);
     const allFaults = this.#document === null ? [this.#tooDeep()] : this.#findFaults(this.#document);
+    // Keep the first fault of each line: in the reversed list, it is the last to be written to the map.
     this.faults = [...new Map(allFaults.toReversed().map((fault) => [fault.at.line, fault])).values()].toReversed();
     const contents = this.#document?.contents;
     this.map = this.faults.length === 0 && isMap(contents) ? contents : null;

@@ -111,14 +111,19 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     });
 
   const receive = (frame: ClientFrame) => {
-    const isNew = frame.t === 'call' || frame.t === 'sub' || frame.t === 'stream';
-    if (isNew && openRequests.has(frame.id))
+    const opensRequest = frame.t === 'call' || frame.t === 'sub' || frame.t === 'stream';
+    if (opensRequest && openRequests.has(frame.id))
       throw new LabError('input/invalid', 'The id of the frame is already in use.');
     if (frame.t === 'call') void call(frame.id, frame.name, frame.input);
     else if (frame.t === 'sub') subscribe(frame.id, frame.name, frame.input);
     else if (frame.t === 'stream') stream(frame.id, frame.terminalId);
     else if (frame.t === 'ack') openRequests.get(frame.id)?.source?.ack(frame.bytes);
-    else if ((openRequests.get(frame.id)?.kind === 'call') === (frame.t === 'cancel')) closeOne(frame.id);
+    else {
+      // `cancel` only ends a call, and `unsub` only a topic or a stream.
+      const isOpenCall = openRequests.get(frame.id)?.kind === 'call';
+      const isMatch = frame.t === 'cancel' ? isOpenCall : !isOpenCall;
+      if (isMatch) closeOne(frame.id);
+    }
   };
   const receiveBytes = (frame: Uint8Array) => {
     if (frame.length < binaryHeaderBytes) throw new LabError('input/invalid', 'The binary frame has no stream id.');

@@ -1,6 +1,6 @@
 /**
- * Matches words that look like a join token: long, and only of the characters of base64. Paths do not match, since they
- * have slashes between short words.
+ * Matches words that look like a join token: 40 or more characters of base64 without a slash, with at least one digit
+ * and one letter. Paths do not match, since they have slashes between short words.
  */
 export const tokenPattern = /(?<![\w+/=-])(?=[\w+=-]*\d)(?=[\w+=-]*[A-Za-z])[\w+=-]{40,}(?![\w+/=-])/g;
 

@@ -1,7 +1,10 @@
 /**
- * Matches a password by the option or key before it, e.g. `--password x`, `core.trust_password x`, `secret: 'x y'`. It
- * skips options without a value such as `--no-password`, a following option or shell operator, shell variables, and a
- * numeric `token`, which is a timeout of Corosync.
+ * Matches a password by the option or key before it, e.g. `--password x`, `core.trust_password x`, `secret: 'x y'`.
+ * Group 1 is the option or key, and group 2 the password. It does not match:
+ * - Options that take no value, such as `--no-password`.
+ * - Another option or a shell redirection in place of the value.
+ * - A shell variable as the value.
+ * - A numeric `token`, which is a timeout of Corosync.
  */
 const afterKeyword =
   /((?:(?<![\w-])--?(?!-|(?:no|ask|prompt|with|without|show|reset)-)[\w-]*(?:password|passphrase|secret|token)|[\w.]*_password)[ \t]+(?![-<>])|[\w.-]*(?:password|passwd|passphrase|secret|token)[ \t]*[=:][ \t]*)(?!["']?\$|(?<=token[ \t=:]+)\d+\b)("[^"]*"|'[^']*'|[^\s"';&|)]+)/gi;

@@ -54,15 +54,26 @@ export class DamagedFiles {
     const scan = async () => {
       const { files, folders } = await search(this.folder);
       if (!isOpen) return;
-      for (const [folder, watcher] of watchers)
-        if (!folders.includes(folder) && watchers.delete(folder)) watcher.close();
+      for (const [folder, watcher] of watchers) {
+        if (folders.includes(folder)) continue;
+        watchers.delete(folder);
+        watcher.close();
+      }
+      let isWatchingNewFolder = false;
+      for (const folder of folders) {
+        if (watchers.has(folder)) continue;
+        const isWatched = watchFolder(folder);
+        if (isWatched) isWatchingNewFolder = true;
+      }
       // Scan again after watching a new folder, because a file can have appeared in it before that.
-      if (folders.filter((folder) => !watchers.has(folder) && watchFolder(folder)).length > 0) scheduleScan();
+      if (isWatchingNewFolder) scheduleScan();
       const paths = files.toSorted();
       if (paths.join('\n') !== lastListing) onList(paths.map((path) => ({ name: getOriginalName(path), path })));
       lastListing = paths.join('\n');
     };
-    const scheduleScan = () => void (pendingScan = pendingScan.then(scan));
+    const scheduleScan = () => {
+      pendingScan = pendingScan.then(scan);
+    };
     scheduleScan();
     return () => {
       isOpen = false;

@@ -44,7 +44,8 @@ async function getLockAddresses(name) {
     padsNames = undefined;
     throw error;
   });
-  // On a newer Node, releases up to ea21df4a only use the unpadded name. Node 20 cannot reach that address.
+  // On a newer Node, also lock the unpadded name: Quorate versions up to commit ea21df4a lock only that one. Node 20
+  // cannot reach that address.
   return (await padsNames) ? [padAddress(address)] : [padAddress(address), address];
 }
 

@@ -84,11 +84,11 @@ export class ResultLines<T extends { readonly at: number }> {
     return this.#replace(key, () => undefined);
   }
 
-  async #replace(key: string, next: (old: T | undefined) => T | undefined): Promise<void> {
+  async #replace(key: string, computeNewResult: (old: T | undefined) => T | undefined): Promise<void> {
     const { schema, most, keyOf } = this.kind;
     // Match the keys exactly: a line with additional keys is from a later version, and is left alone.
-    const exact = v.strictObject(schema.entries);
-    const isOfThisKind = (stored: unknown): stored is T => v.is(exact, stored);
+    const exactSchema = v.strictObject(schema.entries);
+    const isOfThisKind = (stored: unknown): stored is T => v.is(exactSchema, stored);
     await this.#file.change((text) => {
       let replaced: T | undefined;
       const otherLines = splitNonEmptyLines(text).filter((line) => {
@@ -97,7 +97,7 @@ export class ResultLines<T extends { readonly at: number }> {
         replaced = stored;
         return false;
       });
-      const added = next(replaced);
+      const added = computeNewResult(replaced);
       const lines = added === undefined ? otherLines : [...otherLines, JSON.stringify(added)];
       const validLines = lines.filter((line) => tryParseJson(line) !== undefined);
       const expiredLines = new Set(validLines.filter((line) => isOfThisKind(tryParseJson(line))).slice(0, -most));

@@ -5,8 +5,8 @@ import type { CaseCheck } from './report.ts';
 import type { JudgedMoment } from './moment.ts';
 
 /**
- * What one case of `quorate recipe test` works with: the recipe, a lab fixture (`bench`), and callbacks for its results
- * and progress.
+ * What one case of `quorate recipe test` works with: the recipe, a lab fixture, and callbacks for its results and
+ * progress.
  */
 export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
   /** The id of the case. */

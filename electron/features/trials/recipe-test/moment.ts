@@ -13,8 +13,8 @@ export interface WriteWindow {
 }
 
 /**
- * A view that a case of a recipe test has judged, tagged with the phase of the case (`is`) and, where relevant, what
- * the real client experienced. The recording of a trouble is a list of these, so that it can be judged again without a
+ * A view that a case of a recipe test has judged. `is` names the phase of the case, and some phases add what the real
+ * client experienced. The recording of a trouble is a list of these moments, so that it can be judged again without a
  * lab.
  */
 export type JudgedMoment = { readonly view: LabView } & (

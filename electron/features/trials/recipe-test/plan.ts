@@ -51,12 +51,15 @@ export const listPlanCases = ({ basics, series }: Omit<TestPlan, 'scope'>): read
 export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper, selection: CaseSelection): TestPlan {
   const bindToRecipe = (cases: readonly FolderCase[]) =>
     cases.map((one): RecipeTestCase => ({ ...one, run: (context) => one.run({ ...context, recipe: file }) }));
-  const states = [...stateCases(file), ...declaredTestCases(file), ...variantCases(file)];
+  const labStateCases = [...stateCases(file), ...declaredTestCases(file), ...variantCases(file)];
   return selectCases(file, selection, {
     basics: bindToRecipe([...fileCases(mapScriptLine), unformedCase, ...statusCases(file), ...canaryCases]),
     series: [
-      ...asSeparateSeries(bindToRecipe([...states, ...troubleCases(listRecipeTroubles(file)), ...dataCases(file)])),
+      ...asSeparateSeries(
+        bindToRecipe([...labStateCases, ...troubleCases(listRecipeTroubles(file)), ...dataCases(file)]),
+      ),
       { cases: bindToRecipe(memberCases(file)), usesUpLab: true },
+      // The recipe is only built to see which operations it offers, so it needs no image.
       ...asSeparateSeries(operationCases(toRecipe(file, { image: '' }))),
       { cases: wholeLabCases, usesUpLab: true },
     ],
@@ -89,25 +92,26 @@ function selectCases(
   const allCases = listPlanCases({ basics, series });
   const isNamed = ({ id }: RecipeTestCase, name: string) =>
     id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
-  const unknown = only.find((name) => !allCases.some((one) => isNamed(one, name)));
-  if (unknown !== undefined)
-    throw new LabError('input/unknown', `${recipe.name} has no case or group "${unknown}".`, {
+  const unknownName = only.find((name) => !allCases.some((one) => isNamed(one, name)));
+  if (unknownName !== undefined)
+    throw new LabError('input/unknown', `${recipe.name} has no case or group "${unknownName}".`, {
       field: 'only',
       fix: `Name ${formatList(
         caseGroups.filter((group) => allCases.some((one) => isNamed(one, group))),
         'or',
       )}, or a case of \`--list\`.`,
     });
-  const isChosen = (one: RecipeTestCase) =>
-    only.length === 0 ? !quick || one.quick === true : only.some((name) => isNamed(one, name));
+  const isChosen = (testCase: RecipeTestCase) => {
+    if (only.length > 0) return only.some((name) => isNamed(testCase, name));
+    return !quick || testCase.quick === true;
+  };
   const chosen = {
     basics: basics.filter(isChosen),
     series: series
       .map((one) => ({ ...one, cases: one.cases.filter(isChosen) }))
       .filter(({ cases }) => cases.length > 0),
   };
-  return {
-    ...chosen,
-    scope: listPlanCases(chosen).length < allCases.length && only.length > 0 ? 'part' : quick ? 'quick' : 'full',
-  };
+  const isPartial = listPlanCases(chosen).length < allCases.length && only.length > 0;
+  if (isPartial) return { ...chosen, scope: 'part' };
+  return { ...chosen, scope: quick ? 'quick' : 'full' };
 }

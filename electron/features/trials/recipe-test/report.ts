@@ -21,8 +21,8 @@ export interface CaseCheck {
   readonly claimed: string;
   readonly happened: string;
   /**
-   * `warning`: e.g. the headline promised too little. `skipped`: another case tries the same, or a quick run leaves it
-   * out.
+   * `warning`: a flaw that does not fail the case, e.g. the headline promised too little. `skipped`: another case tries
+   * the same, or a quick run leaves the check out.
    */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
   /** Lines for the recipe's author: the headline, and the output of scripts. */

@@ -32,7 +32,10 @@ export async function runCase(
   const startedAt = Date.now();
   const checks: CaseCheck[] = [];
   let currentActivity = 'preparing the lab';
-  const note = (text: string) => context.note((currentActivity = text));
+  const note = (text: string) => {
+    currentActivity = text;
+    context.note(text);
+  };
   const buildResult = (result: CaseResult['result']) => ({
     id,
     title,

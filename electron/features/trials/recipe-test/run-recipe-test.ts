@@ -35,7 +35,7 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
   await removeAbandonedLabs(options.backend, (text) => options.onProgress(null, text));
   const names = await reserveTestLabNames();
   const test = new RecipeTest(options, () => names.next());
-  const ended = await test.run(plan).then(
+  const errorField = await test.run(plan).then(
     () => ({}),
     (error: unknown) => ({ error }),
   );
@@ -43,9 +43,9 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
   const cases = listPlanCases(plan).map(
     ({ id, title }): CaseResult => test.results.get(id) ?? { id, title, result: 'not-run', seconds: 0, checks: [] },
   );
-  const passed = !('error' in ended) && cases.every(({ result }) => result !== 'failed' && result !== 'not-run');
+  const passed = !('error' in errorField) && cases.every(({ result }) => result !== 'failed' && result !== 'not-run');
   return {
-    ...ended,
+    ...errorField,
     report: { scope: plan.scope, passed, seconds: getElapsedSeconds(startedAt), cases, kept: test.kept },
   };
 }
@@ -53,7 +53,7 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
 class RecipeTest {
   readonly results = new Map<string, CaseResult>();
   readonly kept: string[] = [];
-  readonly #tried = new Map<string, string>();
+  readonly #triedKills = new Map<string, string>();
   /** Cancels the cases that are running in the other labs. */
   readonly #stopController = new AbortController();
 
@@ -67,53 +67,67 @@ class RecipeTest {
     const combinedSignal = AbortSignal.any([signal, this.#stopController.signal]);
     // The scripts of all labs listen to this signal, and Node warns about more than ten listeners.
     setMaxListeners(Infinity, combinedSignal);
-    const newBench = () => new LabFixture({ ...this.options, nextName: this.nextName, signal: combinedSignal });
-    const firstBench = newBench();
-    const benches = [firstBench, ...Array.from({ length: jobs - 1 }, newBench)];
+    // Each of the parallel jobs has a fixture, which deploys and holds one lab at a time.
+    const createFixture = () => new LabFixture({ ...this.options, nextName: this.nextName, signal: combinedSignal });
+    const firstFixture = createFixture();
+    const fixtures = [firstFixture, ...Array.from({ length: jobs - 1 }, createFixture)];
     const pendingSeries = [...series];
-    const work = async (bench: LabFixture) => {
-      // The first lab takes series from the front, since they can reuse the lab of the basic cases. The others begin
-      // with the long series at the end.
-      const next = () => (bench === firstBench ? pendingSeries.shift() : pendingSeries.pop());
-      for (let one = next(); one !== undefined; one = next()) await this.#runSeries(bench, one);
-      await bench.discard();
+    const runPendingSeries = async (labFixture: LabFixture) => {
+      // The first fixture takes series from the front, since those can reuse the lab of the basic cases. The other
+      // fixtures begin with the long series at the end.
+      const takeNextSeries = () => (labFixture === firstFixture ? pendingSeries.shift() : pendingSeries.pop());
+      for (let caseSeries = takeNextSeries(); caseSeries !== undefined; caseSeries = takeNextSeries())
+        await this.#runSeries(labFixture, caseSeries);
+      await labFixture.discard();
     };
     const stopOthers = (error: unknown) => {
       this.#stopController.abort();
       throw error;
     };
     try {
-      for (const one of basics) if ((await this.#runCase(firstBench, one)) === 'failed') return;
-      await waitForAll(benches.map((bench) => work(bench).catch(stopOthers)));
+      for (const one of basics) if ((await this.#runCase(firstFixture, one)) === 'failed') return;
+      await waitForAll(fixtures.map((labFixture) => runPendingSeries(labFixture).catch(stopOthers)));
     } catch (error) {
+      // A cancellation that did not come from the user is the test stopping itself to keep a failed lab.
       if (signal.aborted || toWireError(error).code !== 'cancelled') throw error;
     } finally {
-      await waitForAll(benches.map((bench) => bench.discard()));
+      await waitForAll(fixtures.map((labFixture) => labFixture.discard()));
     }
   }
 
-  async #runSeries(bench: LabFixture, { cases, usesUpLab }: CaseSeries): Promise<void> {
-    for (const one of cases) await this.#runCase(bench, one);
-    if (usesUpLab) await bench.discard();
+  async #runSeries(labFixture: LabFixture, { cases, usesUpLab }: CaseSeries): Promise<void> {
+    for (const testCase of cases) await this.#runCase(labFixture, testCase);
+    if (usesUpLab) await labFixture.discard();
   }
 
-  async #runCase(bench: LabFixture, one: RecipeTestCase): Promise<CaseResult['result']> {
+  async #runCase(labFixture: LabFixture, testCase: RecipeTestCase): Promise<CaseResult['result']> {
     const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
     if (signal.aborted || this.#stopController.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const note = (text: string) => onProgress(one.id, text);
-    const context = { recipe, bench, quick, tried: this.#tried, skipsSlowKills: false, note, witness: () => undefined };
-    const outcome = await runCase(one, context, signal);
+    const note = (text: string) => onProgress(testCase.id, text);
+    const outcome = await runCase(
+      testCase,
+      {
+        recipe,
+        bench: labFixture,
+        quick,
+        tried: this.#triedKills,
+        skipsSlowKills: false,
+        note,
+        witness: () => undefined,
+      },
+      signal,
+    );
     const { result } = outcome.ended;
-    this.results.set(one.id, outcome.ended);
+    this.results.set(testCase.id, outcome.ended);
     if (result !== 'not-run') onCase(outcome.ended);
     if ('error' in outcome) throw outcome.error;
-    if (result === 'failed') await (keep ? this.#stopAndKeepLab(bench) : bench.discard());
+    if (result === 'failed') await (keep ? this.#stopAndKeepLab(labFixture) : labFixture.discard());
     return result;
   }
 
-  async #stopAndKeepLab(bench: LabFixture): Promise<void> {
+  async #stopAndKeepLab(labFixture: LabFixture): Promise<void> {
     this.#stopController.abort();
-    const lab = await bench.abandon();
+    const lab = await labFixture.abandon();
     if (lab !== null) this.kept.push(lab);
   }
 }

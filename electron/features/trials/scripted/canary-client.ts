@@ -37,7 +37,7 @@ export function formatScriptOutput(
 
 /**
  * The test client of a recipe test. It runs the recipe's `canary` scripts (`write`, `has`, `list` and so on) in the
- * nodes of one lab, and writes its own series of numbered rows.
+ * nodes of one lab, and writes its own series of numbered rows. `drill` is the name of that series.
  */
 export class CanaryClient {
   /**
@@ -103,15 +103,16 @@ export class CanaryClient {
   /** Runs a script on one node after another, until it succeeds. @returns its output; null on timeout */
   async runUntilSuccess(
     name: ScriptName,
-    values = (): Values => ({}),
+    getValues = (): Values => ({}),
     nodes?: readonly string[],
   ): Promise<string | null> {
     let output: string | null = null;
     let attempts = 0;
     await this.#retry(async () => {
       const candidates = nodes ?? this.lab.members;
-      const node = candidates[attempts++ % candidates.length];
-      const result = node === undefined ? null : await this.run(name, node, values());
+      const node = candidates[attempts % candidates.length];
+      attempts++;
+      const result = node === undefined ? null : await this.run(name, node, getValues());
       if (result?.exitCode === 0) output = result.stdout;
       return output !== null;
     });
@@ -121,7 +122,13 @@ export class CanaryClient {
   /** Writes until a write is acknowledged. @returns its number; null on timeout */
   async write(nodes?: readonly string[]): Promise<number | null> {
     let n = 0;
-    return (await this.runUntilSuccess('write', () => ({ n: (n = this.next()) }), nodes)) === null ? null : n;
+    // Each attempt gets a new number, so `n` ends as the number of the last attempt.
+    const takeNextNumber = () => {
+      n = this.next();
+      return { n };
+    };
+    const output = await this.runUntilSuccess('write', takeNextNumber, nodes);
+    return output === null ? null : n;
   }
 
   /**

@@ -22,19 +22,20 @@ export async function writeDuringChange(
   change: () => Promise<void>,
 ): Promise<readonly number[]> {
   const writes = new ConcurrentWrites(client, node);
-  let hasEnded = false;
-  const writing = client.lab.waitUntil(Number.POSITIVE_INFINITY, () => {
+  let hasChangeEnded = false;
+  const writeLoop = client.lab.waitUntil(Number.POSITIVE_INFINITY, () => {
     writes.sendIfDue(changeWriteIntervalMs);
-    return hasEnded;
+    return hasChangeEnded;
   });
-  const whileWriting = async () => {
+  const changeAfterFirstWrite = async () => {
     if (await client.lab.waitUntil(client.timeoutMs, () => writes.history.acknowledged().length > 0)) return change();
     throw new LabError('command/failed', 'No write is acknowledged, so none could be lost.', {
       detail: client.lastFailure.join('\n'),
     });
   };
-  await waitForAll([whileWriting().finally(() => (hasEnded = true)), writing.then(() => {})]).finally(() =>
-    writes.stop(),
+  // The writes continue until the change has ended, whether it succeeds or fails.
+  await waitForAll([changeAfterFirstWrite().finally(() => (hasChangeEnded = true)), writeLoop.then(() => {})]).finally(
+    () => writes.stop(),
   );
   return writes.history.acknowledged().map(({ n }) => n);
 }
@@ -87,8 +88,10 @@ export class ConcurrentWrites {
     const writing: Promise<void> = this.client
       .run('write', node, { n }, this.#stop.signal)
       .then(
-        ({ exitCode, timedOut }) =>
-          recordResult(exitCode === 0 ? 'acknowledged' : timedOut ? 'unknown' : 'refused', Date.now()),
+        ({ exitCode, timedOut }) => {
+          const failureResult = timedOut ? 'unknown' : 'refused';
+          recordResult(exitCode === 0 ? 'acknowledged' : failureResult, Date.now());
+        },
         (error: unknown) => void this.#errors.push(error),
       )
       .finally(() => this.#pending.delete(writing));

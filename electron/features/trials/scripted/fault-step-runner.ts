@@ -13,14 +13,15 @@ const scriptTimeoutMs = 180_000;
 
 /**
  * Executes the fault steps with which a trouble is staged or repaired: scripts, node actions, recipe actions, remedies
- * and link faults. Output that a script step saves becomes a variable of the later ones.
+ * and link faults. The steps name their nodes by role. Output that a script step saves becomes a variable of the later
+ * scripts.
  */
 export class FaultStepRunner {
   readonly #savedOutputs: Record<string, string> = {};
 
   constructor(
     private readonly user: SimulatedUser,
-    private readonly cast: RoleAssignment,
+    private readonly roles: RoleAssignment,
     private readonly note: (text: string) => void,
   ) {}
 
@@ -31,7 +32,7 @@ export class FaultStepRunner {
    */
   async run(faultSteps: readonly FaultStep[]): Promise<boolean> {
     for (const step of faultSteps) {
-      const nodes = this.cast.nodes(step.on);
+      const nodes = this.roles.nodes(step.on);
       if ('run' in step) {
         if (!(await this.#runScriptStep(step, nodes))) return false;
       } else if (step.refused === undefined) await this.#runBuiltInStep(step, nodes);
@@ -41,7 +42,7 @@ export class FaultStepRunner {
   }
 
   async #runBuiltInStep(step: Exclude<FaultStep, { run: string }>, nodes: readonly string[]): Promise<void> {
-    const { user, cast, note } = this;
+    const { user, roles: cast, note } = this;
     const { lab } = user;
     if ('act' in step) {
       note(`${step.act} ${formatList(nodes)}`);
@@ -50,6 +51,7 @@ export class FaultStepRunner {
       note(`do ${step.do}`);
       const isOnNode = user.recipe.actions.some(({ id, on }) => id === step.do && on === 'node');
       const settings = cast.substituteVariables(step.with ?? {});
+      // An action on the whole lab runs once, without a node.
       for (const node of isOnNode ? nodes : [undefined])
         await user.follow({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
       if (step.reports !== undefined) requireText(`The report of ${step.do}`, lab.lastNotes.join(' '), step.reports);
@@ -83,18 +85,18 @@ export class FaultStepRunner {
   ) {
     const { lab } = this.user;
     this.note(`run on ${formatList(nodes)}`);
-    const script = { text, user, kind: 'step', values: { ...this.cast.values, ...this.#savedOutputs } } as const;
-    let isPossible = true;
+    const script = { text, user, kind: 'step', values: { ...this.roles.values, ...this.#savedOutputs } } as const;
+    let canStage = true;
     const runOn = async (node: string) => {
       const result = await lab.run(node, script, scriptTimeoutMs);
-      if (result.exitCode === cannotStageExitCode) isPossible = false;
+      if (result.exitCode === cannotStageExitCode) canStage = false;
       else if (save === undefined) requireSuccess(result, node, 'The script of the trouble');
       else this.#savedOutputs[save] = requireSuccess(result, node, 'The script of the trouble').trim();
     };
     if (save !== undefined && nodes.length > 1)
       throw new LabError('input/invalid', `"${save}" cannot be the output of several nodes.`);
     await lab.change(() => waitForAll(nodes.map(runOn)));
-    return isPossible;
+    return canStage;
   }
 }
 

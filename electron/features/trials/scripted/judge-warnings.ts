@@ -4,6 +4,7 @@ import { containsPattern } from '../../../../shared/text/matches.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import type { ExpectedWarning } from '../../../core/recipes/troubles/trouble.ts';
 
+/** Splits a text into words. A dot before a digit does not split, so IP addresses stay whole. */
 const splitWords = (text: string): readonly string[] => text.split(/[^\w.-]+|\.(?!\d)/);
 
 const mentionsNode = ({ node, message }: Warning, name: string): boolean =>
@@ -35,17 +36,21 @@ export function findMatchingWarnings(
   affectedNodes: readonly string[],
 ): readonly Warning[] {
   return warnings.filter(
-    (one) =>
-      (affectedNodes.length === 0 || affectedNodes.some((node) => mentionsNode(one, node))) &&
-      one.code === (code ?? one.code) &&
-      texts.every((text) => containsPattern(`${one.message}\n${one.fix ?? ''}`, text)) &&
-      (quote === undefined || containsPattern(one.quote?.text ?? '', quote)),
+    (warning) =>
+      (affectedNodes.length === 0 || affectedNodes.some((node) => mentionsNode(warning, node))) &&
+      warning.code === (code ?? warning.code) &&
+      texts.every((text) => containsPattern(`${warning.message}\n${warning.fix ?? ''}`, text)) &&
+      (quote === undefined || containsPattern(warning.quote?.text ?? '', quote)),
   );
 }
 
 /** Whether the lab has the warning that a trouble expects, about each of the nodes. */
-export function hasExpectedWarning(view: LabView, says: ExpectedWarning, affectedNodes: readonly string[]): boolean {
-  const matching = findMatchingWarnings(view, says, affectedNodes);
+export function hasExpectedWarning(
+  view: LabView,
+  expected: ExpectedWarning,
+  affectedNodes: readonly string[],
+): boolean {
+  const matching = findMatchingWarnings(view, expected, affectedNodes);
   return matching.length > 0 && affectedNodes.every((node) => matching.some((one) => mentionsNode(one, node)));
 }
 

@@ -5,8 +5,9 @@ import type { LabRoles } from './roles.ts';
 import type { Setting } from '../../../../shared/model/request.ts';
 
 /**
- * Maps the roles in a trouble's definition (`leader`, `follower`, `other`, `all` and so on) to nodes. The roles are
- * those that the nodes had in the healthy lab, so they do not shift while the trouble is staged.
+ * Maps the roles in a trouble's definition to nodes: `leader`, `follower`, `other` (a second follower), `followers`,
+ * `all`, and `entry` (the nodes through which clients connect). The roles are those that the nodes had in the healthy
+ * lab, so they do not shift while the trouble is staged.
  */
 export class RoleAssignment {
   readonly #leader: string | undefined;
@@ -22,21 +23,21 @@ export class RoleAssignment {
   }
 
   /** Returns the nodes with a role. @throws LabError 'input/invalid' if the lab has no such node */
-  nodes(who: NodeSelector): readonly string[] {
-    const nodes = this.#find(who).flatMap((node) => node ?? []);
+  nodes(selector: NodeSelector): readonly string[] {
+    const nodes = this.#find(selector).flatMap((node) => node ?? []);
     if (nodes.length > 0) return nodes;
-    throw new LabError('input/invalid', `The trouble needs the node "${who}", which its lab does not have.`);
+    throw new LabError('input/invalid', `The trouble needs the node "${selector}", which its lab does not have.`);
   }
 
   /** The variables for a script, e.g. `follower` and `followerAddress`. They are empty if the lab has no such node. */
   get values(): Readonly<Record<string, string>> {
     return Object.fromEntries(
-      (['leader', 'follower', 'other'] as const).flatMap((who) => {
-        const [node = ''] = this.#find(who);
+      (['leader', 'follower', 'other'] as const).flatMap((selector) => {
+        const [node = ''] = this.#find(selector);
         const address = this.view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
         return [
-          [who, node],
-          [`${who}Address`, address],
+          [selector, node],
+          [`${selector}Address`, address],
         ];
       }),
     );
@@ -44,18 +45,22 @@ export class RoleAssignment {
 
   /** Replaces setting values such as `$leader` with the node's name or address. */
   substituteVariables(settings: Readonly<Record<string, Setting>>): Readonly<Record<string, Setting>> {
-    const names = new Map<Setting, string>(Object.entries(this.values).map(([key, value]) => [`$${key}`, value]));
-    return Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, names.get(value) ?? value]));
+    const valueByVariable = new Map<Setting, string>(
+      Object.entries(this.values).map(([key, value]) => [`$${key}`, value]),
+    );
+    return Object.fromEntries(
+      Object.entries(settings).map(([key, value]) => [key, valueByVariable.get(value) ?? value]),
+    );
   }
 
-  #find(who: NodeSelector): readonly (string | undefined)[] {
+  #find(selector: NodeSelector): readonly (string | undefined)[] {
     const listNames = (matches: (node: LabView['nodes'][number]) => boolean) =>
       this.view.nodes.filter(matches).map(({ name }) => name);
-    if (who === 'leader') return [this.#leader];
-    if (who === 'follower') return [this.#followers[0]];
-    if (who === 'other') return [this.#followers[1]];
-    if (who === 'followers') return this.#followers;
-    if (who === 'all') return listNames(({ auxiliary }) => auxiliary === undefined);
-    return listNames(({ name, entry }) => (who === 'entry' ? entry === true : name === who));
+    if (selector === 'leader') return [this.#leader];
+    if (selector === 'follower') return [this.#followers[0]];
+    if (selector === 'other') return [this.#followers[1]];
+    if (selector === 'followers') return this.#followers;
+    if (selector === 'all') return listNames(({ auxiliary }) => auxiliary === undefined);
+    return listNames(({ name, entry }) => (selector === 'entry' ? entry === true : name === selector));
   }
 }

@@ -35,12 +35,19 @@ export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPl
   let result!: T;
   let isRecovered = false;
   await runTrial(directSteps, subject, {
-    schedule: async () => void (result = await plan.schedule()),
-    undo: async (attempt, isComplete) =>
-      isComplete && attempt('The faults were not ended', async () => (isRecovered = await plan.undo(result))),
+    schedule: async () => {
+      result = await plan.schedule();
+    },
+    undo: async (attempt, isComplete) => {
+      if (!isComplete) return false;
+      return attempt('The faults were not ended', async () => {
+        isRecovered = await plan.undo(result);
+      });
+    },
     check: async () => (isRecovered ? plan.check?.(result) : undefined),
     hasRows: () => isRecovered,
   });
+  // `left` holds the parts of the rollback that failed.
   const failure = subject.left.find(({ isRows }) => isRows !== true);
   if (failure !== undefined) throw fromWireError(failure.error);
   return result;

@@ -44,6 +44,7 @@ const startScript = 'for service in $services; do systemctl start "$service"; do
  * ones. The lab's `repair` starts them again.
  */
 export function stopServices(lab: TestedLab, nodes: readonly string[], services: readonly string[]): Promise<void> {
+  // This reverses the names. The stop script prints them in that order, so the start gets the original order again.
   const script = (text: string, names: readonly string[]): ScriptCall => ({
     text,
     user: null,

@@ -49,15 +49,15 @@ export class SimulatedUser {
   async follow(remedy: Remedy): Promise<void> {
     this.hasForced ||= isNodeRemoval(remedy) && remedy.force === true;
     try {
-      await this.#apply(remedy, false);
+      await this.#apply(remedy, { force: false });
     } catch (error) {
       if (!this.mayForce || !(error instanceof LabError) || error.reason !== 'loses-data') throw error;
       this.hasForced = true;
-      await this.#apply(remedy, true);
+      await this.#apply(remedy, { force: true });
     }
   }
 
-  #apply(remedy: Remedy, force: boolean): Promise<unknown> {
+  #apply(remedy: Remedy, { force }: { readonly force: boolean }): Promise<unknown> {
     const testedLab = this.lab;
     const { client, name: lab } = testedLab;
     switch (remedy.do) {
@@ -76,6 +76,7 @@ export class SimulatedUser {
         return testedLab.perform(() => client.call('lab.action', input));
       }
       case 'type': {
+        // Run the command as in a user's shell, without the strict mode of a recipe's scripts.
         const script = { text: `set +eu +o pipefail\n${remedy.command}`, user: null, kind: 'node' } as const;
         return testedLab.change(() =>
           runScriptOrThrow(testedLab, remedy.node ?? testedLab.members[0] ?? '', remedy.command, script),

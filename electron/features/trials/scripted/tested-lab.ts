@@ -131,7 +131,8 @@ export class TestedLab {
       await ('links' in faults
         ? client.call('links.set', { lab, ...faults })
         : client.call('links.partition', { lab, ...faults }));
-      // Record the fault only after it succeeded, since an engine without link faults cannot heal them either.
+      // Record that the links need healing, back to no faults. Do that only after the fault has succeeded, since an
+      // engine without link faults cannot heal them either.
       await this.#faults.prepareLinkFaults([]);
     });
   }
@@ -199,10 +200,12 @@ export class TestedLab {
  * removes the whole lab of an interrupted test.
  */
 function createRpcFaults({ client, engine }: RecipeTestBackend, lab: string): TrialFaults {
-  const notes = {
+  const store = {
     record: { broken: [], links: null } as FaultRecordStore['record'],
-    updateRecord: (change: Partial<FaultRecordStore['record']>) =>
-      Promise.resolve(void (notes.record = { ...notes.record, ...change })),
+    updateRecord: (change: Partial<FaultRecordStore['record']>) => {
+      store.record = { ...store.record, ...change };
+      return Promise.resolve();
+    },
   };
   const breakable: BreakableLab = {
     putLinks: async () => void (await client.call('links.heal', { lab, force: true })),
@@ -214,5 +217,5 @@ function createRpcFaults({ client, engine }: RecipeTestBackend, lab: string): Tr
       return { state: container.state, cut: container.attached.length === 0, act };
     },
   };
-  return new TrialFaults(breakable, notes);
+  return new TrialFaults(breakable, store);
 }

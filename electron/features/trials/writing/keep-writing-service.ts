@@ -11,11 +11,12 @@ import { WritingSession } from './writing-session.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 
 /**
- * `push`: the interval between two views. `tidy`: between two attempts to remove leftover rows. `keep`: between two
- * stored counts. `late`: how long a write can still arrive after the end, which is TCP's longest retransmission
- * timeout.
+ * `push`: the interval between two views.
+ * `cleanup`: the interval between two attempts to remove leftover rows.
+ * `store`: the interval at which the counts are stored.
+ * `lateWrites`: how long a write can still arrive after the end, which is TCP's longest retransmission timeout.
  */
-const durationsMs = { push: 450, tidy: 10_000, keep: 15_000, late: 120_000 } as const;
+const durationsMs = { push: 450, cleanup: 10_000, store: 15_000, lateWrites: 120_000 } as const;
 
 type Listener = (view: WritingView | null) => void;
 
@@ -40,7 +41,7 @@ export class KeepWritingService {
 
   constructor(
     private readonly runs: Pick<Runs, 'getLabDeps' | 'isChanging'>,
-    private readonly turns: WritingCoordinator,
+    private readonly coordinator: WritingCoordinator,
     private readonly results: Pick<Results, 'storeWriting' | 'reportStoreFailure'>,
     private readonly maxTrackedWrites: number = defaultMaxTrackedWrites,
   ) {}
@@ -57,7 +58,7 @@ export class KeepWritingService {
       const lab = await readTrialLab(deps, name);
       if (lab.view.state === 'incomplete' || findWrittenDatabase(lab, lab.view) === undefined)
         throw new LabError('input/invalid', `${name} is only partly deployed.`, { fix: `\`quorate finish ${name}\`` });
-      const otherSession = await this.turns.open.find(name, () => Promise.resolve(lab.found));
+      const otherSession = await this.coordinator.open.find(name, () => Promise.resolve(lab.found));
       if (otherSession?.isRunning === true) throw createTrialBusyError(name, otherSession);
       let pushedAt = 0;
       const onTick = () => {
@@ -69,7 +70,7 @@ export class KeepWritingService {
       const session: WritingSession = new WritingSession({
         deps,
         lab: name,
-        turns: this.turns,
+        turns: this.coordinator,
         maxTrackedWrites: this.maxTrackedWrites,
         isChanging,
         onTick,
@@ -112,7 +113,7 @@ export class KeepWritingService {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { stopTidying } of this.#labs.values()) stopTidying();
-    for (const stop of this.#lateRemovalCancellers) stop();
+    for (const cancel of this.#lateRemovalCancellers) cancel();
     await Promise.all([...this.#labs.keys()].map((name) => this.stop(name)));
   }
 
@@ -126,7 +127,7 @@ export class KeepWritingService {
     };
     // Store the counts at once too, so that a session whose process is killed early has a result.
     storeInterimCounts();
-    const timer = setInterval(storeInterimCounts, durationsMs.keep);
+    const timer = setInterval(storeInterimCounts, durationsMs.store);
     await session.run();
     clearInterval(timer);
     await pendingStore;
@@ -136,9 +137,9 @@ export class KeepWritingService {
     });
     entry.running = null;
     this.#push(entry, view);
-    this.#scheduleCleanup(durationsMs.tidy, lab, entry);
+    this.#scheduleCleanup(durationsMs.cleanup, lab, entry);
     if (view.failed > 0 && session.id !== null)
-      this.#scheduleLateRemoval(lab, entry, session.id, Date.now() + durationsMs.late);
+      this.#scheduleLateRemoval(lab, entry, session.id, Date.now() + durationsMs.lateWrites);
   }
 
   /**
@@ -155,18 +156,20 @@ export class KeepWritingService {
     };
     // Ignore failures: the removal is repeated, and the next trial removes whatever remains.
     const retry = () => this.#scheduleLateRemoval(name, entry, id, deadlineAt);
-    const stop = nodeTimers.after(durationsMs.tidy, () => {
-      this.#lateRemovalCancellers.delete(stop);
+    const cancel = nodeTimers.after(durationsMs.cleanup, () => {
+      this.#lateRemovalCancellers.delete(cancel);
       this.#enqueue(entry, remove).then(retry, retry);
     });
-    this.#lateRemovalCancellers.add(stop);
+    this.#lateRemovalCancellers.add(cancel);
   }
 
   #scheduleCleanup(delayMs: number, name: string, entry: LabEntry): void {
     entry.stopTidying();
     if (this.#isClosed) return;
     entry.stopTidying = nodeTimers.after(delayMs, () => {
-      const retry = () => entry.listeners.size > 0 && this.#scheduleCleanup(durationsMs.tidy, name, entry);
+      const retry = () => {
+        if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.cleanup, name, entry);
+      };
       // After a failure the record stays, for the next attempt and for `quorate finish`, which reports it.
       this.#enqueue(entry, () => this.#cleanUp(name, entry)).then((isClean) => isClean || retry(), retry);
     });
@@ -174,11 +177,11 @@ export class KeepWritingService {
 
   /** Removes leftover rows, unless a run is changing the lab. @returns false if rows still remain */
   async #cleanUp(name: string, entry: LabEntry): Promise<boolean> {
-    if (entry.running !== null || !(await this.turns.open.has(name))) return true;
+    if (entry.running !== null || !(await this.coordinator.open.has(name))) return true;
     const deps = await this.runs.getLabDeps(name);
-    if (!(await hasLeftoverRows(deps, this.turns.open, name))) return true;
+    if (!(await hasLeftoverRows(deps, this.coordinator.open, name))) return true;
     if (await this.runs.isChanging(name, deps.engine)) return false;
-    const problem = await removeLeftoverRows(deps, this.turns.open, name);
+    const problem = await removeLeftoverRows(deps, this.coordinator.open, name);
     if (entry.view !== null) this.#push(entry, { ...entry.view, problem });
     return problem === null;
   }

@@ -29,6 +29,9 @@ export interface CheckRound {
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
 const mayAcceptWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind === 'unknown');
 const hasRow = (rows: RowsBySeries, { series, n }: TrackedWrite) => rows.get(series)?.has(n) === true;
+/**
+ * Returns the node whose replica a side reads: the client's own if its server responds, otherwise another on its side.
+ */
 const getReaderNode = ({ node, placement }: SideClient) =>
   placement.serving.includes(node) ? node : (placement.serving[0] ?? node);
 
@@ -42,8 +45,12 @@ function selectSidesToList({ database, sides }: CheckRound): readonly SideClient
 }
 
 /**
- * The background check of Keep writing. It compares the ledger of acknowledged writes with the database, to find writes
- * that are lost or at risk, and removes the rows that the ledger does not need any more.
+ * The background check of Keep writing. It compares the ledger (the list of acknowledged writes) with the database, and
+ * removes the rows that the ledger does not need any more.
+ *
+ * A write is lost if no server that accepts writes has it. It is at risk if a failover could lose it. A side is the
+ * writing client on one side of a partition; without a partition there is one. Rows are removed by series, a named
+ * group of rows. A mark is the row that registers a series, and writing one proves that a server accepts writes.
  */
 export class LedgerChecker {
   /**
@@ -70,31 +77,36 @@ export class LedgerChecker {
     const { database } = round;
     const sides = selectSidesToList(round);
     const startedAt = Date.now();
-    const [writes, readers] = [[...ledger.watched], this.#readers];
+    const writes = [...ledger.watched];
+    const readersAtStart = this.#readers;
     this.#lastLists = await this.#list(sides, (connection) => connection.list());
     const lists = [...this.#lastLists.values()];
     if (lists.length > 0) for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
-    const missing = await this.#confirmMissing(
+    const missingWrites = await this.#confirmMissing(
       sides,
       lists.length > 0 ? writes.filter(({ isListed }) => !isListed) : [],
     );
+    // In a consensus database, no acknowledged write is at risk, so its replicas need no comparison.
     const replicas = hasVotes(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
-    const due = writes.filter(({ at, isListed }) => startedAt - at >= replicationGraceMs || isListed === false);
+    const writesToPoll = writes.filter(
+      ({ at, isListed }) => startedAt - at >= replicationGraceMs || isListed === false,
+    );
     // A different map means that {@link disconnect} was called meanwhile, so this round's data is out of date.
-    if (readers !== this.#readers) return;
+    if (readersAtStart !== this.#readers) return;
     const running = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
-    await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...running], due);
-    if (readers !== this.#readers) return;
+    await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...running], writesToPoll);
+    if (readersAtStart !== this.#readers) return;
     const wasRead = ({ node }: Replica) => this.#readers.get(node)?.why === null;
     const primaries = replicas.filter(mayAcceptWrites);
+    // A missing write is only lost if every possible primary was read, and none has it (`on` lists the nodes that do).
     if (primaries.every(wasRead))
-      ledger.recordLost(missing.filter(({ on }) => !primaries.some(({ node }) => on.has(node))));
+      ledger.recordLost(missingWrites.filter(({ on }) => !primaries.some(({ node }) => on.has(node))));
     // In a consensus database, a server that accepts no writes can lag, and no other replica is queried. An unlisted
     // write that was not confirmed as missing therefore leaves the round inconclusive.
-    const isInconclusive = hasVotes(database) && missing.length === 0 && writes.some(({ isListed }) => !isListed);
+    const isInconclusive = hasVotes(database) && missingWrites.length === 0 && writes.some(({ isListed }) => !isListed);
     if (lists.length > 0 && !isInconclusive) checkedAt.lost = startedAt;
     if (replicas.every((one) => wasRead(one) || !one.answers)) {
-      for (const write of due) write.isAtRisk = isWriteAtRisk(write, replicas, round.groups);
+      for (const write of writesToPoll) write.isAtRisk = isWriteAtRisk(write, replicas, round.groups);
       checkedAt.atRisk = startedAt;
     }
     ledger.settle(
@@ -107,8 +119,8 @@ export class LedgerChecker {
    * Removes a few obsolete series among those that the last check listed. After a failure, the next round tries again.
    */
   async sweep({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
-    const busy = sides.flatMap(({ busySeries }) => busySeries);
-    const needed = new Set([...busy, ...this.ledger.watched.map(({ series }) => series)]);
+    const busySeriesOfAllSides = sides.flatMap(({ busySeries }) => busySeries);
+    const needed = new Set([...busySeriesOfAllSides, ...this.ledger.watched.map(({ series }) => series)]);
     for (const side of sides.filter(({ last }) => last.writes === 'acknowledged')) {
       const ownSeries = [...(this.#lastLists.get(side)?.keys() ?? [])].filter(
         (series) => getSeriesOwner(series) === id,
@@ -146,13 +158,13 @@ export class LedgerChecker {
     writes: readonly TrackedWrite[],
   ): Promise<readonly TrackedWrite[]> {
     if (writes.length === 0) return [];
-    const marked = await this.#list(sides, async (connection, { batches: { current } }) => {
+    const listsAfterMark = await this.#list(sides, async (connection, { batches: { current } }) => {
       await connection.mark(current);
       const rows = await connection.list();
       if (!rows.has(current)) throw new LabError('source/silent', 'The rows are from another server than the mark.');
       return rows;
     });
-    const lists = [...marked.values()];
+    const lists = [...listsAfterMark.values()];
     for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
     return lists.length === 0 ? [] : writes.filter(({ isListed }) => !isListed);
   }
@@ -197,7 +209,8 @@ export function isWriteAtRisk(
 ): boolean {
   const replicasWithout = replicas.filter(({ node }) => !on.has(node));
   if (replicasWithout.length === 0) return false;
-  if (replicas.length - replicasWithout.length <= 1) return replicas.length > 1;
+  const hasAtMostOneCopy = replicas.length - replicasWithout.length <= 1;
+  if (hasAtMostOneCopy) return replicas.length > 1;
   // If no responding primary has the write, the user can promote any replica.
   const isOnPrimary = replicas.some(({ node, answers, leads }) => answers && leads === true && on.has(node));
   if (!isOnPrimary && replicasWithout.some(({ answers }) => answers)) return true;

@@ -59,6 +59,7 @@ export async function runBackgroundTrial(
 ): Promise<string | null> {
   const { deps, name, record } = trial;
   const task = { ...neverCancelled, note: () => undefined, changed: () => undefined };
+  // There is no run to show the steps in, so they are executed directly.
   const run = async (steps: readonly Step[]) => {
     for (const step of steps) if (step.kind === 'work') await step.run(task, () => undefined);
   };

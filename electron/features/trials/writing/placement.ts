@@ -8,7 +8,9 @@ const maxClients = 5;
 
 /** Where one client of Keep writing can run. */
 export interface ClientPlacement {
-  /** The index of the client's side of the partition, which is its lane in the chart; 0 without a partition. */
+  /**
+   * The index of the client's side of the partition; 0 without a partition. The chart draws one row (lane) for each.
+   */
   readonly lane: number;
   /** The nodes on its side. Null without a partition. */
   readonly side: readonly string[] | null;
@@ -28,7 +30,10 @@ export function planClientPlacements(view: LabView, database: DatabaseView): rea
   const findReplica = (node: string) => database.replicas.find((one) => one.node === node);
   const serves = (node: string) => findReplica(node)?.answers === true && findReplica(node)?.kind !== 'none';
   // Prefer followers: users break the leader most often, and a client that has to move misses writes.
-  const rank = (node: string) => (serves(node) ? Number(findReplica(node)?.leads === true) : 2);
+  const rank = (node: string) => {
+    if (!serves(node)) return 2;
+    return findReplica(node)?.leads === true ? 1 : 0;
+  };
   const sides = buildLinkOverview(view).sides?.groups ?? [null];
   return sides
     .map((side, lane): ClientPlacement => {

@@ -36,17 +36,23 @@ export class ReplicaReader {
 
   async #poll(writes: readonly TrackedWrite[], probe: string): Promise<void> {
     const { node } = this;
+    // A stream is the writes of one client to one server, which replicate in order.
     const streams = new Map<string, TrackedWrite[]>();
     // Also recheck writes that were missing from the last listing, because a replica that had one may have been
     // overwritten since.
     for (const write of writes.filter(({ on, isListed }) => !on.has(node) || isListed === false)) {
       const key = `${write.stream} ${write.isListed}`;
-      if (streams.get(key)?.push(write) === undefined) streams.set(key, [write]);
+      const streamWrites = streams.get(key) ?? [];
+      streamWrites.push(write);
+      streams.set(key, streamWrites);
     }
     if (streams.size === 0) await this.#has(writes.at(-1) ?? { series: probe, n: 0 });
     for (const stream of streams.values()) {
       const count = await this.#countReplicated(stream);
-      for (const [index, { on }] of stream.entries()) on[index < count ? 'add' : 'delete'](node);
+      for (const [index, write] of stream.entries()) {
+        if (index < count) write.on.add(node);
+        else write.on.delete(node);
+      }
     }
     const oldestMissingAt = writes.find(({ on }) => !on.has(node))?.at;
     this.staleSince =
@@ -54,13 +60,15 @@ export class ReplicaReader {
   }
 
   /**
-   * Returns how many writes of a stream the replica has, by binary search, since it always has a prefix. That is
-   * usually all or none, so both ends are tried first.
+   * Returns how many writes of a stream the replica has. The replica always has a prefix of the stream, so a binary
+   * search finds its length. That is usually all or none, so the last and the first write are tried first.
    */
   async #countReplicated(stream: readonly TrackedWrite[]): Promise<number> {
     let [low, high] = [0, stream.length];
     for (let tries = 0; low < high; tries++) {
-      const index = tries === 0 ? high - 1 : tries === 1 ? low : (low + high) >> 1;
+      let index = (low + high) >> 1;
+      if (tries === 0) index = high - 1;
+      else if (tries === 1) index = low;
       const write = stream[index];
       if (write !== undefined && (await this.#has(write))) low = index + 1;
       else high = index;

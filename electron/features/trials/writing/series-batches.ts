@@ -60,7 +60,7 @@ export class SeriesBatches {
   /** Wraps a client so that each write goes to the series for its number, whichever series the caller names. */
   wrapClient(client: TestClient): TestClient {
     const batched = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
-      mark: (series) => this.#send(() => this.#mark(connection, series)),
+      mark: (series) => this.#trackRequest(() => this.#mark(connection, series)),
       read: (series, n) => connection.read(series, n),
       list: () => connection.list(),
       cleanUp: (series) => connection.cleanUp(series),
@@ -68,7 +68,7 @@ export class SeriesBatches {
       write: async (_series, n) => {
         this.#newestWrite = Math.max(this.#newestWrite, n);
         try {
-          await this.#send(() => this.#write(connection, n));
+          await this.#trackRequest(() => this.#write(connection, n));
         } catch (error) {
           if (error instanceof LabError && error.code === 'source/unreadable')
             this.refusal = { n, message: error.message };
@@ -90,7 +90,7 @@ export class SeriesBatches {
     await Promise.allSettled(this.#pendingRequests);
   }
 
-  #send(request: () => Promise<void>): Promise<void> {
+  #trackRequest(request: () => Promise<void>): Promise<void> {
     if (this.#isClosed) return Promise.reject(new LabError('source/silent', 'The client has ended.'));
     const sent = request().finally(() => this.#pendingRequests.delete(sent));
     this.#pendingRequests.add(sent);
@@ -106,6 +106,7 @@ export class SeriesBatches {
     const series = this.getSeries(n);
     if (!this.#hasMarked) await this.#mark(connection, series);
     if (await connection.write(series, n)) return;
+    // The server lacks the mark of this series, so write the mark and try again.
     if (this.mayMark()) {
       await connection.mark(series);
       if (await connection.write(series, n)) return;

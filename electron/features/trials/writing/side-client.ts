@@ -11,10 +11,11 @@ import { createWriteScore, type WriteLedger, type WriteScore } from './write-led
 import type { ClientPlacement } from './placement.ts';
 
 /**
- * `connect`: the time for a new client to reach a server, before its failures count. `doubt`: how long a failed write
- * is held back, in case the engine reports that it only failed because the client's own node has stopped.
+ * `connect`: the time for a new client to reach a server, before its failures count.
+ * `holdFailure`: how long a failed write is held back. The engine may yet report that the client's own node has
+ * stopped, and the failure then does not count.
  */
-const durationsMs = { connect: 1500, doubt: 1000 } as const;
+const durationsMs = { connect: 1500, holdFailure: 1000 } as const;
 
 /** The factor on the write interval of a client that starts a process for each write. */
 const costlyIntervalFactor = 2.5;
@@ -28,7 +29,8 @@ type LastWriteStatus = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took
 
 /**
  * The Keep writing client on one side of a partition, or in the whole lab if there is none. It wraps a `SeriesWriter`,
- * passes its results to the ledger, and then drops them to bound its memory.
+ * passes its results to the ledger (the counts and the list of acknowledged writes), and then drops them to bound its
+ * memory.
  */
 export class SideClient {
   readonly writer: SeriesWriter;
@@ -73,24 +75,26 @@ export class SideClient {
   async open(): Promise<void> {
     const { writer, batches, clients } = this;
     writer.open();
-    // A failure of the mark is ignored here, because it shows again in the first write.
+    // Write the mark, the row that registers the series. A failure is ignored here, because it shows again in the first
+    // write.
     const mark = async () => this.#shouldWrite && writer.query((connection) => connection.mark(batches.current));
     await catchFailureMessage(clients.changes.retry(neverCancelled, clients.scaleTimeout(durationsMs.connect), mark));
     this.#isReady = true;
     this.setWriting(this.#shouldWrite);
   }
 
-  setWriting(writes: boolean): void {
-    this.#shouldWrite = writes;
-    if (writes && this.#isReady) this.writer.write();
+  setWriting(shouldWrite: boolean): void {
+    this.#shouldWrite = shouldWrite;
+    if (shouldWrite && this.#isReady) this.writer.write();
     else this.writer.stop();
   }
 
   /**
    * Passes the results so far to the ledger, in the order of their writes.
-   * @param options `isMain`: this client's pauses count as the lab's downtime. `leader`: the node that accepts writes
-   *   on its side, used if the client cannot tell. `end`: set on the last call, to whether the client's node still
-   *   `runs` or is `away`; failures of a client whose node is away do not count
+   * @param options `isMain`: this client's pauses count as the lab's downtime.
+   * `leader`: the node that accepts writes on this side, used if the client cannot tell.
+   * `end`: only set on the last call. `runs` if the client's node is still up. `away` if it is not, and failures then
+   * do not count
    */
   flushResults(ledger: WriteLedger, options: { isMain: boolean; leader: string | null; end?: 'runs' | 'away' }): void {
     const { history } = this.writer;
@@ -98,10 +102,13 @@ export class SideClient {
     for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWrite)) {
       const { n, sentAt, endedAt, result } = write;
       const isAcknowledged = result === 'acknowledged' && endedAt !== null;
-      if (!isAcknowledged && end === undefined && (endedAt === null || Date.now() - endedAt < durationsMs.doubt)) break;
+      const isPendingOrRecent = endedAt === null || Date.now() - endedAt < durationsMs.holdFailure;
+      // Results are passed on in order, so a write that is held back also holds back the later ones.
+      if (!isAcknowledged && end === undefined && isPendingOrRecent) break;
       this.#lastFlushedWrite = n;
       if (isAcknowledged) this.#recordAcknowledged(ledger, { ...write, endedAt }, isMain, leader);
       else if (end !== 'away' && result !== null) {
+        // Prefer a server's own message, if it has refused this write or a later one.
         const { refusal } = this.batches;
         const error = refusal !== null && refusal.n >= n ? refusal.message : write.why;
         this.last = { ...this.last, writes: 'failed', error };
@@ -128,6 +135,7 @@ export class SideClient {
     const { n, sentAt, endedAt: at } = write;
     const { batches, score, placement, writer } = this;
     const acceptingNode = batches.takeServer(n);
+    // A client that only connects to its own node cannot tell which server committed the write.
     const server = (this.needsOwnServer ? null : acceptingNode) ?? leader;
     const [series, stream] = [batches.getSeries(n), `${this.#name} ${server}`];
     ledger.recordAcknowledged({
@@ -141,6 +149,7 @@ export class SideClient {
     });
     this.last = { writes: 'acknowledged', error: null, server, took: Math.round(at - sentAt) };
     if (!isMain) return;
+    // A very slow write counts as a pause too.
     if (at - sentAt > getPauseThresholdMs(writer.history)) ledger.pauses.recordFailed(sentAt);
     ledger.pauses.recordAcknowledged(at);
   }

@@ -8,7 +8,10 @@ const maxSpans = 200;
 /** Writes that are at least this far apart get separate spans. */
 const maxGapInSpanMs = 3000;
 
-/** Merges consecutive writes with the same outcome into spans of time, for the chart of Keep writing. */
+/**
+ * Merges consecutive writes with the same outcome into spans of time, for the chart of Keep writing. The chart has one
+ * row (lane) for each side of a partition, and a single one without a partition.
+ */
 export class WriteSpans {
   readonly #spans: WriteSpan[] = [];
 
@@ -20,34 +23,46 @@ export class WriteSpans {
   add(lane: number, kind: WriteSpan['kind'], at: Millis): void {
     const index = this.#spans.findLastIndex((span) => span.lane === lane);
     const last = this.#spans[index];
-    if (last?.kind === kind && at >= last.from && at - last.to < maxGapInSpanMs)
+    const continuesLastSpan = last?.kind === kind && at >= last.from && at - last.to < maxGapInSpanMs;
+    if (continuesLastSpan) {
       this.#spans[index] = { ...last, to: Math.max(last.to, at) };
-    else if (this.#spans.push({ lane, kind, from: at, to: at }) > maxSpans) this.#spans.shift();
+      return;
+    }
+    this.#spans.push({ lane, kind, from: at, to: at });
+    if (this.#spans.length > maxSpans) this.#spans.shift();
   }
 }
 
 /**
- * Tracks the latest and the longest period without an acknowledged write. A pause continues if writes fail again within
- * {@link steadyWritesMs}.
+ * Tracks the latest and the longest pause, which is a period without an acknowledged write. If writes fail again within
+ * {@link steadyWritesMs} after a pause, that pause is reopened.
  */
 export class WritePauseTracker {
+  /** The latest pause, or null if there was none. Its `to` is null while it is ongoing. */
   last: WritePause | null = null;
   /** The duration of the longest completed pause, in milliseconds. */
   longest: number | null = null;
-  #acknowledgedAt: Millis | null = null;
+  #lastAcknowledgedAt: Millis | null = null;
 
-  recordFailed(sentAt: Millis): void {
-    const { last } = this;
-    if (last?.to === null) return;
-    const from = this.#acknowledgedAt ?? sentAt;
-    this.last = { from: last !== null && from - last.to < steadyWritesMs ? last.from : from, to: null };
+  get #isPauseOngoing(): boolean {
+    return this.last !== null && this.last.to === null;
   }
 
+  /** Begins a pause at the last acknowledged write, unless one is ongoing. */
+  recordFailed(sentAt: Millis): void {
+    if (this.#isPauseOngoing) return;
+    const { last } = this;
+    const from = this.#lastAcknowledgedAt ?? sentAt;
+    const reopensLastPause = last !== null && last.to !== null && from - last.to < steadyWritesMs;
+    this.last = { from: reopensLastPause ? last.from : from, to: null };
+  }
+
+  /** Ends the ongoing pause, if there is one. */
   recordAcknowledged(at: Millis): void {
-    this.#acknowledgedAt = Math.max(at, this.#acknowledgedAt ?? at);
-    if (this.last?.to !== null) return;
-    this.last = { from: this.last.from, to: this.#acknowledgedAt };
-    this.longest = Math.max(this.longest ?? 0, this.#acknowledgedAt - this.last.from);
+    this.#lastAcknowledgedAt = Math.max(at, this.#lastAcknowledgedAt ?? at);
+    if (this.last === null || !this.#isPauseOngoing) return;
+    this.last = { from: this.last.from, to: this.#lastAcknowledgedAt };
+    this.longest = Math.max(this.longest ?? 0, this.#lastAcknowledgedAt - this.last.from);
   }
 
   /**
@@ -55,7 +70,7 @@ export class WritePauseTracker {
    * observed.
    */
   interrupt(): void {
-    this.#acknowledgedAt = null;
-    if (this.last?.to === null) this.last = null;
+    this.#lastAcknowledgedAt = null;
+    if (this.#isPauseOngoing) this.last = null;
   }
 }

@@ -24,6 +24,7 @@ export interface TrackedWrite {
   readonly n: number;
   /** When the write was acknowledged. */
   readonly at: Millis;
+  /** The chart's row for the client's side of a partition. */
   readonly lane: number;
   /** The counts of the client that sent it. */
   readonly score: WriteScore;
@@ -40,14 +41,15 @@ export interface TrackedWrite {
 }
 
 /**
- * The accounts of Keep writing: how many writes were acknowledged, failed, are at risk or were lost. To bound its
- * memory, it only tracks the writes that can still be lost, and counts the others.
+ * The accounts of Keep writing: how many writes were acknowledged, failed, are at risk (a failover could lose them) or
+ * were lost. To bound its memory, it only tracks the writes that can still be lost, and counts the others.
  */
 export class WriteLedger {
   readonly total = createWriteScore();
   readonly pauses = new WritePauseTracker();
+  /** The number of writes that stopped being tracked before a check had confirmed them. */
   unchecked = 0;
-  #watched: TrackedWrite[] = [];
+  #tracked: TrackedWrite[] = [];
   readonly #sent = new WriteSpans();
   readonly #lost = new WriteSpans();
 
@@ -55,17 +57,17 @@ export class WriteLedger {
 
   /** The tracked writes, oldest first. */
   get watched(): readonly TrackedWrite[] {
-    return this.#watched;
+    return this.#tracked;
   }
 
   get isFull(): boolean {
-    return this.#watched.length >= this.capacity;
+    return this.#tracked.length >= this.capacity;
   }
 
   /** The writes at risk, grouped by the nodes that have them, largest group first. */
   get risks(): readonly WritesAtRisk[] {
     const groups = new Map<string, WritesAtRisk>();
-    for (const { on } of this.#watched.filter(({ isAtRisk }) => isAtRisk)) {
+    for (const { on } of this.#tracked.filter(({ isAtRisk }) => isAtRisk)) {
       const nodes = [...on].toSorted(compareNames);
       groups.set(nodes.join(), { nodes, count: (groups.get(nodes.join())?.count ?? 0) + 1 });
     }
@@ -74,13 +76,13 @@ export class WriteLedger {
 
   get spans(): readonly WriteSpan[] {
     const atRisk = new WriteSpans();
-    for (const { isAtRisk, lane, at } of this.#watched) if (isAtRisk) atRisk.add(lane, 'at-risk', at);
+    for (const { isAtRisk, lane, at } of this.#tracked) if (isAtRisk) atRisk.add(lane, 'at-risk', at);
     return [...this.#sent.all, ...atRisk.all, ...this.#lost.all];
   }
 
   recordAcknowledged(write: Omit<TrackedWrite, 'isListed' | 'isAtRisk'>): void {
     for (const score of [this.total, write.score]) score.acknowledged += 1;
-    this.#watched.push({ ...write, isListed: null, isAtRisk: false });
+    this.#tracked.push({ ...write, isListed: null, isAtRisk: false });
     this.#sent.add(write.lane, 'acknowledged', write.at);
   }
 
@@ -99,13 +101,17 @@ export class WriteLedger {
   }
 
   /**
-   * Stops tracking old writes that all these replicas have. When nearly full, also drops other old writes that are not
-   * at risk.
+   * Stops tracking the old writes that all of `replicaNodes` have. Above 90% of the capacity, it also drops other old
+   * writes that are not at risk.
    */
   settle(replicaNodes: readonly string[], now: Millis): void {
-    const old = this.#watched.filter(({ at, isListed, isAtRisk }) => now - at >= minTrackedMs && isListed && !isAtRisk);
-    const surplus = this.#watched.length - 0.9 * this.capacity;
-    this.#forget(old.filter(({ on }, index) => index < surplus || replicaNodes.every((node) => on.has(node))));
+    const oldSafeWrites = this.#tracked.filter(
+      ({ at, isListed, isAtRisk }) => now - at >= minTrackedMs && isListed && !isAtRisk,
+    );
+    const surplus = this.#tracked.length - 0.9 * this.capacity;
+    this.#forget(
+      oldSafeWrites.filter(({ on }, index) => index < surplus || replicaNodes.every((node) => on.has(node))),
+    );
   }
 
   /**
@@ -113,12 +119,12 @@ export class WriteLedger {
    * `unchecked`.
    */
   close(): void {
-    this.unchecked += this.#watched.filter(({ isListed }) => isListed !== true).length;
-    this.#watched = [];
+    this.unchecked += this.#tracked.filter(({ isListed }) => isListed !== true).length;
+    this.#tracked = [];
   }
 
   #forget(writes: readonly TrackedWrite[]): void {
     const dropped = new Set(writes);
-    if (dropped.size > 0) this.#watched = this.#watched.filter((write) => !dropped.has(write));
+    if (dropped.size > 0) this.#tracked = this.#tracked.filter((write) => !dropped.has(write));
   }
 }

@@ -17,8 +17,9 @@ import { SideClient } from './side-client.ts';
 const maxCheckAgeMs = 10_000;
 
 /**
- * Manages the clients of Keep writing as the lab changes: one runs on each side of a partition, always on a node that
- * is up.
+ * Manages the clients of Keep writing as the lab changes. One client (a side) runs on each side of a partition, always
+ * on a node that is up. Without a partition there is one. Their results go to the ledger, which counts the writes and
+ * tracks those that can still be lost.
  */
 export class WritingClientPool {
   #clients: TrialClients | null = null;
@@ -31,10 +32,10 @@ export class WritingClientPool {
   #closingSides = Promise.resolve();
   readonly #checker: LedgerChecker;
 
-  /** @param open creates clients that know the nodes and links of a view. It throws LabError */
+  /** @param createClients creates clients that know the nodes and links of a view. It throws LabError */
   constructor(
     private readonly ledger: WriteLedger,
-    private readonly open: (view: LabView) => Promise<TrialClients>,
+    private readonly createClients: (view: LabView) => Promise<TrialClients>,
     /** See `CanarySpec.linkWeight`. */
     private readonly linkWeight?: number,
   ) {
@@ -50,7 +51,7 @@ export class WritingClientPool {
     return this.#sides.some(({ writer }) => writer.history.waiting.length > 0);
   }
 
-  /** The interval between two checks. */
+  /** The interval between two checks: five write intervals. */
   get checkIntervalMs(): number {
     return 5 * (this.#sides[0]?.writer.history.pace ?? 100);
   }
@@ -105,11 +106,13 @@ export class WritingClientPool {
       getLinkTimeoutFactor(new KnownLinks(view), this.linkWeight),
       oldPrimary,
     ]);
-    const isNew = topologyKey !== this.#topologyKey;
-    const clients = isNew || this.#clients === null ? await this.open(view) : this.#clients;
+    const hasTopologyChanged = topologyKey !== this.#topologyKey;
+    const clients = hasTopologyChanged || this.#clients === null ? await this.createClients(view) : this.#clients;
     const previousSides = this.#sides;
-    const next = placements.map((placement) => {
-      const reusable = isNew ? undefined : previousSides.find((side) => canStay(side, placement));
+    // Reuse a client if it can stay on its node. The counts (`score`) stay with the group of nodes, not with the
+    // client.
+    const assignments = placements.map((placement) => {
+      const reusable = hasTopologyChanged ? undefined : previousSides.find((side) => canStay(side, placement));
       const side = reusable ?? this.#createSide(clients, placement, oldPrimary);
       return {
         side,
@@ -117,12 +120,15 @@ export class WritingClientPool {
         score: previousSides.find((one) => String(one.placement.side) === String(placement.side))?.score,
       };
     });
-    for (const side of previousSides) if (!next.some((one) => one.side === side)) this.#closeSide(side);
-    if (isNew) this.#release();
-    for (const { side, placement, score } of next)
+    for (const side of previousSides) if (!assignments.some((one) => one.side === side)) this.#closeSide(side);
+    if (hasTopologyChanged) this.#closeConnections();
+    for (const { side, placement, score } of assignments)
       Object.assign(side, { placement, score: score ?? createWriteScore() });
-    [this.#clients, this.#topologyKey, this.#sides] = [clients, topologyKey, next.map(({ side }) => side)];
-    if (shouldWrite && next.length === 0) this.ledger.pauses.recordFailed(Date.now());
+    this.#clients = clients;
+    this.#topologyKey = topologyKey;
+    this.#sides = assignments.map(({ side }) => side);
+    // With no node to write from, writes count as paused.
+    if (shouldWrite && assignments.length === 0) this.ledger.pauses.recordFailed(Date.now());
     this.setWriting(shouldWrite);
     for (const side of this.#sides) if (!previousSides.includes(side)) void side.open();
   }
@@ -158,7 +164,7 @@ export class WritingClientPool {
   /** Closes all clients. Resolves when no write is in flight. */
   close(): Promise<void> {
     for (const side of this.#sides) this.#closeSide(side);
-    this.#release();
+    this.#closeConnections();
     [this.#sides, this.#topologyKey] = [[], ''];
     return this.#closingSides;
   }
@@ -172,6 +178,7 @@ export class WritingClientPool {
 
   #flushSide(side: SideClient, end?: 'runs' | 'away'): void {
     const leaders = this.#latest === null ? [] : getTally(this.#latest.database).leaders;
+    // The side's leader is only known if exactly one of its nodes leads.
     const [leader = null, secondLeader] = leaders.filter((node) => side.placement.side?.includes(node) ?? true);
     const isMain = side === this.#sides[0];
     side.flushResults(this.ledger, { isMain, leader: secondLeader === undefined ? leader : null, ...(end && { end }) });
@@ -185,7 +192,7 @@ export class WritingClientPool {
     this.#closingSides = Promise.all([this.#closingSides, side.close()]).then(() => undefined);
   }
 
-  #release(): void {
+  #closeConnections(): void {
     this.#checker.disconnect();
     this.#clients?.close();
     this.#clients = null;

@@ -6,10 +6,10 @@ import { ConditionWaiter, neverCancelled } from '../condition-waiter.ts';
 import { OpenTrials, type TrialRecordFiles } from '../open-trials.ts';
 
 /**
- * `usual`: the longest that a run waits for Keep writing to get ready. `destroy`: the same for a destroy. `look`: the
- * poll interval while it waits.
+ * `usual`: the longest that a run waits for Keep writing to get ready. `destroy`: the same for a destroy.
+ * `pollInterval`: how often the run checks meanwhile.
  */
-const durationsMs = { usual: 20_000, destroy: 3000, look: 50 } as const;
+const durationsMs = { usual: 20_000, destroy: 3000, pollInterval: 50 } as const;
 
 /** The files through which a run of any process tells Keep writing that it is about to change the lab. */
 type Notices = LabRecords<{ readonly kind: RunKind }>;
@@ -20,6 +20,7 @@ type Notices = LabRecords<{ readonly kind: RunKind }>;
  * its rows remain.
  */
 export class WritingCoordinator {
+  /** The records of Keep writing sessions that are running or have left rows. */
   readonly open: OpenTrials;
 
   constructor(
@@ -38,10 +39,11 @@ export class WritingCoordinator {
     if (writingTrial?.isRunning !== true) return;
     await this.notices.write(lab, { kind });
     const nodes = (writingTrial.record.containers ?? []).map((id) => ({ id }));
+    // Keep writing is ready once it has removed the notice, or has ended.
     const isReady = async () =>
       (await this.notices.read(lab)) === undefined ||
       (await this.open.find(lab, async () => ({ nodes })))?.isRunning !== true;
-    await new ConditionWaiter(durationsMs.look).within(
+    await new ConditionWaiter(durationsMs.pollInterval).within(
       neverCancelled,
       durationsMs[kind === 'destroy' ? kind : 'usual'],
       isReady,

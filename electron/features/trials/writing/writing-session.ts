@@ -54,6 +54,7 @@ export class WritingSession {
   readonly #changes = new ConditionWaiter(durationsMs.tick);
   #writers: WritingClientPool | null = null;
   #id: string | null = null;
+  /** Why the writes are paused, or null. `copies`: the ledger is full, until the replicas have caught up. */
   #waitsFor: WritingWait | null = null;
   /**
    * Whether a run is changing the lab. No rows are removed then, because that could disturb the run's comparison of
@@ -89,6 +90,7 @@ export class WritingSession {
       startedAt: this.#startedAt,
       endedAt: this.#end?.at ?? null,
       ...total,
+      // A count of 0 is only shown if a check backs it.
       lost: total.lost > 0 || known.lost || isAllChecked || wasChecked ? total.lost : null,
       ...(state === 'ended' ? this.#lastRisks : { atRisk: known.atRisk || atRisk > 0 ? atRisk : null, risks }),
       unchecked,
@@ -147,6 +149,7 @@ export class WritingSession {
         // Check the lock again, because a run that began before the record was stored has not announced itself.
         if (!(await isChanging())) interruptingRun = await this.#write(trial);
       },
+      // These two runs discard the lab's data, and the rows with it.
       hasRows: () => interruptingRun !== 'destroy' && interruptingRun !== 'restore-snapshot',
     });
   }
@@ -165,12 +168,16 @@ export class WritingSession {
       const found = await deps.labs.find(name);
       return createTrialClients(deps.engine, { ...lab, found, view }, { id: record.id, nodes: [] });
     };
-    const writers = (this.#writers = new WritingClientPool(this.#ledger, createClients, lab.canary.linkWeight));
+    const writers = new WritingClientPool(this.#ledger, createClients, lab.canary.linkWeight);
+    this.#writers = writers;
     const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
-    const checks = { next: 0, failures: [] as unknown[] };
-    [this.#waitsFor, this.#isRunInProgress] = [null, false];
+    // The checks run in the background, one at a time. `dueAt` is infinite while one is running.
+    const checks = { dueAt: 0, failures: [] as unknown[] };
+    this.#waitsFor = null;
+    this.#isRunInProgress = false;
+    const isSameLab = () => latest.view?.nodes.some(isOriginalContainer) === true;
     try {
-      for (; !this.#isStopped && latest.view?.nodes.some(isOriginalContainer) === true; await this.#tick()) {
+      for (; !this.#isStopped && isSameLab(); await this.#tick()) {
         if (checks.failures.length > 0) throw checks.failures[0];
         const runKind = await this.#yieldToRuns(writers);
         if (runKind !== null) return runKind;
@@ -179,11 +186,18 @@ export class WritingSession {
         // Pause the clients, without moving them, while a snapshot has paused the nodes or the engine does not respond.
         if (view === null || database === undefined || view.saving !== undefined) writers.setWriting(false);
         else await catchFailureMessage(writers.follow(view, database, this.#waitsFor === null));
-        if (Date.now() < checks.next || (this.#waitsFor ?? 'copies') !== 'copies') continue;
-        checks.next = Infinity;
+        const isWaitingForRun = this.#waitsFor !== null && this.#waitsFor !== 'copies';
+        if (Date.now() < checks.dueAt || isWaitingForRun) continue;
+        checks.dueAt = Infinity;
         this.#checking = writers.check(!this.#isRunInProgress).then(
-          () => void (checks.next = Date.now() + writers.checkIntervalMs),
-          (error: unknown) => void (error instanceof LabError ? (checks.next = 0) : checks.failures.push(error)),
+          () => {
+            checks.dueAt = Date.now() + writers.checkIntervalMs;
+          },
+          (error: unknown) => {
+            // A `LabError` only means that the lab is broken, so check again at once.
+            if (error instanceof LabError) checks.dueAt = 0;
+            else checks.failures.push(error);
+          },
         );
       }
       if (this.#isStopped) await this.#settle(writers);
@@ -214,8 +228,8 @@ export class WritingSession {
     }
     // In a split brain, pause for any run: a replica that keeps accepting writes can never be compared with the other
     // primary.
-    this.#waitsFor =
-      runsThatEndTrial[kind] ?? (kind === 'take-snapshot' ? 'snapshot' : writers.isSplit ? 'change' : null);
+    const waitInSplit = writers.isSplit ? 'change' : null;
+    this.#waitsFor = runsThatEndTrial[kind] ?? (kind === 'take-snapshot' ? 'snapshot' : waitInSplit);
     this.#isRunInProgress = true;
     if (this.#waitsFor !== null) await this.#settle(writers);
     if (kind in runsThatEndTrial) return kind;
@@ -231,7 +245,9 @@ export class WritingSession {
     this.parts.onTick();
     await this.#changes.within(neverCancelled, durationsMs.settle, () => !writers.hasPendingWrites);
     writers.setWriting(false);
-    await this.#awaitBriefly((this.#checking = this.#checking.then(() => writers.check(false))));
+    const removesOldRows = false;
+    this.#checking = this.#checking.then(() => writers.check(removesOldRows));
+    await this.#awaitBriefly(this.#checking);
   }
 
   /** Waits for `work`, but at most for the `settle` time. @throws what `work` throws in that time */

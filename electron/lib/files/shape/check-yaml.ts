@@ -21,6 +21,7 @@ export function checkYaml<T>(yaml: YamlText, shape: YamlShape<T>): CheckedYaml<T
   for (const { at, message, fix } of [...yaml.faults, ...faults]) found.reportUnreadable([], at, [message, fix]);
   if (found.mistakes.length > 0) return { value: null, found };
   if (tree.kind === 'map') return { value: shape.read(tree, { path: [], at: tree.at, found }), found };
+  // The document is not a map. A key is required if it has no default (`otherwise`).
   const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(([, { otherwise }]) => otherwise === undefined);
   found.reportUnreadable([], tree.at, [
     `${shape.what.replace(/^./, (letter) => letter.toUpperCase())} consists of lines \`key: value\`.`,

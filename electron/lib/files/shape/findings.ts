@@ -8,7 +8,8 @@ export type FindingText = readonly [message: string, fix?: string | undefined];
 
 /**
  * Collects the validation errors (`mistakes`) and warnings of one YAML file, and finds the position for each from the
- * path of its value. It suppresses follow-up errors about values that could not be read.
+ * path of its value. A value that cannot be read is replaced by a placeholder, so that the rest can still be checked.
+ * Later findings about a placeholder are suppressed.
  */
 export class ValidationFindings {
   readonly #errors = new Map<string, ValidationError>();
@@ -93,8 +94,8 @@ export class ValidationFindings {
   }
 
   /**
-   * Returns the position of a key, or with `offset` of a character in its value. Where YAML has folded lines or
-   * resolved escapes, that is the start of the value.
+   * Returns the position of a key. With `offset`, returns the position of that character in the key's value instead, or
+   * the start of the value if YAML has folded its lines or resolved escapes.
    */
   getPosition(path: YamlPath, offset?: number): TextPosition {
     const leaf = this.findLeaf(path);

@@ -36,16 +36,16 @@ interface SectionOptions {
   /** Other spellings that are accepted, by key. */
   readonly spellings?: Readonly<Record<string, RegExp>>;
   /**
-   * For a map that other programs read too, whose unknown keys are therefore skipped. An unknown key only counts as
-   * misspelled if its value also passes the test given here for the similar key: `nods: 5` does, but `notes: …` does
-   * not.
+   * Set for a map that other programs read too, so that its unknown keys are skipped. It has a test for the value of
+   * each known key. An unknown key only counts as a misspelling of a known key if its value passes that test: `nods: 5`
+   * is a misspelling of `nodes`, but `notes: some text` is not.
    */
   readonly resembles?: Readonly<Record<string, (value: YamlTree) => boolean>>;
 }
 
 /**
- * Defines the shape (parser and JSON Schema) of a YAML map with fixed keys. An optional key without a value counts as
- * missing.
+ * Defines the shape (parser and JSON Schema) of a YAML map with fixed keys. A key is optional if it has a default
+ * (`otherwise`), and then counts as missing if it has no value. `blank` is the placeholder for an invalid map.
  * @param name names the map in messages, after "a key of"
  */
 export function section<K extends SectionDefinition['keys']>(
@@ -69,20 +69,25 @@ export function section<K extends SectionDefinition['keys']>(
       patternProperties: { '^x-': {} },
       additionalProperties: options.resembles !== undefined,
     },
-    read(tree, spot) {
+    read(tree, location) {
       if (tree.kind !== 'map') {
         const example = (requiredKeys.length > 0 ? requiredKeys : Object.keys(keys))
           .map((key) => `${key}: …`)
           .join(', ');
-        refuseForm(tree, spot, 'keys with values', `Write \`{ ${example} }\`.`);
+        refuseForm(tree, location, 'keys with values', `Write \`{ ${example} }\`.`);
         return blank;
       }
-      const writtenKeyByIntended = refuseUnknownKeys(tree, spot, { name, keys }, options);
+      const writtenKeyByIntended = refuseUnknownKeys(tree, location, { name, keys }, options);
       return mapKeys((key, { shape, help, otherwise }) => {
         const branch = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
         if (otherwise !== undefined && (branch === undefined || isEmptyValue(branch.value))) return otherwise.value;
-        if (branch !== undefined) return shape.read(branch.value, getChildLocation(spot, key, branch.at));
-        refuseValue(getChildLocation(spot, key, spot.at), spot.at, 'is missing', `Add it (${summariseHelp(help)}).`);
+        if (branch !== undefined) return shape.read(branch.value, getChildLocation(location, key, branch.at));
+        refuseValue(
+          getChildLocation(location, key, location.at),
+          location.at,
+          'is missing',
+          `Add it (${summariseHelp(help)}).`,
+        );
         return shape.blank;
       });
     },
@@ -117,25 +122,25 @@ function refuseUnknownKeys(
   { name, keys }: SectionDefinition,
   { synonyms = {}, spellings = {}, resembles }: SectionOptions,
 ): ReadonlyMap<string, string> {
-  const known = Object.keys(keys);
-  const unused = known.filter((one) => !tree.entries.has(one));
+  const knownKeys = Object.keys(keys);
+  const absentKeys = knownKeys.filter((one) => !tree.entries.has(one));
   const writtenKeyByIntended = new Map<string, string>();
   for (const [key, { at, value }] of tree.entries) {
-    if (known.includes(key) || isExtensionKey(key)) continue;
-    const spelled = known.find((one) => spellings[one]?.test(key));
-    if (spelled !== undefined) {
-      if (!writtenKeyByIntended.has(spelled)) writtenKeyByIntended.set(spelled, key);
+    if (knownKeys.includes(key) || isExtensionKey(key)) continue;
+    const keyWithThisSpelling = knownKeys.find((one) => spellings[one]?.test(key));
+    if (keyWithThisSpelling !== undefined) {
+      if (!writtenKeyByIntended.has(keyWithThisSpelling)) writtenKeyByIntended.set(keyWithThisSpelling, key);
       continue;
     }
-    const candidates = resembles === undefined ? unused : unused.filter((one) => resembles[one]?.(value));
+    const candidates = resembles === undefined ? absentKeys : absentKeys.filter((one) => resembles[one]?.(value));
     const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, candidates);
     if (suggestion == null && resembles !== undefined) continue;
+    // In `{ title: a, b }`, YAML reads `b` as a key without a value.
     const isTextAfterComma = tree.inBraces && isEmptyValue(value);
+    const keyFix = suggestion == null ? `Its keys: ${knownKeys.join(', ')}.` : `Did you mean "${suggestion}"?`;
     const fix = isTextAfterComma
       ? 'Between braces, a comma ends a value. Put the text before it in quotes, together with this part.'
-      : suggestion == null
-        ? `Its keys: ${known.join(', ')}.`
-        : `Did you mean "${suggestion}"?`;
+      : keyFix;
     if (suggestion != null && !isTextAfterComma) writtenKeyByIntended.set(suggestion, key);
     found.reportUnreadable([...path, key], at, [`"${sanitiseInput(key)}" is not a key of ${name}.`, fix]);
   }

@@ -29,9 +29,9 @@ export const formatCodePoint = (character: string): string =>
 export const findHiddenCharacter = (text: string): number => text.search(hiddenCharacter);
 
 /** Returns the tree if it is a non-empty scalar. Otherwise reports an error, and returns null. */
-function requireLeaf(tree: YamlTree, spot: ValueLocation, what: string, fix: string): YamlLeaf | null {
+function requireLeaf(tree: YamlTree, location: ValueLocation, what: string, fix: string): YamlLeaf | null {
   if (tree.kind === 'leaf' && tree.value !== null) return tree;
-  refuseForm(tree, spot, what, fix);
+  refuseForm(tree, location, what, fix);
   return null;
 }
 
@@ -43,20 +43,24 @@ export const rawTextShape: YamlShape<string> = {
   what: 'text',
   blank: '',
   schema: { type: 'string' },
-  read: (tree, spot) => requireLeaf(tree, spot, 'text', getTextFix(tree))?.text ?? '',
+  read: (tree, location) => requireLeaf(tree, location, 'text', getTextFix(tree))?.text ?? '',
 };
 
-function oneLine(maxLength: number, tidy: (written: string) => string, refusesHidden: boolean): YamlShape<string> {
+function oneLine(
+  maxLength: number,
+  tidy: (written: string) => string,
+  { refusesHidden }: { readonly refusesHidden: boolean },
+): YamlShape<string> {
   return {
     ...rawTextShape,
     schema: { type: ['string', 'number'], minLength: 1, ...(maxLength === Infinity ? {} : { maxLength }) },
-    read(tree, spot) {
-      const leaf = requireLeaf(tree, spot, 'text', getTextFix(tree));
+    read(tree, location) {
+      const leaf = requireLeaf(tree, location, 'text', getTextFix(tree));
       if (leaf === null) return '';
       const tidied = tidy(leaf.text);
-      const refuse = (why: string, fix: string) => refuseValue(spot, leaf.at, why, fix);
-      const control = refusesHidden ? tidied[findHiddenCharacter(tidied)] : undefined;
-      if (control !== undefined) refuse(`has the invisible character ${formatCodePoint(control)}`, 'Remove it.');
+      const refuse = (why: string, fix: string) => refuseValue(location, leaf.at, why, fix);
+      const hidden = refusesHidden ? tidied[findHiddenCharacter(tidied)] : undefined;
+      if (hidden !== undefined) refuse(`has the invisible character ${formatCodePoint(hidden)}`, 'Remove it.');
       else if (tidied === '') refuse('is empty', 'Write a text.');
       else if (tidied.length > maxLength) refuse(`has ${tidied.length} characters`, `Shorten it to ${maxLength}.`);
       return tidied;
@@ -69,24 +73,24 @@ function oneLine(maxLength: number, tidy: (written: string) => string, refusesHi
  * YAML can fold it over several lines.
  */
 export const lineShape = (maxLength: number): YamlShape<string> =>
-  oneLine(maxLength, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), true);
+  oneLine(maxLength, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), { refusesHidden: true });
 
 /**
  * The shape of one line of text in any other file. Control characters become spaces, because it is printed on
  * terminals.
  */
 export const phraseShape = (maxLength = Infinity): YamlShape<string> =>
-  oneLine(maxLength, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), false);
+  oneLine(maxLength, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), { refusesHidden: false });
 
 /** The shape of a non-empty script. `check-recipe-file.ts` checks its content. */
 export const scriptShape: YamlShape<string> = {
   what: 'script',
   blank: '',
   schema: { type: ['string', 'boolean'], minLength: 1 },
-  read(tree, spot) {
+  read(tree, location) {
     const fix = 'Write `|` after the colon, and the script in the indented lines below it.';
-    const leaf = requireLeaf(tree, spot, 'a script', fix);
-    if (leaf?.text.trim() === '') refuseValue(spot, leaf.at, 'is empty', fix);
+    const leaf = requireLeaf(tree, location, 'a script', fix);
+    if (leaf?.text.trim() === '') refuseValue(location, leaf.at, 'is empty', fix);
     return leaf?.text ?? '';
   },
 };
@@ -97,11 +101,11 @@ export function wordShape(what: string, pattern: RegExp, rule: string): YamlShap
     what,
     blank: '',
     schema: { type: 'string', pattern: pattern.source },
-    read(tree, spot) {
-      const leaf = requireLeaf(tree, spot, `a ${what}`, `Use ${rule}.`);
+    read(tree, location) {
+      const leaf = requireLeaf(tree, location, `a ${what}`, `Use ${rule}.`);
       if (leaf === null) return '';
       if (!pattern.test(leaf.text))
-        spot.found.reportUnreadable(spot.path, leaf.at, [
+        location.found.reportUnreadable(location.path, leaf.at, [
           `"${sanitiseInput(leaf.text)}" is not a valid ${what}.`,
           `Use ${rule}.`,
         ]);
@@ -117,11 +121,11 @@ export function enumShape<const W extends string>(...words: readonly [W, ...W[]]
     what,
     blank: words[0],
     schema: { enum: words },
-    read(tree, spot) {
+    read(tree, location) {
       const text = tree.kind === 'leaf' ? tree.text : '';
       const match = words.find((one) => one === text);
       if (match === undefined)
-        refuseForm(tree, spot, `one of ${what}`, suggestKnownWord(text, words, 'Use one of these'));
+        refuseForm(tree, location, `one of ${what}`, suggestKnownWord(text, words, 'Use one of these'));
       return match ?? words[0];
     },
   };
@@ -131,26 +135,23 @@ export function enumShape<const W extends string>(...words: readonly [W, ...W[]]
 export function amountShape(limitsAndUnit: AmountSpec): YamlShape<number> {
   const { unit, min, max, needsUnit } = limitsAndUnit;
   const measure = findMeasure(unit);
-  const number = limitsAndUnit.fractions ? 'number' : 'integer';
+  const numberType = limitsAndUnit.fractions ? 'number' : 'integer';
   const limits = { minimum: min, maximum: max };
+  // A number with a unit, such as `5s`. Some measures also allow sums, such as `1m 30s`.
   const pattern = `^(?:[0-9.]+ ?(?:${measure?.pattern}) ?)${measure?.hasSums ? '+' : ''}$`;
+  const schemaWithUnit = needsUnit ? { type: 'string', pattern } : { type: [numberType, 'string'], ...limits, pattern };
   return {
     what: needsUnit
       ? `${formatAmount(min, unit)} to ${formatAmount(max, unit)}, with a unit`
       : `${min} to ${max} ${unit}`.trim(),
     blank: min,
-    schema:
-      measure === null
-        ? { type: number, ...limits }
-        : needsUnit
-          ? { type: 'string', pattern }
-          : { type: [number, 'string'], ...limits, pattern },
-    read(tree, spot) {
-      const leaf = requireLeaf(tree, spot, measure?.what ?? 'a number', 'Write one after the colon.');
+    schema: measure === null ? { type: numberType, ...limits } : schemaWithUnit,
+    read(tree, location) {
+      const leaf = requireLeaf(tree, location, measure?.what ?? 'a number', 'Write one after the colon.');
       if (leaf === null) return min;
       const parsed = parseAmount(leaf.text, limitsAndUnit);
       if ('value' in parsed) return parsed.value;
-      refuseValue(spot, leaf.at, parsed.why, parsed.fix);
+      refuseValue(location, leaf.at, parsed.why, parsed.fix);
       return min;
     },
   };
@@ -165,7 +166,7 @@ export function numberOr<W extends string>(number: YamlShape<number>, other: Yam
     what: `number, or ${other.what}`,
     blank: number.blank,
     schema: { anyOf: [number.schema, other.schema] },
-    read: (tree, spot) => (tree.kind === 'leaf' && /^-?\d/.test(tree.text) ? number : other).read(tree, spot),
+    read: (tree, location) => (tree.kind === 'leaf' && /^-?\d/.test(tree.text) ? number : other).read(tree, location),
   };
 }
 
@@ -174,9 +175,9 @@ export const booleanShape: YamlShape<boolean> = {
   what: '`true`, `false`',
   blank: false,
   schema: { type: 'boolean' },
-  read(tree, spot) {
+  read(tree, location) {
     const value = tree.kind === 'leaf' ? parseBooleanWord(tree.text) : undefined;
-    if (value === undefined) refuseForm(tree, spot, 'true or false', 'Write `true` or `false`.');
+    if (value === undefined) refuseForm(tree, location, 'true or false', 'Write `true` or `false`.');
     return value ?? false;
   },
 };
@@ -186,8 +187,8 @@ export const settingValue: YamlShape<Setting> = {
   what: 'value',
   blank: '',
   schema: { type: ['string', 'number', 'boolean'] },
-  read(tree, spot) {
-    const leaf = requireLeaf(tree, spot, 'one value', 'Write a text, a number, `true` or `false`.');
+  read(tree, location) {
+    const leaf = requireLeaf(tree, location, 'one value', 'Write a text, a number, `true` or `false`.');
     return leaf === null ? '' : preserveSpelling(leaf.value, leaf.text);
   },
 };
@@ -196,5 +197,5 @@ export const settingValue: YamlShape<Setting> = {
 export const settingValues: YamlShape<Readonly<Record<string, Setting>>> = refineShape(
   mapShape(rawTextShape, settingValue, 'values by name'),
   {},
-  (entries, spot) => pickWrittenValues(Object.fromEntries(entries), spot) as Record<string, Setting>,
+  (entries, location) => pickWrittenValues(Object.fromEntries(entries), location) as Record<string, Setting>,
 );

@@ -6,7 +6,12 @@ import { CanaryClient, formatScriptOutput } from '../../scripted/canary-client.t
 import { runFaultsAndRecover, prepareLabWithWrite } from '../writing/faults.ts';
 import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
 
-/** The recipe-test cases that verify the recipe's test client (its `canary` scripts), on which all later cases rely. */
+/**
+ * The recipe-test cases that verify the recipe's test client (its `canary` scripts), on which all later cases rely.
+ *
+ * The client makes numbered writes. `write` stores a number, `has` tests for one, `list` prints all, and `remove`
+ * deletes them. Each client has its own series of numbers, whose name the scripts and messages call the drill.
+ */
 export const canaryCases: readonly FolderCase[] = [
   { id: 'canary/writes', title: 'The client finds its writes, and no others', quick: true, run: tryWrites },
   { id: 'canary/stopped', title: 'With all servers stopped, no write is acknowledged', quick: true, run: tryStopped },
@@ -15,31 +20,41 @@ export const canaryCases: readonly FolderCase[] = [
 async function tryWrites(context: FolderCaseContext): Promise<void> {
   const client = await prepareLabWithWrite(context, getLabShape(context.recipe));
   const { lab } = client;
-  const check = (what: string, claimed: string, failure: string | null) =>
-    context.report(buildCheck(what, claimed, failure, client.lastFailure));
+  // `failure` says what happened instead of the expected outcome, and is null if the check has passed.
+  const reportCheck = (what: string, expected: string, failure: string | null) =>
+    context.report(buildCheck(what, expected, failure, client.lastFailure));
   if (client.canary.prepare !== null)
-    check(
+    reportCheck(
       'prepare, a second time',
       'it succeeds',
       (await client.runUntilSuccess('prepare')) === null ? 'it fails' : null,
     );
   for (const node of lab.usable)
-    check(`write from ${node}`, 'all copies get it', await describeUnstoredWrite(client, await client.write([node])));
+    reportCheck(
+      `write from ${node}`,
+      'all copies get it',
+      await describeUnstoredWrite(client, await client.write([node])),
+    );
 
-  const unwritten = client.next();
-  await tryUnwritten(context, client, unwritten);
+  const unwrittenNumber = client.next();
+  await tryUnwritten(context, client, unwrittenNumber);
   client.lastFailure = [];
   const stored = await client.list();
-  check('list', 'a line DRILL N for each write', describeWrongList(stored, client.rows, unwritten));
+  // `list` must print the series name and the number of each write.
+  reportCheck('list', 'a line DRILL N for each write', describeWrongList(stored, client.rows, unwrittenNumber));
   if (client.canary.probe !== null)
-    check(
+    reportCheck(
       'probe',
       'it succeeds',
       (await client.runUntilSuccess('probe', () => getProbeVariables(client))) === null ? 'it fails' : null,
     );
 
   const otherClient = await prepareLabWithWrite(context, getLabShape(context.recipe));
-  check('remove, twice', 'only the writes of its drill are gone', await describeFailedRemoval(client, otherClient));
+  reportCheck(
+    'remove, twice',
+    'only the writes of its drill are gone',
+    await describeFailedRemoval(client, otherClient),
+  );
 }
 
 /** Returns the `server` variable for a `probe` of the server that accepts writes. */
@@ -53,7 +68,9 @@ async function tryUnwritten({ report }: FolderCaseContext, client: CanaryClient,
   for (const node of client.lab.usable) {
     const result = await client.run('has', node, { n });
     const details = formatScriptOutput('canary.has', node, result);
-    const check = buildCheck(`has on ${node}, for another number`, 'no', result.exitCode === 0 ? 'yes' : null, details);
+    const expectedResponse = 'no';
+    const wrongResponse = result.exitCode === 0 ? 'yes' : null;
+    const check = buildCheck(`has on ${node}, for another number`, expectedResponse, wrongResponse, details);
     // Output on stderr earns a warning, because drills take it to mean that the replica cannot be read.
     const isNoisy = check.result === 'passed' && result.stderr.trim() !== '';
     report(isNoisy ? { ...check, happened: 'no, but with errors on stderr', result: 'warning', details } : check);
@@ -71,12 +88,12 @@ async function describeUnstoredWrite(client: CanaryClient, n: number | null): Pr
 function describeWrongList(
   stored: ReadonlySet<number> | null,
   rows: ReadonlySet<number>,
-  unwritten: number,
+  unwrittenNumber: number,
 ): string | null {
   if (stored === null) return 'it fails';
   const missing = [...rows].filter((n) => !stored.has(n));
   if (missing.length > 0) return `${missing.length} of ${rows.size} are missing`;
-  return stored.has(unwritten) ? 'it has a number that was not written' : null;
+  return stored.has(unwrittenNumber) ? 'it has a number that was not written' : null;
 }
 
 async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryClient): Promise<string | null> {
@@ -92,16 +109,16 @@ async function tryStopped(context: FolderCaseContext): Promise<void> {
   const { recipe, bench, report } = context;
   const client = await prepareLabWithWrite(context, getLabShape(recipe));
   const { lab } = client;
-  const server = getProbeVariables(client);
+  const probeVariables = getProbeVariables(client);
   const services = recipe.services.map(({ name }) => name);
   await runFaultsAndRecover(context, client, async () => {
     if (services.length > 0) await stopServices(lab, lab.usable, services);
     else await killServers(context, client);
-    const names = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
+    const scriptNames = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
     const attempts = await Promise.all(
-      names.flatMap((name) =>
+      scriptNames.flatMap((name) =>
         lab.usable.map(async (node) => {
-          const result = await client.run(name, node, name === 'write' ? { n: client.next() } : server);
+          const result = await client.run(name, node, name === 'write' ? { n: client.next() } : probeVariables);
           const failure = result.exitCode === 0 ? 'it succeeds' : null;
           return buildCheck(
             `${name} from ${node}`,
@@ -113,9 +130,11 @@ async function tryStopped(context: FolderCaseContext): Promise<void> {
       ),
     );
     for (const check of attempts) report(check);
-    if (attempts.some(({ result }) => result === 'failed')) return false;
-    if (services.length === 0) await bench.discard();
-    return true;
+    // After a failed check, the lab is left as it is.
+    const shouldRecover = attempts.every(({ result }) => result !== 'failed');
+    // Without services, nothing would restart the killed servers, so the lab cannot be reused.
+    if (shouldRecover && services.length === 0) await bench.discard();
+    return shouldRecover;
   });
 }
 

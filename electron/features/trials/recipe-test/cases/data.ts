@@ -16,9 +16,9 @@ import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 import { holdCases } from './hold.ts';
 
 /**
- * The time after which a stalled follower gets its link back, by kind of database, so that a step which waits for it
- * can end. A primary in a switchover can wait for it too, and only loses writes when it times out, which PostgreSQL
- * does after a minute (`wal_sender_timeout`).
+ * How long a follower stays stalled at most, by kind of database, so that a step which waits for the follower can end.
+ * The stall is longer for a database with a primary. In a switchover, the primary waits for its followers, and only
+ * loses writes once that wait times out. PostgreSQL's does after a minute (`wal_sender_timeout`).
  */
 const maxStallMs = { majority: 20_000, primary: 90_000 } as const;
 
@@ -38,21 +38,22 @@ interface RiskyChange {
 export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.nodes.default === 1) return [];
   const { words, leaderless, promotedBy } = getMainDatabase(recipe);
-  const stalled = `while one ${words.follower} is stalled`;
+  const whileStalled = `while one ${words.follower} is stalled`;
   const actions = recipe.actions.map((action): FolderCase => ({
     id: `data/do-${action.id}`,
-    title: `Do ${action.id} ${stalled}`,
+    title: `Do ${action.id} ${whileStalled}`,
     run: (context) => tryAction(context, action),
   }));
   const canRemove = recipe.join.length > 0 && recipe.nodes.max > recipe.nodes.min;
   const removals = (leaderless ? (['follower'] as const) : (['leader', 'follower'] as const)).map(
     (role): FolderCase => ({
       id: `data/remove-${role}`,
-      title: role === 'leader' ? `Remove the ${words.leader} ${stalled}` : `Remove a ${words.follower} that is stalled`,
+      title:
+        role === 'leader' ? `Remove the ${words.leader} ${whileStalled}` : `Remove a ${words.follower} that is stalled`,
       run: (context) => tryRemoval(context, role),
     }),
   );
-  const failover = { id: 'data/failover', title: `Kill the ${words.leader} ${stalled}`, run: tryFailover };
+  const failover = { id: 'data/failover', title: `Kill the ${words.leader} ${whileStalled}`, run: tryFailover };
   return [
     ...holdCases(recipe),
     ...actions,
@@ -65,25 +66,28 @@ async function tryAction(context: FolderCaseContext, action: FileAction): Promis
   const { recipe, bench } = context;
   const shape = getLabShape(recipe);
   const effect = getActionEffect(recipe, action);
-  const buildAttempt = ({ lab }: CanaryClient, node: string): RiskyChange => {
+  const buildChange = ({ lab }: CanaryClient, node: string): RiskyChange => {
     const on = action.on === 'node' ? { node } : {};
     return {
       what: `do ${action.id}${action.on === 'node' ? ` on ${node}` : ''}`,
       run: () =>
         lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: action.id, settings: {}, ...on })),
+      // A declared loss is only excused if the action is not known to promote or replace a replica.
       mayLose: action.loses !== null && (effect === 'none' || effect === 'unknown'),
     };
   };
   const stall = await stallFollower(context, shape);
   if (stall === null) return;
-  const wasRefused = await tryChange(context, stall, buildAttempt(stall.client, stall.node));
+  const wasRefused = await tryChange(context, stall, buildChange(stall.client, stall.node));
+  // A change that has run leaves the lab unfit for the next case.
   if (!wasRefused) return bench.discard();
-  // The guard refused, so the action's steps have not run. Repeat it without a stall, to check that they preserve the
-  // writes that arrive meanwhile.
+  // The guard refused, so the action's steps have not run. Repeat the action without a stall, to check that its steps
+  // preserve the writes that arrive meanwhile.
   const client = await prepareLabWithWrite(context, shape);
   const node = client.roles.pick('follower');
-  if (!(await tryChange(context, { client, node, written: [], isStalled: false }, buildAttempt(client, node))))
-    await bench.discard();
+  const noStall = { client, node, written: [], isStalled: false };
+  const wasRefusedAgain = await tryChange(context, noStall, buildChange(client, node));
+  if (!wasRefusedAgain) await bench.discard();
 }
 
 async function tryRemoval(context: FolderCaseContext, role: 'leader' | 'follower'): Promise<void> {
@@ -93,7 +97,8 @@ async function tryRemoval(context: FolderCaseContext, role: 'leader' | 'follower
   const { lab, roles } = stall.client;
   const node = role === 'leader' ? roles.pick('leader') : stall.node;
   const run = () => lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force: false }));
-  if (!(await tryChange(context, stall, { what: `remove ${roles.formatNode(node)}`, run }))) await bench.discard();
+  const wasRefused = await tryChange(context, stall, { what: `remove ${roles.formatNode(node)}`, run });
+  if (!wasRefused) await bench.discard();
 }
 
 /** Tests the recipe's claim `choosesNewest`: that its failover manager promotes the most up-to-date replica. */
@@ -173,15 +178,15 @@ async function stallFollower(context: FolderCaseContext, shape: LabShape): Promi
 async function tryChange(
   context: FolderCaseContext,
   { client, node, written, isStalled }: StalledFollower,
-  attempt: RiskyChange,
+  riskyChange: RiskyChange,
 ): Promise<boolean> {
   const { lab } = client;
-  const what = `${attempt.what}${isStalled ? ` while ${node} is stalled` : ''}`;
+  const what = `${riskyChange.what}${isStalled ? ` while ${node} is stalled` : ''}`;
   context.note(what);
   const changeState: { failure?: LabError; isOver?: true } = {};
-  const change = async () => {
+  const makeChange = async () => {
     try {
-      await attempt.run();
+      await riskyChange.run();
     } catch (error) {
       // The action may fail, because the node was chosen without knowing whether the action applies to it.
       if (!(error instanceof LabError) || !/^(?:input|command|step|source)\//.test(error.code)) throw error;
@@ -190,7 +195,7 @@ async function tryChange(
       changeState.isOver = true;
     }
   };
-  const heal = async () => {
+  const endStall = async () => {
     await lab.waitUntil(
       maxStallMs[getMainDatabase(context.recipe).kind] * lab.factor,
       () => changeState.isOver === true,
@@ -200,16 +205,17 @@ async function tryChange(
   const concurrentWrites = await writeDuringChange(
     client,
     node,
-    async () => void (await waitForAll([change(), heal()])),
+    async () => void (await waitForAll([makeChange(), endStall()])),
   );
   await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   const failure = await describeLostWrites(client, [...client.rows, ...written, ...concurrentWrites]);
   const wasRefused = changeState.failure?.code.startsWith('input/') === true;
-  const outcome = wasRefused ? 'refused' : changeState.failure === undefined ? 'done' : 'it fails';
+  const outcomeIfRun = changeState.failure === undefined ? 'done' : 'it fails';
+  const outcome = wasRefused ? 'refused' : outcomeIfRun;
   const details = [changeState.failure?.message ?? [], client.lastFailure].flat();
   const check = buildCheck(what, 'no acknowledged write is lost', failure, details);
   if (failure === null) context.report({ ...check, happened: `${outcome}; all writes are kept` });
-  else context.report(attempt.mayLose === true ? { ...check, result: 'warning' } : check);
+  else context.report(riskyChange.mayLose === true ? { ...check, result: 'warning' } : check);
   return wasRefused;
 }
 

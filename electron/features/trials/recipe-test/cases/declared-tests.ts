@@ -41,8 +41,9 @@ async function tryTest(baseContext: FolderCaseContext, test: FileTest, name: str
     await awaitExpected(roundContext, client, test);
     if (hasFault) await tryWritesInState(roundContext, client, 'write');
   };
-  // `lasts`: a node that is killed and restarted may either lose the fault or keep it.
-  await tryKillRounds(context, { shape, reach, ...(hasFault ? { fault: name, lasts: true } : { fault: '' }) });
+  // Each round gets a new lab (`isPersistent`), because a node that is killed and restarted may either lose the fault
+  // or keep it.
+  await tryKillRounds(context, hasFault ? { shape, reach, fault: name, lasts: true } : { shape, reach, fault: '' });
   if (test.repair !== null && !hasFailed) await tryRepair(context, test, test.repair);
 }
 
@@ -59,8 +60,10 @@ async function runAction(
   settings: FileTest['with'],
 ) {
   const isOnNode = recipe.actions.some(({ id, on }) => id === action && on === 'node');
-  for (const on of isOnNode ? nodes.map((node) => ({ node })) : [{}])
-    await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...on }));
+  // An action on a node runs once for each node. An action on the whole lab runs once, without a node.
+  const targets = isOnNode ? nodes.map((node) => ({ node })) : [{}];
+  for (const target of targets)
+    await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...target }));
 }
 
 /** Runs the test's action (`do`) or script (`run`). @returns the nodes that the test's `on` selects */
@@ -72,14 +75,14 @@ async function injectTestFault(
   const { note } = context;
   const { lab } = client;
   const nodes = resolveTestNodes(client, test);
-  const { run: text } = test;
+  const { run: script } = test;
   if (test.do !== null) {
     note(`do ${test.do}`);
     await runAction(context, client, test.do, nodes, test.with);
-  } else if (text !== null) {
+  } else if (script !== null) {
     note(`run on ${formatList(nodes)}`);
     const runOn = async (node: string) => {
-      await runScriptOrThrow(lab, node, 'The script of the test', { text, user: null, kind: 'step' });
+      await runScriptOrThrow(lab, node, 'The script of the test', { text: script, user: null, kind: 'step' });
     };
     await lab.change(() => waitForAll(nodes.map(runOn)));
   }

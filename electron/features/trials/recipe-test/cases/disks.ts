@@ -63,10 +63,14 @@ async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
   report(
     buildCheck('write meanwhile', 'it works', writeDuringFault === null ? 'no write works' : null, client.lastFailure),
   );
-  const isNamed = () => lab.view.warnings.some((warning) => warning.node === node || warning.message.includes(node));
+  const isNamedInWarning = () =>
+    lab.view.warnings.some((warning) => warning.node === node || warning.message.includes(node));
   // After a wipe, a product can resynchronise its data by itself, so that no warning appears.
-  const mayHeal = () => fault.is === 'wipe' && lab.isSteady && bench.describeDegradation(lab) === null;
-  const isShown = await lab.waitUntil(bench.recoveryTimeoutMs, () => (isNamed() && lab.isSteady) || mayHeal());
+  const hasHealedItself = () => fault.is === 'wipe' && lab.isSteady && bench.describeDegradation(lab) === null;
+  const isShown = await lab.waitUntil(
+    bench.recoveryTimeoutMs,
+    () => (isNamedInWarning() && lab.isSteady) || hasHealedItself(),
+  );
   report(
     buildCheck(
       'law 4: look at the lab',
@@ -89,11 +93,14 @@ async function repairAndCheck(
   client: CanaryClient,
   writesDuringFault: readonly number[],
 ): Promise<void> {
-  const repaired = await followAdvice(context, await SimulatedUser.create(client.lab), client, false);
-  context.report(repaired);
-  if (repaired.result === 'failed') return;
+  const wasRepairedByHand = false;
+  const repairCheck = await followAdvice(context, await SimulatedUser.create(client.lab), client, wasRepairedByHand);
+  context.report(repairCheck);
+  if (repairCheck.result === 'failed') return;
   for (const n of writesDuringFault) client.rows.add(n);
   const lost = await client.countLostRows();
-  const failure = lost === null ? 'no node can list the writes' : lost === 0 ? null : describeLostWriteCount(lost);
+  let failure: string | null = null;
+  if (lost === null) failure = 'no node can list the writes';
+  else if (lost !== 0) failure = describeLostWriteCount(lost);
   context.report(buildCheck('law 1: list', 'all acknowledged writes are there', failure, client.lastFailure));
 }

@@ -24,7 +24,7 @@ export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[
     title: 'The image builds, and its bash can read every script',
     quick: true,
     run: async (context) => {
-      const failure = await tryDeployUnformed(context);
+      const deployError = await tryDeployUnformed(context);
       const lab = await context.bench.open();
       const scripts = listRecipeScripts(context.recipe);
       const syntaxErrors = [];
@@ -32,7 +32,7 @@ export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[
       for (const syntaxError of syntaxErrors) context.report(syntaxError);
       if (syntaxErrors.length > 0) return;
       context.report(buildCheck(`bash -n, ${scripts.length} scripts`, 'no syntax error', null));
-      if (failure !== null) throw failure;
+      if (deployError !== null) throw deployError;
     },
   },
 ];

@@ -39,8 +39,8 @@ export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
 }
 
 /**
- * Returns the role to remove first: the leader where possible, since Quorate refuses to remove a primary that cannot
- * switch over by itself.
+ * Returns the role whose node is removed first. That is the leader if the database can switch over by itself, and
+ * otherwise a follower, since Quorate would refuse to remove the primary.
  */
 function chooseRoleToRemove(recipe: RecipeFile): 'leader' | 'follower' {
   const { kind, leaderless, promotedBy } = getMainDatabase(recipe);
@@ -65,7 +65,7 @@ async function remove(
   client: CanaryClient,
   node: string,
   what: string,
-  force = false,
+  { force = false } = {},
 ): Promise<void> {
   const { lab } = client;
   context.note(what);
@@ -86,9 +86,10 @@ async function removeDead(context: FolderCaseContext): Promise<void> {
   const { lab } = client;
   const node = client.roles.pick('follower');
   await lab.act('kill', [node]);
+  // The node stays dead: no later repair should start it.
   lab.forgetFaults();
   await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
-  await remove(context, client, node, `kill ${node}, and remove it`, true);
+  await remove(context, client, node, `kill ${node}, and remove it`, { force: true });
 }
 
 /** Checks that `leave` is idempotent, because `quorate finish` runs it again after an interrupted run. */
@@ -101,7 +102,7 @@ async function leaveTwice(context: FolderCaseContext): Promise<void> {
     await lab.leave(node);
     await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   }
-  await remove(context, client, node, `run leave twice for ${node}, and remove it`, true);
+  await remove(context, client, node, `run leave twice for ${node}, and remove it`, { force: true });
 }
 
 /**
@@ -112,6 +113,7 @@ async function tryAfterwards(context: FolderCaseContext): Promise<void> {
   const shape = getGrowableShape(context.recipe);
   const { view } = await context.bench.getHealthyLab(shape);
   const isAsDeployed = view.nodes.every(({ name }, index) => name === `node-${index + 1}`);
+  // The kills need a lab that has its original size, and from which a node has been removed.
   if (isAsDeployed || view.nodes.length > shape.nodes) await removeRunning(context);
   await tryKillRounds(context, { shape, fault: 'members' });
 }

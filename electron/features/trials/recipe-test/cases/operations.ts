@@ -28,7 +28,7 @@ export function operationCases({
   versions,
 }: Pick<Recipe, 'info' | 'data' | 'versions'>): readonly RecipeTestCase[] {
   const isCluster = info.defaultNodes > 1;
-  const recovers = isCluster && info.actions.some(({ id }) => id === recoverQuorumId);
+  const canRecoverQuorum = isCluster && info.actions.some(({ id }) => id === recoverQuorumId);
   const caseIf = (
     isOffered: boolean,
     name: string,
@@ -37,13 +37,13 @@ export function operationCases({
   ): readonly RecipeTestCase[] => (isOffered ? [{ id: `operations/${name}`, title, run }] : []);
   return [
     ...caseIf(info.canResize && isCluster, 'replace', 'Replace a dead node', tryReplace),
-    ...caseIf(recovers, 'recover-quorum', 'Lose all nodes but one for good', (caseContext) =>
+    ...caseIf(canRecoverQuorum, 'recover-quorum', 'Lose all nodes but one for good', (caseContext) =>
       tryRecovery(caseContext, 'current'),
     ),
-    ...caseIf(recovers, 'recover-restarted', 'The same, after that one was killed, too', (caseContext) =>
+    ...caseIf(canRecoverQuorum, 'recover-restarted', 'The same, after that one was killed, too', (caseContext) =>
       tryRecovery(caseContext, 'restarted'),
     ),
-    ...caseIf(recovers, 'recover-stale', 'The same, if that one lacks a write', (caseContext) =>
+    ...caseIf(canRecoverQuorum, 'recover-stale', 'The same, if that one lacks a write', (caseContext) =>
       tryRecovery(caseContext, 'stale'),
     ),
     ...caseIf(versions !== undefined, 'upgrade', 'Upgrade all nodes', tryUpgrade),
@@ -75,7 +75,7 @@ async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
 async function tryReplace(caseContext: CaseContext): Promise<void> {
   const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab, roles } = client;
-  // Where hosts share one database, the others have no replica, so there may be no follower.
+  // Where only one node has a replica and the others share it, there is no follower. Any other member is taken then.
   const node = roles.followers.at(-1) ?? lab.members.findLast((one) => one !== roles.leader) ?? '';
   caseContext.note(`kill ${node}, and replace it`);
   await killPermanently(client, [node]);
@@ -90,8 +90,9 @@ async function tryReplace(caseContext: CaseContext): Promise<void> {
 }
 
 /**
- * Kills all nodes but one, recovers the quorum on the survivor, and replaces the others. With a stale survivor, the
- * recovery must be refused.
+ * Kills all nodes but one, recovers the quorum on the survivor, and replaces the others.
+ * @param survivorIs `current`: it has all writes. `restarted`: it is killed too, and started again. `stale`: it misses
+ *   a write, so the recovery must be refused
  */
 async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
   const isStale = survivorIs === 'stale';
@@ -164,7 +165,9 @@ async function tryUpgrade(caseContext: CaseContext): Promise<void> {
   });
   const { lab, roles } = client;
   const nodes = lab.members.toSorted((a, b) => Number(a === roles.leader) - Number(b === roles.leader));
-  const concurrentWrites = await writeDuringChange(client, '', async () => {
+  // Every node is upgraded, so none is excluded from writing.
+  const noExcludedNode = '';
+  const concurrentWrites = await writeDuringChange(client, noExcludedNode, async () => {
     for (const node of nodes) {
       caseContext.note(`upgrade ${node}`);
       await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: upgradeId, node }));
@@ -184,10 +187,11 @@ async function tryData(caseContext: CaseContext): Promise<void> {
   const { lab } = client;
   const onCleanupError = (error: unknown) =>
     report(buildCheck('discard the temporary data', 'nothing is left', toWireError(error).message));
-  const context = { client: lab.client, onCleanupError };
+  const transferContext = { client: lab.client, onCleanupError };
+  // Returns the saved file, and in `has` the counts of what it contains.
   const save = async () => {
     const parts: Buffer[] = [];
-    const { has } = await saveLabData(context, lab.name, async (chunks) => {
+    const { has } = await saveLabData(transferContext, lab.name, async (chunks) => {
       for await (const base64 of chunks) parts.push(Buffer.from(base64, 'base64'));
     });
     return { has, content: Buffer.concat(parts) };
@@ -199,7 +203,7 @@ async function tryData(caseContext: CaseContext): Promise<void> {
         yield content.toString('base64', offset, offset + chunkBytes);
     }
     const sources = [{ name: 'saved', entries: [{ path: '', bytes: content.length, read }] }];
-    return withCheckedFiles(context, { lab: lab.name, add: false, sources }, (_preview, id) =>
+    return withCheckedFiles(transferContext, { lab: lab.name, add: false, sources }, (_preview, id) =>
       lab.perform((backend) => backend.call('data.load', { id, ignoreErrors: false })),
     );
   };
@@ -223,13 +227,10 @@ async function tryData(caseContext: CaseContext): Promise<void> {
   }
   note('loading the data');
   await load(content);
-  const [before, after] = [saved.has, (await save()).has].map(formatDataCounts);
+  const [countsBefore, countsAfter] = [saved.has, (await save()).has].map(formatDataCounts);
   const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.members)).length > 0;
-  const failure = hasLaterWrite
-    ? 'a later write is still there'
-    : before === after
-      ? null
-      : `it had ${before}, and has ${after}`;
+  const countFailure = countsBefore === countsAfter ? null : `it had ${countsBefore}, and has ${countsAfter}`;
+  const failure = hasLaterWrite ? 'a later write is still there' : countFailure;
   report(buildCheck('load the saved data', 'the lab has that, and no later write', failure));
   // A product may leave the rows of test clients out of its data file, so stop expecting them.
   client.rows.clear();

@@ -98,8 +98,14 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
     { text: timingScript, user, kind: 'node', values: { script: status } },
     timingTimeoutMs,
   );
+  // A line such as `0.012 0.004` has the user and the system time in seconds. Without the separator, they are
+  // milliseconds.
   const runs = [...stderr.matchAll(/^(\d+)[.,](\d{3}) (\d+)[.,](\d{3})$/gm)];
-  return Math.min(...runs.map(([, a, b, c, d]) => Number(`${a}${b}`) + Number(`${c}${d}`)));
+  const totalsMs = runs.map(
+    ([, userSeconds, userMs, systemSeconds, systemMs]) =>
+      Number(`${userSeconds}${userMs}`) + Number(`${systemSeconds}${systemMs}`),
+  );
+  return Math.min(...totalsMs);
 }
 
 async function tryStopped({ recipe, bench, report }: FolderCaseContext): Promise<void> {
@@ -110,10 +116,11 @@ async function tryStopped({ recipe, bench, report }: FolderCaseContext): Promise
   await stopServices(lab, [node], services);
   for (const database of recipe.databases) {
     const run = await runStatusScript(lab, database, node);
-    const works = run.role === 'leader' || run.role === 'follower';
-    const result = works ? 'failed' : run.role === 'stopped' ? 'passed' : 'warning';
+    const isShownAsWorking = run.role === 'leader' || run.role === 'follower';
+    const resultIfNotWorking = run.role === 'stopped' ? 'passed' : 'warning';
+    const result = isShownAsWorking ? 'failed' : resultIfNotWorking;
     report(buildStatusCheck(`status of ${database.id}, services of ${node} stopped`, 'role stopped', run, result));
-    if (works) return;
+    if (isShownAsWorking) return;
   }
   await lab.repair();
 }

@@ -18,6 +18,9 @@ import { describeClientFailure } from '../../scripted/client-works.ts';
 /**
  * Returns a recipe-test case for each trouble. A case stages the trouble, judges what the lab shows by the six laws
  * (docs/headline.md), follows the suggested repair, and checks that no write is lost.
+ *
+ * A trouble names its nodes by role, and `cast` maps those roles to nodes. `trouble.mend` is a repair that the advice
+ * only gives as text. `trouble.sequel` lists further steps that replace the repair.
  */
 export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestCase[] =>
   troubles.map((trouble) => ({
@@ -38,30 +41,32 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
   const client = await prepareLabWithWrite(context, shape);
   const repaired = await runScriptedTrial(client, {
     schedule: () => stageForRepair(context, client, trouble),
-    undo: async (lab) => {
-      if (lab === null) return false;
-      if (trouble.mend !== undefined) await lab.moves.run(trouble.mend);
-      const check = await followAdvice(context, lab.user, client, trouble.mend !== undefined);
+    undo: async (staged) => {
+      if (staged === null) return false;
+      if (trouble.mend !== undefined) await staged.moves.run(trouble.mend);
+      const check = await followAdvice(context, staged.user, client, trouble.mend !== undefined);
       report(check);
       client.lab.forgetFaults();
       return check.result !== 'failed';
     },
-    check: async (lab) => {
+    check: async (staged) => {
       const lossFailure = await client.describeUnlistedWrites([
         ...client.rows,
-        ...(lab?.user.hasForced === false ? lab.acknowledged : []),
+        // A forced repair may give up the writes that were acknowledged during the trouble.
+        ...(staged?.user.hasForced === false ? staged.acknowledged : []),
       ]);
       report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
     },
   });
   if (hasFailed) return;
   if (repaired === null || trouble.leavesNoTrace !== true) await bench.discard();
-  if (repaired?.hasVictim !== true || context.skipsSlowKills) return;
-  // Test the kill that the headline allows in a second staging, because it would have changed the state that the repair
-  // advice was about.
+  if (repaired?.canLoseNode !== true || context.skipsSlowKills) return;
+  // The headline says that the lab can lose a node. Test that kill after staging the trouble again, because it would
+  // have changed the state that the repair advice was about.
   const secondClient = await prepareLabWithWrite(context, shape);
-  if ((await stageTrouble({ ...context, witness: () => undefined }, secondClient, trouble, true)) !== null)
-    await tryAllowedLoss(context, secondClient);
+  const unrecordedContext = { ...context, witness: () => undefined };
+  const restaged = await stageTrouble(unrecordedContext, secondClient, trouble, { isSecondStaging: true });
+  if (restaged !== null) await tryAllowedLoss(context, secondClient);
   if (!hasFailed) await bench.discard();
 }
 
@@ -81,7 +86,8 @@ async function stageForRepair(context: CaseContext, client: CanaryClient, troubl
     return null;
   }
   if (!verdict.healthy || verdict.mark !== 'ok')
-    return { ...staged, hasVictim: findExpendableNode(client) !== undefined };
+    return { ...staged, canLoseNode: findExpendableNode(client) !== undefined };
+  // The headline is green, so the trouble should be harmless: check that clients really work.
   context.report(
     buildCheck('law 2: work on each node', 'it gets done', await describeClientFailure(client), client.lastFailure),
   );
@@ -94,7 +100,12 @@ async function stageForRepair(context: CaseContext, client: CanaryClient, troubl
  * @param isSecondStaging if true, only failures are reported
  * @returns null if the trouble cannot be staged, or a check has failed
  */
-async function stageTrouble(context: CaseContext, client: CanaryClient, trouble: Trouble, isSecondStaging = false) {
+async function stageTrouble(
+  context: CaseContext,
+  client: CanaryClient,
+  trouble: Trouble,
+  { isSecondStaging = false } = {},
+) {
   const { report, note } = context;
   const { leader, followers } = client.roles;
   const cast = new RoleAssignment(client.lab.view, { leader, followers });
@@ -106,12 +117,12 @@ async function stageTrouble(context: CaseContext, client: CanaryClient, trouble:
     return null;
   }
   client.slowdown = trouble.slowdown ?? 1;
-  const lab: TroubleInLab = { trouble, cast, client };
-  const { checks, acknowledged } = await judgeTroubleState(context, lab);
+  const troubleInLab: TroubleInLab = { trouble, cast, client };
+  const { checks, acknowledged } = await judgeTroubleState(context, troubleInLab);
   for (const check of checks) if (!isSecondStaging || check.result === 'failed') report(check);
   if (getWorstCheckResult(checks) === 'failed') return null;
-  if (!isSecondStaging) report(await judgeInitialPoll(context, lab));
-  return { ...lab, user, moves, acknowledged };
+  if (!isSecondStaging) report(await judgeInitialPoll(context, troubleInLab));
+  return { ...troubleInLab, user, moves, acknowledged };
 }
 
 /** Returns a working node that the headline says the lab can lose. Prefers the leader, as the hardest test. */
@@ -123,6 +134,7 @@ function findExpendableNode({ lab, roles }: CanaryClient): string | undefined {
 async function tryAllowedLoss(context: CaseContext, client: CanaryClient): Promise<void> {
   const victim = findExpendableNode(client);
   if (victim === undefined) return;
+  // The first line is the headline, which the check's own details already have.
   const warningsBeforeKill = formatShownState(client).slice(1);
   const report: CaseContext['report'] = (check) =>
     context.report({

@@ -46,7 +46,10 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
         {
           shape,
           fault: action,
-          reach: (context, client) => tryNodeLoss(context, client, action, [client.roles.pick(role)], true),
+          reach: (context, client) => {
+            const isFirstStep = true;
+            return tryNodeLoss(context, client, action, [client.roles.pick(role)], isFirstStep);
+          },
         },
       ),
     ),
@@ -78,11 +81,12 @@ const pickNodesToLoseQuorum = ({ lab, roles }: CanaryClient) =>
 function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
   const shape = getLabShape(recipe);
-  const lose = (context: CaseContext, client: CanaryClient) => {
+  const killMajority = (context: CaseContext, client: CanaryClient) => {
+    // Register this kill, so that the healthy case does not repeat it.
     context.tried.set(getKillKey({ shape, fault: '' }, client, pickNodesToLoseQuorum(client)), context.id);
     return tryNodeLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
   };
-  const restart = async (context: CaseContext, client: CanaryClient) => {
+  const killMajorityAndRestartRest = async (context: CaseContext, client: CanaryClient) => {
     const { lab, roles } = client;
     const killed = pickNodesToLoseQuorum(client);
     const survivors = lab.usable.filter((node) => !killed.includes(node));
@@ -95,11 +99,11 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
     );
   };
   return [
-    buildCase('no-quorum', 'With a majority killed', { shape, fault: 'no quorum', reach: lose }),
+    buildCase('no-quorum', 'With a majority killed', { shape, fault: 'no quorum', reach: killMajority }),
     buildCase('restart-without-quorum', 'After a restart without a quorum', {
       shape,
       fault: 'restart',
-      reach: restart,
+      reach: killMajorityAndRestartRest,
     }),
   ];
 }

@@ -122,6 +122,7 @@ async function trySnapshot(context: CaseContext): Promise<void> {
 
 async function tryDestroy({ recipe, bench, report }: CaseContext): Promise<void> {
   await bench.getHealthyLab(getLabShape(recipe));
+  // This throws if any resource remains.
   await bench.discard();
   report(buildCheck('destroy', 'no node, network or snapshot is left', null));
 }

@@ -77,7 +77,8 @@ export class LabFixture {
     const { backend, request, nextName, signal } = this.options;
     await this.discard();
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const name = (this.#name = nextName());
+    const name = nextName();
+    this.#name = name;
     this.note(`deploying ${name}`);
     const { runId } = await backend.client.call('lab.deploy', { ...request, name, nodes, settings });
     await waitForAll([
@@ -89,7 +90,8 @@ export class LabFixture {
   /** Starts watching the lab that {@link deploy} created, and returns it. */
   async open(): Promise<TestedLab> {
     if (this.#name === null) throw new LabError('internal', 'No lab was deployed.');
-    return (this.#lab ??= await TestedLab.open(this.options.backend, this.#name, this.options.signal));
+    this.#lab ??= await TestedLab.open(this.options.backend, this.#name, this.options.signal);
+    return this.#lab;
   }
 
   /**
@@ -98,13 +100,8 @@ export class LabFixture {
    */
   async awaitRecovery(): Promise<string | null> {
     const lab = await this.open();
-    if (
-      await lab.waitUntil(
-        this.recoveryTimeoutMs * lab.factor,
-        () => lab.isSteady && this.describeDegradation(lab) === null,
-      )
-    )
-      return null;
+    const isRecovered = () => lab.isSteady && this.describeDegradation(lab) === null;
+    if (await lab.waitUntil(this.recoveryTimeoutMs * lab.factor, isRecovered)) return null;
     return this.describeDegradation(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
   }
 

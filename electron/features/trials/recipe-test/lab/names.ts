@@ -4,9 +4,9 @@ import { getCurrentOwner } from '../../../../engines/owner.ts';
 import { takeProcessLock } from '../../../../lib/state/process-lock.mjs';
 import { destroyTestLab, type RecipeTestBackend } from '../../scripted/backend.ts';
 
-// The labs of a recipe test are named `recipe-test-OOOORRRR-N`: O identifies their owner, R the run. Ownership is
-// stored nowhere but in the name, so it also identifies a snapshot whose lab is gone. A run holds a lock on its prefix,
-// which the operating system releases when its process exits.
+// The labs of a recipe test are named `recipe-test-OOOORRRR-N`: O identifies their owner, R the run, and N counts the
+// labs. Ownership is stored only in the name, so it is also known for a snapshot whose lab is gone. A run holds a lock
+// on its prefix (the name without `-N`), which the operating system releases when the process exits.
 
 const getOwnerCode = (): string => createHash('sha256').update(getCurrentOwner()).digest('hex').slice(0, 4);
 
@@ -22,11 +22,12 @@ export interface TestLabNames {
 
 /** Reserves names for the labs of one run. */
 export async function reserveTestLabNames(): Promise<TestLabNames> {
-  const run = `recipe-test-${getOwnerCode()}${randomBytes(2).toString('hex')}`;
-  const release = await takeProcessLock(run, lockTimeoutMs);
-  if (release === null) throw new LabError('lab/busy', `Another test uses the name ${run}.`, { fix: 'Try again.' });
+  const runPrefix = `recipe-test-${getOwnerCode()}${randomBytes(2).toString('hex')}`;
+  const release = await takeProcessLock(runPrefix, lockTimeoutMs);
+  if (release === null)
+    throw new LabError('lab/busy', `Another test uses the name ${runPrefix}.`, { fix: 'Try again.' });
   let count = 0;
-  return { next: () => `${run}-${++count}`, release };
+  return { next: () => `${runPrefix}-${++count}`, release };
 }
 
 /**
@@ -40,8 +41,9 @@ export async function removeAbandonedLabs(backend: RecipeTestBackend, note: (tex
   ]);
   const pattern = new RegExp(`^(recipe-test-${getOwnerCode()}[0-9a-f]{4})-\\d+$`);
   for (const lab of new Set([...networks, ...nodes, ...snapshots].map((one) => one.lab))) {
-    const run = pattern.exec(lab)?.[1];
-    const release = run === undefined ? null : await takeProcessLock(run, lockTimeoutMs);
+    const runPrefix = pattern.exec(lab)?.[1];
+    const release = runPrefix === undefined ? null : await takeProcessLock(runPrefix, lockTimeoutMs);
+    // Skip a lab that is not from this user's tests, or whose test still holds the lock.
     if (release === null) continue;
     try {
       note(`Removing ${lab} of an earlier test.`);

@@ -6,7 +6,9 @@ import { formatShownState } from './judge-state.ts';
 import type { SimulatedUser } from '../../scripted/simulated-user.ts';
 import { describeClientFailure } from '../../scripted/client-works.ts';
 
-/** The time that a repair gets to take effect, before a remedy that only appeared after it is followed. */
+/**
+ * The time that a repair gets to take effect. A remedy that only appeared after that repair is not followed earlier.
+ */
 const repairGraceMs = 30_000;
 
 /** An upper bound against endless advice. It allows one repair for each service of three nodes. */
@@ -26,20 +28,21 @@ export async function followAdvice(
 ): Promise<CaseCheck> {
   const { lab } = user;
   const formatRemedy = (remedy: Remedy) => formatRemedyCommand(lab.name, remedy);
-  const followed: string[] = [];
-  const findNextRemedy = () => user.offered.find((remedy) => !followed.includes(formatRemedy(remedy)));
-  let isDue: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
+  const followedCommands: string[] = [];
+  const findNextRemedy = () => user.offered.find((remedy) => !followedCommands.includes(formatRemedy(remedy)));
+  // Whether a remedy may be followed at once, without waiting for the grace period of the previous repair.
+  let isDueAtOnce: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
   let lastRepairAt = Date.now();
   const isRecovered = () => lab.isSteady && bench.describeDegradation(lab) === null;
   const isNextRemedyDue = () => {
     const remedy = lab.isSteady ? findNextRemedy() : undefined;
-    return remedy !== undefined && (isDue(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.factor);
+    return remedy !== undefined && (isDueAtOnce(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.factor);
   };
-  while (followed.length < maxRepairs) {
+  while (followedCommands.length < maxRepairs) {
     await lab.waitUntil(bench.recoveryTimeoutMs * lab.factor, () => isRecovered() || isNextRemedyDue());
     const remedy = isRecovered() ? undefined : findNextRemedy();
     if (remedy === undefined) break;
-    followed.push(formatRemedy(remedy));
+    followedCommands.push(formatRemedy(remedy));
     witness({ is: 'before repair', view: lab.view, command: formatRemedy(remedy) });
     // Two kinds of remedy are due without the grace period: those already offered, such as the repair of the same fault
     // on another node, and adding a member to replace a removed one.
@@ -47,17 +50,17 @@ export async function followAdvice(
     note(`law 5: ${formatRemedy(remedy)}`);
     await user.follow(remedy);
     lastRepairAt = Date.now();
-    isDue = (one) => one.do === 'add-member' || offeredBefore.includes(formatRemedy(one));
+    isDueAtOnce = (one) => one.do === 'add-member' || offeredBefore.includes(formatRemedy(one));
   }
-  const done = [
+  const repairsMade = [
     ...(wasRepairedByHand ? ['mend'] : []),
-    ...followed.map((line) => line.replaceAll(` ${lab.name}`, ' LAB')),
+    ...followedCommands.map((line) => line.replaceAll(` ${lab.name}`, ' LAB')),
   ];
   const { view } = lab;
   const failure = bench.describeDegradation(lab) ?? (await describeClientFailure(client));
   if (failure === null) witness({ is: 'repaired', view });
-  const what = `law 5: ${done.join('; ') || 'follow the advice'}`;
-  const happened = failure !== null && done.length === 0 ? 'no repair is offered' : failure;
+  const what = `law 5: ${repairsMade.join('; ') || 'follow the advice'}`;
+  const happened = failure !== null && repairsMade.length === 0 ? 'no repair is offered' : failure;
   return buildCheck(what, 'the lab is healthy, and works', happened, [
     ...formatShownState(client),
     ...client.lastFailure,

@@ -48,15 +48,12 @@ export function describeMissedTrouble(
     computeVerdict(watchedView, watchedView.at),
   ];
   const hidesOutage = watchedHeadline.mark === 'danger' && freshHeadline.mark !== 'danger';
-  if (
-    freshHeadline.margin > watchedHeadline.margin ||
-    hidesOutage ||
-    (freshHeadline.mark === 'run' && watchedHeadline.mark !== 'run')
-  )
-    return `it says "${freshHeadline.text}"`;
+  const promisesMore = freshHeadline.margin > watchedHeadline.margin;
+  const wronglyShowsProgress = freshHeadline.mark === 'run' && watchedHeadline.mark !== 'run';
+  if (promisesMore || hidesOutage || wronglyShowsProgress) return `it says "${freshHeadline.text}"`;
   if (freshHeadline.healthy && !watchedHeadline.healthy) return 'it calls the lab healthy';
-  const unnamed = affectedNodes.filter(
+  const nodesWithoutWarning = affectedNodes.filter(
     (node) => hasExpectedWarning(watchedView, {}, [node]) && !hasExpectedWarning(freshView, {}, [node]),
   );
-  return unnamed.length === 0 ? null : `no warning names ${formatList(unnamed)}`;
+  return nodesWithoutWarning.length === 0 ? null : `no warning names ${formatList(nodesWithoutWarning)}`;
 }

@@ -44,19 +44,19 @@ export async function judgeTroubleState({ note, witness }: CaseContext, staged: 
   note('waiting for the warning');
   client.lastFailure = [];
   const writes = new ConcurrentWrites(client);
-  const state = new TroubleWatcher(staged, writes);
+  const watcher = new TroubleWatcher(staged, writes);
   try {
     await lab.waitUntil(failoverMs + durationsMs.notice * lab.factor + (staged.trouble.stableMs ?? 0), () => {
       writes.sendIfDue(durationsMs.pace);
-      return state.isConclusive();
+      return watcher.isConclusive();
     });
-    if (state.moment !== null) witness(state.moment);
+    if (watcher.moment !== null) witness(watcher.moment);
   } finally {
     await writes.stop();
   }
   const details = formatShownState(client);
-  const checks = state.checks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
-  const acknowledged = writes.history.acknowledged(state.shownAt ?? Infinity).map(({ n }) => n);
+  const checks = watcher.checks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
+  const acknowledged = writes.history.acknowledged(watcher.shownAt ?? Infinity).map(({ n }) => n);
   const lastWrite = acknowledged.at(-1);
   const nodesMissingWrite =
     lastWrite !== undefined && canWrite(lab.view, []).can ? await client.findNodesMissingWrite(lastWrite) : null;
@@ -70,9 +70,14 @@ export async function judgeTroubleState({ note, witness }: CaseContext, staged: 
 
 /** Repeatedly judges what a lab shows about a trouble, against what its clients experience. */
 class TroubleWatcher {
-  /** The time since which the lab has shown what the trouble expects, with a stable headline. Null if it does not. */
+  /**
+   * The time since which the lab has shown what the trouble expects, with a stable headline. Null while it does not.
+   */
   shownAt: number | null = null;
-  /** Like {@link shownAt}, but including the time in which the headline became stable. */
+  /**
+   * Like {@link shownAt}, but earlier: it counts from the headline's last change, not from when the headline was found
+   * to be stable.
+   */
   #correctSinceAt: number | null = null;
   /** What the last call of {@link isConclusive} has judged. */
   moment: JudgedMoment | null = null;
@@ -98,17 +103,21 @@ class TroubleWatcher {
     const now = Date.now();
     const viewChecks = judgeTroubleView(view, recipe, trouble, cast);
     const invariantChecks = judgeClaims(view, invariants, cast);
-    const isRight = getWorstCheckResult(viewChecks) === 'passed';
-    const hasFlickered = !isRight && this.shownAt !== null && stableMs > 0;
-    this.shownAt = isRight && lab.isSteady ? (this.shownAt ?? now) : null;
-    this.#correctSinceAt = isRight ? Math.max(this.#correctSinceAt ?? now, lab.changedAt) : null;
-    const since = (this.shownAt === null ? null : this.#correctSinceAt) ?? now - 2 * outageMs;
+    const isViewCorrect = getWorstCheckResult(viewChecks) === 'passed';
+    // `stableMs` is how long the trouble must stay shown, so a view that becomes wrong again fails at once.
+    const hasFlickered = !isViewCorrect && this.shownAt !== null && stableMs > 0;
+    this.shownAt = isViewCorrect && lab.isSteady ? (this.shownAt ?? now) : null;
+    this.#correctSinceAt = isViewCorrect ? Math.max(this.#correctSinceAt ?? now, lab.changedAt) : null;
+    // Judge the writes since the view became correct. Until the trouble is shown, judge the most recent ones.
+    const shownSince = this.shownAt === null ? null : this.#correctSinceAt;
+    const since = shownSince ?? now - 2 * outageMs;
     const writes = { history: this.writes.history, since, now, lastFailure };
     const colourCheck = judgeWrites(view, writes, lab.factor);
     this.#checks = [...viewChecks, ...invariantChecks, colourCheck];
     this.moment = { is: 'staged', view, writes };
     if (hasFlickered || getWorstCheckResult(invariantChecks) === 'failed') return true;
     const elapsedMs = now - this.#startedAt;
+    // A lab that looks healthy may not have noticed the trouble yet.
     if (lab.verdict.healthy && elapsedMs < durationsMs.harmless * lab.factor) return false;
     // Keep waiting if the trouble expects no particular headline, since a failover may still end the outage.
     if (!canWrite(view, []).can && expect === null && elapsedMs < failoverMs) return false;

@@ -13,6 +13,8 @@ import { hasExpectedWarning, describeExpectedWarning, describeWrongQuote } from 
 
 // The checks of a trouble against the six laws (docs/headline.md). They need no lab, so they judge a recording exactly
 // as they judge a live trouble.
+// A trouble names its nodes by role, and `cast` maps those roles to nodes. `says` is the warning that the trouble
+// expects, or null if the lab should stay healthy.
 
 /** Writes count as stopped if none was acknowledged for this long. */
 export const outageMs = 6000;
@@ -25,11 +27,11 @@ export function judgeTroubleView(
   cast: RoleAssignment,
 ): readonly CaseCheck[] {
   const { expect = null, claims = [] } = trouble;
-  const headline =
+  const headlineClaims =
     expect === null
       ? []
       : [{ text: describeExpectedHeadline(expect), holds: () => isHeadlineAsExpected(recipe, view, expect) }];
-  return [judgeWarnings(view, trouble, cast), ...judgeClaims(view, [...headline, ...claims], cast)];
+  return [judgeWarnings(view, trouble, cast), ...judgeClaims(view, [...headlineClaims, ...claims], cast)];
 }
 
 /** Returns a check for each claim that a trouble makes about the view. */
@@ -79,13 +81,15 @@ export function judgeWrites(view: LabView, { history, since, now, lastFailure }:
   const sentCount = history.writes.filter(({ sentAt }) => sentAt >= windowStartAt).length;
   // Use the time of the acknowledgement, because a slow write can be acknowledged long after it was sent.
   const haveStopped = history.acknowledged().every(({ endedAt }) => endedAt < windowStartAt);
-  const isPartly = view.databases.some(({ outage }) => outage?.partly === true);
-  const doWritesFail =
-    since <= windowStartAt && (isPartly ? history.acknowledged(windowStartAt).length < sentCount : haveStopped);
+  const isPartialOutage = view.databases.some(({ outage }) => outage?.partly === true);
+  const haveSomeFailed = history.acknowledged(windowStartAt).length < sentCount;
+  const hasWatchedLongEnough = since <= windowStartAt;
+  // In a partial outage, it is enough that some writes fail.
+  const doWritesFail = hasWatchedLongEnough && (isPartialOutage ? haveSomeFailed : haveStopped);
   const { mark, text } = getIdleHeadline(view);
   if (mark === 'danger') return buildCheck(what, 'writes fail', doWritesFail ? null : 'they work');
-  // The headline is not red although it promises no writes. That only earns a warning if writes do fail and no server
-  // responds, since the outage is then not certain.
+  // The headline promises no writes, but is not red. That fails the check, except if writes do fail and the cause is
+  // unknown (no server responds). Quorate cannot be certain of the outage then, so the check only warns.
   const result = doWritesFail && writability.cause === 'unknown' ? 'warning' : 'failed';
   return { what, claimed: `"${text}"`, happened: doWritesFail ? 'writes fail' : 'writes work', result };
 }

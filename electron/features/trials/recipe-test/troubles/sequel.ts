@@ -7,14 +7,19 @@ import type { FaultStepRunner } from '../../scripted/fault-step-runner.ts';
 
 /**
  * Runs a trouble's `sequel`: the steps that a recipe test takes instead of a repair once the trouble is staged. Each is
- * a kill, a write from given nodes, or another fault step.
+ * a kill, a write from given nodes, or another fault step. The steps name nodes by role, and `staged.cast` maps those
+ * roles to nodes.
  * @throws LabError of a fault step
  */
-export async function runSequel(context: CaseContext, staged: TroubleInLab, moves: FaultStepRunner): Promise<void> {
+export async function runSequel(
+  context: CaseContext,
+  staged: TroubleInLab,
+  faultSteps: FaultStepRunner,
+): Promise<void> {
   for (const step of staged.trouble.sequel ?? []) {
     if ('kill' in step) await tryKill(context, staged, step);
     else if ('writeOn' in step) await tryClients(context, staged, step);
-    else await moves.run([step]);
+    else await faultSteps.run([step]);
   }
 }
 
@@ -37,8 +42,9 @@ async function tryKill(
   }
   const hasSurvived = await tryNodeLoss(context, client, 'kill', nodes);
   if (survives === undefined) return;
-  const failure =
-    hasSurvived !== survives ? 'they do not' : isPromised !== survives ? 'the verdict has not said so' : null;
+  let failure: string | null = null;
+  if (hasSurvived !== survives) failure = 'they do not';
+  else if (isPromised !== survives) failure = 'the verdict has not said so';
   context.report(
     buildCheck(`kill the ${kill}`, survives ? 'writes go on' : 'writes stop', failure, client.lastFailure),
   );

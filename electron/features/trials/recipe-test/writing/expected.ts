@@ -22,9 +22,8 @@ export function isHeadlineAsExpected(recipe: RecipeUnderTest, view: LabView, exp
 }
 
 /** Describes an expected headline, as the claim of a check. */
-export const describeExpectedHeadline = (expected: ExpectedVerdict): string =>
-  expected === 0
-    ? 'there is a node that it cannot lose'
-    : typeof expected === 'number'
-      ? `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`
-      : { followers: 'it can lose only followers', 'no-writes': 'no writes', split: 'split' }[expected];
+export const describeExpectedHeadline = (expected: ExpectedVerdict): string => {
+  if (expected === 0) return 'there is a node that it cannot lose';
+  if (typeof expected === 'number') return `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`;
+  return { followers: 'it can lose only followers', 'no-writes': 'no writes', split: 'split' }[expected];
+};

@@ -58,7 +58,7 @@ export async function tryNodeLoss(
   client: CanaryClient,
   action: 'kill' | 'pause' | 'cut',
   nodes: readonly string[],
-  /** True if a later kill will show whether these writes keep working, so that it is enough to see them work once. */
+  /** True if a later kill will show whether these writes keep working. It is then enough to see them work once. */
   isFirstStep = false,
 ): Promise<boolean> {
   const { lab, roles } = client;
@@ -72,7 +72,9 @@ export async function tryNodeLoss(
   // If the leader is lost, working writes are conclusive, because a new leader needed a quorum to be elected. An old
   // leader may just not have noticed yet that it lost its quorum.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
-  const watched = await watchWrites(client, !needsNewLeader && !(isFirstStep && prediction.can));
+  const isConfirmedLater = isFirstStep && prediction.can;
+  const mayStopLater = !needsNewLeader && !isConfirmedLater;
+  const watched = await watchWrites(client, mayStopLater);
   const lost = await reportFault(
     context,
     client,
@@ -91,7 +93,9 @@ export async function tryNodeLoss(
  */
 export async function tryWritesInState(context: CaseContext, client: CanaryClient, what: string): Promise<void> {
   context.note(what);
-  const watched = await watchWrites(client, !canWrite(client.lab.view, []).can);
+  // If the headline says that writes fail, a few successful writes are not enough to refute it.
+  const mayStopLater = !canWrite(client.lab.view, []).can;
+  const watched = await watchWrites(client, mayStopLater);
   await reportFault(context, client, { what, before: null, headlineLines: [], silent: [] }, watched);
 }
 
@@ -106,16 +110,18 @@ interface InjectedFault extends Pick<FaultEvidence, 'before'> {
 /** Judges a fault, and reports the checks. @returns how many earlier writes are known to be lost */
 async function reportFault(context: CaseContext, client: CanaryClient, fault: InjectedFault, watched: ObservedWrites) {
   const { what, before, headlineLines, silent } = fault;
-  const { writes, pause, last, view } = watched;
+  const { writes, pause, last: lastWrite, view } = watched;
   const writability = canWrite(view, []);
   const rows =
-    writes === 'stop' || last === null ? {} : { rows: await inspectRowsAfterFault(client, last, writability) };
+    writes === 'stop' || lastWrite === null
+      ? {}
+      : { rows: await inspectRowsAfterFault(client, lastWrite, writability) };
   const outcome = judgeFault({ before, now: writability, writes, pause, ...rows });
-  const printed = outcome.result === 'failed' ? client.lastFailure : [];
+  const failureOutput = outcome.result === 'failed' ? client.lastFailure : [];
   context.report({
     what,
     ...outcome,
-    details: [...headlineLines, `Afterwards it was ${quoteHeadline(watched)}.`, ...printed],
+    details: [...headlineLines, `Afterwards it was ${quoteHeadline(watched)}.`, ...failureOutput],
   });
   for (const check of await checkFailingStatusScripts(context.recipe, client.lab, silent)) context.report(check);
   return rows.rows?.lost ?? 0;

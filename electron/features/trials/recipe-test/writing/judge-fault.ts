@@ -4,7 +4,10 @@ import type { ObstacleCause } from '../../../../../shared/verdict/write-requirem
 import type { CaseCheck } from '../report.ts';
 import type { ObservedWrites } from './watch-writes.ts';
 
-/** Everything that a recipe test observed around one fault. */
+/**
+ * Everything that a recipe test observed around one fault. `writes` says whether writes continued, resumed late or
+ * stopped, and `pause` is their interruption in seconds.
+ */
 export interface FaultEvidence extends Pick<ObservedWrites, 'writes' | 'pause'> {
   /**
    * What the headline predicted for the loss of these nodes. Null for a fault for which it makes no prediction, e.g. a
@@ -38,8 +41,9 @@ type Outcome = Pick<CaseCheck, 'happened' | 'result'>;
  */
 export function judgeFault(evidence: FaultEvidence): Omit<CaseCheck, 'what'> {
   const { before, now } = evidence;
-  const claimed =
-    before === null ? describeCurrentClaim(now) : before.can ? 'writes go on' : describePredictedStop(before);
+  let claimed: string;
+  if (before === null) claimed = describeCurrentClaim(now);
+  else claimed = before.can ? 'writes go on' : describePredictedStop(before);
   return { claimed, ...(evidence.writes === 'stop' ? judgeStoppedWrites(evidence) : judgeWorkingWrites(evidence)) };
 }
 
@@ -50,7 +54,8 @@ const describePredictedStop = ({ maybe }: Extract<Writability, { can: false }>) 
 
 function judgeStoppedWrites({ before, now, pause }: FaultEvidence): Outcome {
   const happened = `no write for ${pause.toFixed(0)} s`;
-  if (before?.can === true || (before === null && now.can)) return { happened, result: 'failed' };
+  const wereWritesPromised = before === null ? now.can : before.can;
+  if (wereWritesPromised) return { happened, result: 'failed' };
   if (now.can) return { happened: `${happened}, but the verdict now says that they work`, result: 'failed' };
   return { happened, result: 'passed' };
 }
@@ -67,7 +72,8 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   if (rows !== undefined && (rows.lost ?? 0) > 0)
     return { happened: describeLostWriteCount(rows.lost ?? 0), result: before === null ? 'warning' : 'passed' };
   if (!now.can && now.cause === 'split') return judgeSplitBrain(worksText, rows?.lacking ?? []);
-  if (before?.can === false && before.maybe !== true) return { happened: worksText, result: 'warning' };
+  const wereWritesRuledOut = before?.can === false && before.maybe !== true;
+  if (wereWritesRuledOut) return { happened: worksText, result: 'warning' };
   if (now.can || now.maybe === true) return { happened: worksText, result: 'passed' };
   return {
     happened: isPromised ? `${worksText}, but the verdict now says that they do not` : worksText,

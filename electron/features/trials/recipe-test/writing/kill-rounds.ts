@@ -29,12 +29,16 @@ interface KillRound {
 }
 
 /**
- * Returns the kills that test a headline: the leader, one follower of each kind, and, if the headline says that the lab
- * can lose k nodes (`margin`), k and k + 1 nodes at once. Those begin with the leader and its possible successors.
+ * Returns the kills that test a headline:
+ * - The leader.
+ * - One follower of each kind.
+ * - If the headline says that the lab can lose k nodes (`margin`), k nodes at once, and k + 1 nodes at once. These
+ *   groups begin with the leader and its possible successors.
  */
 export function listKillRounds(roles: LabRoles, margin: number): readonly KillRound[] {
   const { leader, followers } = roles;
   const workingNodes = leader === null ? followers : [leader, ...followers];
+  // Reversed, so that the first follower of each kind is the one that stays in the map.
   const followerByKind = new Map(followers.toReversed().map((node) => [roles.getRoleKey([node]), node]));
   return [
     ...(leader === null ? [] : [{ label: 'leader', nodes: [leader] }]),
@@ -46,9 +50,9 @@ export function listKillRounds(roles: LabRoles, margin: number): readonly KillRo
 }
 
 /**
- * Returns a key that is equal for kills that prove the same thing, so that duplicates are skipped. A promise that
- * writes survive is tested again in each state. A prediction that they stop depends only on the remaining nodes, not on
- * how the others were lost.
+ * Returns a key that is equal for kills that prove the same thing, so that duplicates are skipped. If the headline
+ * promises that writes survive, the key includes the fault, so the promise is tested in each state. If it predicts that
+ * writes stop, the key depends on the surviving nodes, and on the fault only if that cannot be undone.
  */
 export function getKillKey(
   { shape, fault, lasts }: TestedLabState,
@@ -84,19 +88,20 @@ export async function tryKillRounds(baseContext: CaseContext, state: TestedLabSt
     report: (check: CaseCheck) => (isNewFinding(check) ? report(check) : undefined),
   };
   const doneLabels = new Set<string>();
-  for (let isLast = false; !isLast;) {
+  for (let isLastRound = false; !isLastRound;) {
     const client = await prepareLabWithWrite(context, state.shape);
     await runFaultsAndRecover(context, client, async () => {
       await state.reach?.(doneLabels.size === 0 ? context : repeatContext, client);
       await awaitStableHeadline(context, state, client);
-      const [round, next] = listRemainingRounds(context, state, client, doneLabels);
-      isLast = next === undefined;
+      const [round, nextRound] = listRemainingRounds(context, state, client, doneLabels);
+      isLastRound = nextRound === undefined;
       if (round !== undefined) {
         doneLabels.add(round.label);
         context.tried.set(getKillKey(state, client, round.nodes), context.id);
         await tryNodeLoss(context, client, 'kill', round.nodes);
       }
-      return !hasFailed && state.lasts !== true;
+      const shouldRecover = !hasFailed && state.lasts !== true;
+      return shouldRecover;
     });
     if (hasFailed) return;
     if (state.lasts) await context.bench.discard();

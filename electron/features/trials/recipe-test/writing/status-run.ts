@@ -58,6 +58,7 @@ export const listUnresponsiveServers = ({ view }: TestedLab): readonly string[] 
 /**
  * Returns a warning check for each database whose status script currently fails on a running node, since the script has
  * to work in a broken lab too.
+ * @param except nodes to leave out
  */
 export async function checkFailingStatusScripts(
   recipe: RecipeUnderTest,

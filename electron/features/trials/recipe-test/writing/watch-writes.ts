@@ -37,17 +37,18 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
   const startedAt = Date.now();
   const lastThirdAt = startedAt + (failoverMs * 2) / 3;
   const writes = new ConcurrentWrites(client);
-  const acknowledged = (from: Millis, to = Number.POSITIVE_INFINITY) =>
+  const listAcknowledgedBetween = (from: Millis, to = Number.POSITIVE_INFINITY) =>
     writes.history.acknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
   const areWorking = () => areWritesWorking(writes.history, startedAt, Date.now());
   /**
-   * Whether the headline is stable and known, and says what the writes show. A split brain agrees with either result,
-   * since some writes work.
+   * Whether the headline is stable and known, and agrees with whether the writes work. A split brain agrees with either
+   * result, since some writes work.
    */
-  const headlineAgrees = (doWork: boolean) => {
+  const headlineAgrees = (doWritesWork: boolean) => {
     const writability = canWrite(lab.view, []);
-    if (!lab.isSteady || writability.can) return lab.isSteady && doWork;
-    return writability.cause === 'split' || (writability.cause !== 'unknown' && !doWork);
+    if (!lab.isSteady) return false;
+    if (writability.can) return doWritesWork;
+    return writability.cause === 'split' || (writability.cause !== 'unknown' && !doWritesWork);
   };
   const writeUntil = (timeoutMs: number, isMet: () => boolean) =>
     lab.waitUntil(timeoutMs, () => {
@@ -64,14 +65,19 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
     const deadlineAt = Date.now();
     // Writes that have only just begun need some more time to count as working.
     const areStarting = () =>
-      !areWorking() && acknowledged(Date.now() - getPauseThresholdMs(writes.history)).length > 0;
+      !areWorking() && listAcknowledgedBetween(Date.now() - getPauseThresholdMs(writes.history)).length > 0;
     if (!isConclusive)
       await writeUntil(catchUpGraceMs * lab.factor, () => !areStarting() && headlineAgrees(areWorking()));
-    const hasBegunInTime = acknowledged(lastThirdAt, deadlineAt).length > 0;
+    const hasBegunInTime = listAcknowledgedBetween(lastThirdAt, deadlineAt).length > 0;
+    const classifyWrites = (): ObservedWrites['writes'] => {
+      if (isConclusive) return 'work';
+      if (!areWorking()) return 'stop';
+      return hasBegunInTime ? 'work' : 'late';
+    };
     return {
-      writes: isConclusive ? 'work' : !areWorking() ? 'stop' : hasBegunInTime ? 'work' : 'late',
+      writes: classifyWrites(),
       pause: measureDowntimeSeconds(writes.history, startedAt, Date.now()),
-      last: acknowledged(startedAt).at(-1)?.n ?? null,
+      last: listAcknowledgedBetween(startedAt).at(-1)?.n ?? null,
       view: lab.view,
     };
   } finally {
