@@ -4,8 +4,9 @@ import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 
 /**
- * Finds the recipe that a walkthrough deploys. If the walkthrough names a recipe folder, it is that version; otherwise
- * it is the one that any new lab of this recipe gets. Returns undefined if it is unknown.
+ * Finds the recipe that a walkthrough deploys, or undefined if it is unknown. `recipeVersion` is set if the walkthrough
+ * names a recipe folder, and selects that version of it. Otherwise the result is the recipe that any new lab with this
+ * recipe name gets.
  */
 export function findNeededRecipe(
   recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>,

@@ -37,9 +37,10 @@ export interface PlayWalkthroughOptions {
 }
 
 /**
- * Tests a walkthrough by running all its commands, solutions and checks on a new lab. Each check must be unmet before
- * the commands of its task, and met after them. It stops after the first step with a fault, because later steps depend
- * on it, and destroys the lab at the end.
+ * Tests a walkthrough by running all its commands, solutions and checks on a new lab. A step consists of tasks:
+ * commands, and the checks that they fulfil. Each check must be unmet before the commands of its task, and met after
+ * them. The test stops after the first step with a fault, because later steps depend on that step, and destroys the lab
+ * at the end.
  * @throws LabError if the lab cannot be deployed, or 'cancelled'
  */
 export async function runWalkthrough(
@@ -58,6 +59,7 @@ export async function runWalkthrough(
     const reports: StepReport[] = [];
     const nodes = new StepNodes({ client, lab }, walkthrough);
     for (const [index, originalStep] of walkthrough.steps.entries()) {
+      // Replace variables such as `$leader` in this step by the nodes that they stand for now.
       await nodes.resolve(index, signal);
       const report = await playStep(nodes.walkthrough.steps[index] ?? originalStep, shell, options);
       reports.push(report);

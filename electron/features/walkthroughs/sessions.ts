@@ -20,12 +20,15 @@ import { migrateProgress } from './storage/shipped-progress.ts';
 export class WalkthroughSessions {
   readonly #byLab = new Map<string, WalkthroughSession>();
   /** By lab: the function that stops watching the session's file. */
-  readonly #unwatch = new Map<string, () => void>();
+  readonly #unwatchFileByLab = new Map<string, () => void>();
   readonly #listeners = new Set<{
     readonly lab: string;
     readonly follow: (session: WalkthroughSession | null) => void;
   }>();
-  /** The labs of sessions that have appeared in the list of labs. Only these can be detected as destroyed. */
+  /**
+   * The labs of sessions that have appeared in the list of labs. A lab that is missing from the list only counts as
+   * destroyed if it is in this set, because a new lab takes a moment to appear.
+   */
   readonly #seenLabs = new Set<string>();
   #unwatchLabs: (() => void) | null = null;
 
@@ -75,10 +78,11 @@ export class WalkthroughSessions {
     progress: WalkthroughProgress | null,
     confirmed: readonly string[],
   ): WalkthroughSession | null {
+    // `walkthrough` is also null if its labs need privileges on this machine that the user has not confirmed.
     const { walkthrough, shipped } = enforceConfirmedRights(file, confirmed);
     if (walkthrough === null) return null;
     this.close(lab);
-    const saveProgress = (next: WalkthroughProgress) => this.deps.progress.save(name, next);
+    const saveProgress = (newProgress: WalkthroughProgress) => this.deps.progress.save(name, newProgress);
     const session = new WalkthroughSession(
       { ...this.deps, saveProgress },
       {
@@ -92,7 +96,7 @@ export class WalkthroughSessions {
     );
     this.#byLab.set(lab, session);
     // Reload the session when its file changes. Shipped files only change while their authors edit them.
-    this.#unwatch.set(
+    this.#unwatchFileByLab.set(
       lab,
       this.deps.files.watch(name, (changedFile) => {
         const changed = enforceConfirmedRights(changedFile, confirmed);
@@ -142,15 +146,15 @@ export class WalkthroughSessions {
   }
 
   close(lab: string): void {
-    this.#unwatch.get(lab)?.();
-    this.#unwatch.delete(lab);
+    this.#unwatchFileByLab.get(lab)?.();
+    this.#unwatchFileByLab.delete(lab);
     this.#seenLabs.delete(lab);
     this.#byLab.get(lab)?.close();
     if (this.#byLab.delete(lab)) this.#notify(lab, null);
   }
 
   #notify(lab: string, session: WalkthroughSession | null): void {
-    for (const follower of this.#listeners) if (follower.lab === lab) follower.follow(session);
+    for (const listener of this.#listeners) if (listener.lab === lab) listener.follow(session);
   }
 }
 

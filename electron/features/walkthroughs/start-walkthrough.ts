@@ -17,6 +17,8 @@ interface StartContext {
 
 /**
  * Opens a walkthrough in the requested lab, or else in the lab where the user left it, or else in a newly deployed one.
+ * `confirmed` is the user's consent to the commands of a file that is not shipped with Quorate, and `hostRights` the
+ * consent to a lab with privileges over this machine.
  * @throws LabError 'input/*' if the walkthrough has validation errors, is not confirmed, or does not suit the lab
  */
 export async function startWalkthrough(
@@ -39,32 +41,34 @@ export async function startWalkthrough(
   const candidateLab = lab ?? storedProgress?.lab ?? null;
   const request = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
   const isPreviousLab = request !== null && candidateLab === storedProgress?.lab && isLabSuitable(walkthrough, request);
-  const unfitReason =
-    request === null ? 'it does not exist' : isPreviousLab ? null : explainUnsuitableLab(walkthrough.needs, request);
+  let unfitReason: string | null = null;
+  if (request === null) unfitReason = 'it does not exist';
+  else if (!isPreviousLab) unfitReason = explainUnsuitableLab(walkthrough.needs, request);
   if (lab !== undefined && unfitReason !== null)
     throw new LabError('input/invalid', `${lab} cannot be used for this walkthrough: ${unfitReason}.`, {
       field: 'lab',
     });
   if (hostRights !== true) refuseHostRights(file, lab === undefined ? null : request);
   const { client } = deps;
-  const deploy = unfitReason === null ? null : await client.call('lab.deploy', walkthrough.needs);
-  const targetLab = deploy?.lab ?? candidateLab ?? '';
-  const progress = deploy === null && storedProgress?.lab === targetLab ? storedProgress : null;
+  // Null if an existing lab is used.
+  const deployment = unfitReason === null ? null : await client.call('lab.deploy', walkthrough.needs);
+  const targetLab = deployment?.lab ?? candidateLab ?? '';
+  const resumedProgress = deployment === null && storedProgress?.lab === targetLab ? storedProgress : null;
   const openSession = sessions.get(targetLab);
   // Keep a session that is already open, because a new one would lose its saved values and its work in progress. Only
   // an idle session of a user's file is reopened, since that file can have new commands to confirm.
-  if (progress !== null && openSession?.name === name && (file.shipped || openSession.isWorking))
+  if (resumedProgress !== null && openSession?.name === name && (file.shipped || openSession.isWorking))
     return { lab: targetLab, runId: null };
-  const session = sessions.open(name, targetLab, file, progress, [
+  const session = sessions.open(name, targetLab, file, resumedProgress, [
     ...listConditions(walkthrough),
     ...(hostRights === true ? [hostRightsMark] : []),
   ]);
   if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
-  if (progress === null) {
+  if (resumedProgress === null) {
     session.show(0);
-    void prepareFirstStep(session, deploy?.runId ?? null, context);
+    void prepareFirstStep(session, deployment?.runId ?? null, context);
   }
-  return { lab: targetLab, runId: deploy?.runId ?? null };
+  return { lab: targetLab, runId: deployment?.runId ?? null };
 }
 
 /** Waits until a new lab is deployed, and takes a snapshot so that the learner can return to the first step. */

@@ -23,11 +23,13 @@ export function groupIntoTasks(blocks: readonly WalkthroughBlock[]): readonly Wa
   const getOrStartTask = (isOver: (current: (typeof tasks)[number]) => boolean) => {
     const current = tasks.at(-1);
     if (current !== undefined && !isOver(current)) return current;
-    const next = { commands: [], checks: [], isSolved: false };
-    tasks.push(next);
-    return next;
+    const newTask = { commands: [], checks: [], isSolved: false };
+    tasks.push(newTask);
+    return newTask;
   };
   for (const block of flattenBlocks(blocks)) {
+    // A check starts a new task if a solution has followed the current task's checks (`isSolved`). A command starts a
+    // new task if the current one already has checks. The commands of a hint or a solution never start one.
     if (block.type === 'checks') getOrStartTask(({ isSolved }) => isSolved).checks.push(...block.checks);
     else if (block.type === 'command') getOrStartTask(({ checks }) => checks.length > 0).commands.push(block);
     else if (block.type === 'hint' || block.type === 'solution') {

@@ -17,15 +17,15 @@ export function listShellVariables(text: string): ReadonlySet<string> {
  * too.
  */
 export function substituteVariables(text: string, values: ReadonlyMap<string, string>): string {
-  return replaceVariables(text, (name, whole, before) => {
+  return replaceVariables(text, (name, reference, before) => {
     const value = values.get(name);
-    if (value === undefined) return whole;
+    if (value === undefined) return reference;
     if (plainWord.test(value)) return value;
     const quoting = getQuotingAtEnd(before);
     // The shell expands nothing in a quoted here-document, so insert the value there, unless it contains the delimiter
     // and could end the document.
-    if (quoting.kind === 'document') return value.includes(quoting.end) ? whole : value;
-    return asVariable(whole, quoting);
+    if (quoting.kind === 'document') return value.includes(quoting.end) ? reference : value;
+    return asVariable(reference, quoting);
   });
 }
 
@@ -33,16 +33,23 @@ export function substituteVariables(text: string, values: ReadonlyMap<string, st
  * Rewrites a command for a shell in which these variables are set, so that they are expanded even within single quotes.
  */
 export function makeVariablesExpandable(text: string, names: readonly string[]): string {
-  return replaceVariables(text, (name, whole, before) =>
-    names.includes(name) ? asVariable(whole, getQuotingAtEnd(before)) : whole,
+  return replaceVariables(text, (name, reference, before) =>
+    names.includes(name) ? asVariable(reference, getQuotingAtEnd(before)) : reference,
   );
 }
 
-const asVariable = (whole: string, { kind }: Quoting) => (kind === 'single-quotes' ? `'"${whole}"'` : whole);
+/**
+ * Returns a reference such as `$name` in a form that the shell expands. Single quotes are closed around it:
+ * `'"$name"'`.
+ */
+const asVariable = (reference: string, { kind }: Quoting) =>
+  kind === 'single-quotes' ? `'"${reference}"'` : reference;
 
-function replaceVariables(text: string, replacer: (name: string, whole: string, before: string) => string): string {
-  return text.replaceAll(variablePattern, (whole, braced: string | undefined, plain: string | undefined, at: number) =>
-    replacer(braced ?? plain ?? '', whole, text.slice(0, at)),
+function replaceVariables(text: string, replacer: (name: string, reference: string, before: string) => string): string {
+  return text.replaceAll(
+    variablePattern,
+    (reference, braced: string | undefined, plain: string | undefined, at: number) =>
+      replacer(braced ?? plain ?? '', reference, text.slice(0, at)),
   );
 }
 
@@ -58,17 +65,20 @@ const quotingToken = /\\[^]|'[^']*'?|"(?:\\[^]|[^"\\])*"?|(?<!\S)#.*|<<<|<<-?[ \
 /** Returns the quoting context at the end of `text`, which is the beginning of a command. */
 function getQuotingAtEnd(text: string): Quoting {
   const tokens = new RegExp(quotingToken);
-  let document: { readonly end: string; readonly isQuoted: boolean } | null = null;
+  let pendingDocument: { readonly end: string; readonly isQuoted: boolean } | null = null;
   for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
-    const [whole, quote, end] = match;
-    if (/^'[^']*$/.test(whole)) return { kind: 'single-quotes' };
-    if (end !== undefined) document = { end, isQuoted: quote !== '' };
-    if (whole !== '\n' || document === null) continue;
-    const delimiterLine = new RegExp(`^\t*${document.end}\n`, 'm').exec(text.slice(tokens.lastIndex));
+    // `quote` and `end` are only set for the start of a here-document, e.g. `'` and `EOF` for `<<'EOF'`.
+    const [token, quote, end] = match;
+    const isUnclosedSingleQuote = /^'[^']*$/.test(token);
+    if (isUnclosedSingleQuote) return { kind: 'single-quotes' };
+    if (end !== undefined) pendingDocument = { end, isQuoted: quote !== '' };
+    if (token !== '\n' || pendingDocument === null) continue;
+    // The here-document begins after this line. Skip it if it ends within the text.
+    const delimiterLine = new RegExp(`^\t*${pendingDocument.end}\n`, 'm').exec(text.slice(tokens.lastIndex));
     if (delimiterLine === null)
-      return document.isQuoted ? { kind: 'document', end: document.end } : { kind: 'expanded' };
+      return pendingDocument.isQuoted ? { kind: 'document', end: pendingDocument.end } : { kind: 'expanded' };
     tokens.lastIndex += delimiterLine.index + delimiterLine[0].length;
-    document = null;
+    pendingDocument = null;
   }
   return { kind: 'expanded' };
 }

@@ -61,8 +61,12 @@ export class Walkthroughs {
       throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
     session.commands.assertValuesKnown(command);
     await session.commands.shareVariables();
-    const busy = this.deps.terminals.listBusyTerminalKeys(lab, command.node);
-    return { node: command.node, text: session.shell.fill(command), ...(busy.length === 0 ? {} : { busy }) };
+    const busyTerminals = this.deps.terminals.listBusyTerminalKeys(lab, command.node);
+    return {
+      node: command.node,
+      text: session.shell.fill(command),
+      ...(busyTerminals.length === 0 ? {} : { busy: busyTerminals }),
+    };
   }
 
   /**
@@ -93,9 +97,10 @@ export class Walkthroughs {
   }
 
   /**
-   * Called when a lab with this name has been deployed. Detaches any stored progress from an earlier lab of that name,
-   * unless an open walkthrough has replaced the lab itself.
-   * @returns a warning if that could not be stored, otherwise null
+   * Called when a lab with this name has been deployed. Stored progress that refers to an earlier lab of that name is
+   * detached from it. Nothing is detached if the lab has an open walkthrough, because that walkthrough has then
+   * replaced the lab itself.
+   * @returns a warning if the change could not be stored, otherwise null
    */
   async handleLabDeployed(lab: string): Promise<string | null> {
     if (this.#sessions.get(lab) !== undefined) return null;

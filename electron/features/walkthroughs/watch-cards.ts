@@ -58,10 +58,10 @@ export function watchWalkthroughCards(
   void load();
   const unwatch = progress.watch((changed) => {
     allProgress = changed;
-    const isNew = Object.keys(changed).some(
+    const hasNewUserWalkthrough = Object.keys(changed).some(
       (name) => isUserWalkthroughPath(name) && loadedCards?.some(({ card }) => card.name === name) === false,
     );
-    if (isNew) void load();
+    if (hasNewUserWalkthrough) void load();
     else publish();
   });
   const unsubscribe = client.subscribe('labs', {}, (changed) => {
@@ -101,10 +101,12 @@ function summariseProgress(
   const stored = allProgress[name];
   if (stored === undefined) return null;
   const { lab, step, at, done } = migrateProgress(name, stored);
+  // While the labs are unknown, assume that the lab still exists.
   const exists = labs === null || labs.some((one) => one.name === lab);
   return {
     lab: exists ? lab : null,
     done: stepIds.filter((id) => done.includes(id)).length,
+    // If the stored step no longer exists, fall back to its stored position.
     at: stepIds.includes(step) ? stepIds.indexOf(step) : Math.min(at, stepIds.length - 1),
   };
 }

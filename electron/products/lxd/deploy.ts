@@ -68,7 +68,7 @@ export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonl
   // An existing cluster only creates tokens once it reports a member as Online.
   const mustWaitForOnlineMember = clusterExists && hasJoiningNodes && usesPlaceholder(settings.join, 'TOKEN');
   return [
-    // Refuse to reset a node that is a voter of another cluster.
+    // Guard the reset of a node that has become a voter of another cluster, and so may have writes of its own.
     ...interrupted.flatMap(({ node }) => foreignVoterGuardSteps({ ...lab, node, force: false })),
     ...infrastructureSteps,
     ...(interrupted.length === 0 ? [] : [resetUnjoinedStep(dialect, interrupted, resetPeer)]),

@@ -44,7 +44,10 @@ export const pointHostToDatabase = (node: string, primary: string): NodeCommand 
     databaseIni,
   );
 
-/** Builds the commands that edit a PostgreSQL configuration file with `sed` and print the difference. */
+/**
+ * Builds the commands that edit a PostgreSQL configuration file with `sed` and print the difference. `diff` exits with
+ * 1 if the files differ, which is no failure here.
+ */
 const editConfigFile = (node: string, file: string, expression: string): readonly NodeCommand[] => {
   const path = `${postgresConfigFolder}/${file}`;
   return [

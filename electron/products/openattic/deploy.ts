@@ -30,28 +30,28 @@ export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
   const { request, subnets, image, found, view } = lab;
   const nodes = listNodesToDeploy(request, found);
   const [first = ''] = nodes;
-  const kind = openatticNodeKind(image);
+  const nodeKind = openatticNodeKind(image);
   const infrastructureSteps = [
-    ...imageAndNetworkSteps(request, subnets, 'openattic', kind),
+    ...imageAndNetworkSteps(request, subnets, 'openattic', nodeKind),
     nodesStep(
       request,
       nodes.map((node) => getPostgresNodeAddresses(lab, node)),
-      kind,
+      nodeKind,
       first,
     ),
   ];
   if (!shouldSetUpServers(request)) return infrastructureSteps;
   const registeredHosts = listRegisteredHosts(view);
-  const isNew = registeredHosts.length === 0;
+  const isNewLab = registeredHosts.length === 0;
   const unregistered = nodes.filter((node) => !registeredHosts.includes(node));
-  const primary = isNew ? first : requirePrimaryNode(requirePostgresDatabase(lab));
+  const primary = isNewLab ? first : requirePrimaryNode(requirePostgresDatabase(lab));
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
       commandsStep(
         'first',
         `Step 1: set up ${getOpenatticHostName(primary)}`,
-        isNew ? [[installOpenattic(primary)]] : [],
+        isNewLab ? [[installOpenattic(primary)]] : [],
         {
           asNodesStart: true,
           timeout: 120_000,

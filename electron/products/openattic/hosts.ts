@@ -23,7 +23,7 @@ export const openatticNodeKind = (image: string): NodeKind => ({
   names: (addresses) => ({ hostname: getOpenatticHostName(addresses.node), hosts: otherHosts(addresses) }),
 });
 
-/** Returns the addresses of the other hosts by their names. */
+/** Returns the addresses of the other hosts by their names. The address of node N ends in 10 + N. */
 function otherHosts({ number, address }: NodeAddresses): Readonly<Record<string, string>> {
   const subnet = (address['mgmt'] ?? '').replace(/\d+$/, '');
   const others = Array.from({ length: resolvableHostCount }, (_, index) => index + 1).filter(

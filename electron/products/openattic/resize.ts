@@ -36,6 +36,7 @@ export function planOpenatticHostRemoval(lab: LabContext & RemovalRequest): read
   if (primary === node) throw new LabError('internal', 'The host with the database would remove itself.');
   return [
     ...guardNodeLocalEntities(lab, ['volume'], getRemovalConsent(lab), 'Copy what you need, and delete them.'),
+    // The last of these steps removes the container. The host is removed from the list before that.
     ...serverRemovalSteps.slice(0, -1),
     commandsStep('forget', `Remove ${getOpenatticHostName(node)} from the list of hosts`, [
       [on(primary, 'oaconfig', 'hosts', 'delete', getOpenatticHostName(node))],

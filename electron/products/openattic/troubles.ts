@@ -41,6 +41,7 @@ export const openatticTroubles: RecipeTroubles = {
         look: `Compare ${databaseIni} on the hosts.`,
       },
     },
+    // The brackets keep the pattern from matching the shell that runs this script.
     onHost('agent-hangs', 'The agent of a host hangs', 'pkill -STOP -f "oa-agen[t]"'),
   ],
 };

@@ -39,6 +39,7 @@ export const createPostgresClientSpec = (
   getObservedSettings: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),
+  // The actions and commands for a switchover by hand.
   byHand: {
     promote: 'promote',
     follow: (node) => ({ action: 'rejoin', node }),
@@ -59,17 +60,21 @@ export const createPostgresClientSpec = (
       ...repointClients(drill, listReachableNodes(drill), candidate),
     ];
   },
+  // Makes the old primary, the drill's target, a standby of the promoted server.
   rejoin: (drill, executedCommands) => {
     const candidate = choosePromotionCandidate(drill);
-    if (candidate === null || !executedCommands.some((command) => isSame(command, promoteServer(candidate)))) return [];
+    if (candidate === null) return [];
+    const wasPromoted = executedCommands.some((command) => isSame(command, promoteServer(candidate)));
+    if (!wasPromoted) return [];
     const { target } = drill;
-    const synchronousResets = executedCommands.filter((command) => isSame(command, setSynchronous(candidate, '')));
+    const synchronousOffCommands = executedCommands.filter((command) => isSame(command, setSynchronous(candidate, '')));
     return [
       awaitServer(target),
       stopServer(target),
       rewindCommand(target, getPostgresHost(drill, candidate)),
       startServer(target),
-      ...synchronousResets.map(() => setSynchronous(candidate, anyStandby)),
+      // Turn synchronous replication on again if the promotion turned it off.
+      ...synchronousOffCommands.map(() => setSynchronous(candidate, anyStandby)),
       ...repointClients(drill, [target], candidate),
     ];
   },

@@ -18,11 +18,9 @@ export const walFolder = `${postgresDataFolder}/pg_wal`;
 const logFile = postgresServerLog.path;
 export const pidFile = '/var/run/postgresql/17-main.pid';
 
-/**
- * The libpq password files. This one, of the user postgres, has the password of the role `replicator`. The next one, of
- * root, has that of the clients' role.
- */
+/** The libpq password file of the user postgres, with the password of the role `replicator`. */
 const passwordFile = '/var/lib/postgresql/.pgpass';
+/** The libpq password file of root, with the password of the clients' role. */
 export const clientPasswordFile = '/root/.pgpass';
 
 /**

@@ -62,12 +62,12 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   ];
   if (!shouldSetUpServers(request)) return infrastructureSteps;
   const { primary, missing, stopped } = readDeploymentState(lab, nodes);
-  const isNew = missing.includes(primary);
+  const isNewPrimary = missing.includes(primary);
   const standbys = missing.filter((node) => node !== primary);
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
-      commandsStep('primary', `Create the database on ${primary}`, isNew ? [primaryChain(lab, primary)] : [], {
+      commandsStep('primary', `Create the database on ${primary}`, isNewPrimary ? [primaryChain(lab, primary)] : [], {
         asNodesStart: true,
       }),
       commandsStep(
@@ -75,9 +75,13 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
         `Start the ${stopped.length === 1 ? 'server' : 'servers'} on ${formatList(stopped)}`,
         stopped.map((node) => [startServer(node)]),
       ),
-      commandsStep('roles', `Create what is missing on ${primary}`, isNew ? [] : [completePrimary(lab, primary)]),
-      ...(isNew || standbys.length === 0 ? [] : [capturePasswordsStep(primary), readSettingsStep(primary)]),
-      createStandbysStep(lab, primary, standbys, { adoptsSettings: !isNew }),
+      commandsStep(
+        'roles',
+        `Create what is missing on ${primary}`,
+        isNewPrimary ? [] : [completePrimary(lab, primary)],
+      ),
+      ...(isNewPrimary || standbys.length === 0 ? [] : [capturePasswordsStep(primary), readSettingsStep(primary)]),
+      createStandbysStep(lab, primary, standbys, { adoptsSettings: !isNewPrimary }),
     ),
     postgresHealthStep(nodes),
   ];
@@ -181,7 +185,8 @@ function readDeploymentState(lab: LabContext, nodes: readonly string[]): Deploym
     });
   // If no primary is running, take the only stopped server whose files are those of a primary.
   const [stoppedPrimary, secondStoppedPrimary] = stopped.filter((node) => findReplica(database, node)?.leads === true);
-  const [primary = secondStoppedPrimary === undefined ? stoppedPrimary : undefined] = leaders;
+  const onlyStoppedPrimary = secondStoppedPrimary === undefined ? stoppedPrimary : undefined;
+  const primary = leaders[0] ?? onlyStoppedPrimary;
   if (primary === undefined)
     throw new LabError('input/invalid', 'There is no primary.', {
       field: 'lab',

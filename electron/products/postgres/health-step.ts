@@ -14,8 +14,7 @@ export function missingRoles(databases: readonly DatabaseView[], nodes: readonly
   const missing = checkActiveWithFollowers(database, nodes, postgresRoleWords, (node) =>
     missingStandby(database, node),
   );
-  // Ignore an outage that the user has caused for the clients or on a disk, because it does not keep a standby from
-  // joining.
+  // Ignore an outage that only affects the clients or a disk, because it does not keep a standby from joining.
   const isUnrelatedOutage = database.clientCheck?.works === false || database.outage?.partly === true;
   return missing ?? (isUnrelatedOutage ? null : (database.outage?.why ?? null));
 }

@@ -55,6 +55,7 @@ done`;
  */
 export function checkBaseBackupStep(lab: LabContext, primary: string, node: string): Step {
   const address = `'${getPostgresHost(lab, node)}'::inet`;
+  // Returns one sentence for each obstacle. A rule without a netmask, such as `samenet`, is assumed to match.
   const obstaclesQuery = `SELECT 'pg_hba.conf does not let ${node} replicate.' WHERE NOT EXISTS (
   SELECT FROM pg_hba_file_rules WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
   AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = 4 THEN ${address} & netmask::inet = address::inet & netmask::inet END)
@@ -64,6 +65,7 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
   // need not cover the primary's own address.
   const loginScript = `said=$(psql -Xw '${buildPrimaryConninfo(getPostgresHost(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
   const checkLogin = bash(primary, loginScript);
+  // Fails if the query prints anything.
   const checkObstacles = {
     ...bash(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
     stdin: [obstaclesQuery],

@@ -6,19 +6,20 @@ export interface PasswordLookup {
   readonly user: string;
 }
 
+/** One field of a line: escaped characters, and any others except `:`. */
 const field = String.raw`((?:\\.|[^:\\])*)`;
-const entry = new RegExp(`^${Array.from({ length: 5 }, () => field).join(':')}`);
+const linePattern = new RegExp(`^${Array.from({ length: 5 }, () => field).join(':')}`);
 
 /**
- * Finds a password in the text of a `.pgpass` file as libpq does: that of the first line which matches, for the port
- * 5432. Lines are `HOST:PORT:DATABASE:USER:PASSWORD`, where `*` matches anything and a backslash escapes `:` and itself
- * (PostgreSQL 17 documentation, 32.16). Returns null if no line matches.
+ * Finds a password in the text of a `.pgpass` file as libpq does: the first line that matches the connection decides,
+ * and the port is always 5432. Lines are `HOST:PORT:DATABASE:USER:PASSWORD`, where `*` matches anything and a backslash
+ * escapes `:` and itself. Returns null if no line matches.
  */
 export function findPgpassPassword(text: string, { hosts, database, user }: PasswordLookup): string | null {
   const acceptedValues = [hosts, ['5432'], [database], [user]];
   const unescapeField = (value: string) => value.replaceAll(/\\(.)/g, '$1');
   for (const line of text.split(/\r?\n/)) {
-    const fields = line.startsWith('#') ? undefined : entry.exec(line)?.slice(1);
+    const fields = line.startsWith('#') ? undefined : linePattern.exec(line)?.slice(1);
     if (fields === undefined) continue;
     const matches = acceptedValues.every(
       (values, index) => fields[index] === '*' || values.includes(unescapeField(fields[index] ?? '')),

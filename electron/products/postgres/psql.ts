@@ -12,19 +12,22 @@ export const psql: SqlClient = {
 
 /**
  * Turns an SQL block into a `psql` command line. If the block is a transcript with prompts, the lines between the
- * statements are returned as `printed`. With `isSaved`, psql prints only the values.
+ * statements are returned as `printed`.
+ * @param isSaved whether the output is stored in a variable, so that psql must print only the values
  */
 function buildCommand(block: string, isSaved: boolean): ReturnType<SqlClient['command']> {
   const lines = block.trim().split('\n');
   const database = prompt.exec(lines[0] ?? '')?.[1];
+  const isTranscript = database !== undefined;
   const inputLines: string[] = [];
   const printed: string[] = [];
   let isStatementOpen = false;
   for (const text of lines) {
-    if (database !== undefined && !prompt.test(text) && !isStatementOpen) printed.push(text);
+    if (isTranscript && !prompt.test(text) && !isStatementOpen) printed.push(text);
     else {
-      const statement = database === undefined ? text : text.replace(prompt, '');
+      const statement = isTranscript ? text.replace(prompt, '') : text;
       inputLines.push(statement);
+      // A statement is complete after an empty line, a command such as `\dt`, a final `;`, or a final `\g` or `\gx`.
       isStatementOpen = !/^\s*(?:\\|$)|;\s*(?:--.*)?$|\\g\w*\s*$/.test(statement);
     }
   }

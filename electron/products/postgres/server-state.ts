@@ -34,7 +34,7 @@ export const listDatabasesStartingAsPrimary: NonNullable<Recipe['startsActive']>
   const [version, ...standbyFiles] = await Promise.all(
     ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => readFile(`${postgresDataFolder}/${name}`)),
   );
-  return version !== null && standbyFiles.every((mark) => mark === null) ? ['postgres'] : [];
+  return version !== null && standbyFiles.every((content) => content === null) ? ['postgres'] : [];
 };
 
 /** Returns the name and addresses of a node in a PostgreSQL lab. */

@@ -14,7 +14,9 @@ import { findPgpassPassword } from './password-file.ts';
 import { getPostgresHost } from './server-state.ts';
 
 /**
- * The table that the test client writes to. The first mark of a series creates it, and it is dropped with its last row.
+ * The table that the test client writes to. Each row has a series (column `drill`) and the number of a write (column
+ * `n`). A row with `n = 'mark'` says that the series exists, and writes only succeed while it does. The first mark
+ * creates the table, which is dropped with its last row.
  */
 export const canaryTable = 'quorate_canary';
 
@@ -45,7 +47,7 @@ export function createPostgresTestClient(
     address: `tcp:${node === from.node ? localHost : getPostgresHost(from, node)}:5432`,
     node,
   }));
-  const needsTls = new Set<string>();
+  const addressesNeedingTls = new Set<string>();
   return {
     remotes,
     local: { address: 'tcp:127.0.0.1:5432', node: from.node },
@@ -53,9 +55,13 @@ export function createPostgresTestClient(
       const hosts = node === null ? [] : [node, getPostgresHost(from, node)];
       const password = async () =>
         findPgpassPassword(await readPasswordFile(), { hosts, user: name, database: name }) ?? '';
-      const login = { user: name, database: name, password, tls: needsTls.has(address) };
+      const login = { user: name, database: name, password, tls: addressesNeedingTls.has(address) };
       const session = new PostgresClient(sockets.stream(`peer:${address}`, events.arrived), login, (reason) => {
-        if (mayBeTlsMismatch(reason)) needsTls[login.tls ? 'delete' : 'add'](address);
+        // The next connection to this server tries the opposite TLS setting.
+        if (mayBeTlsMismatch(reason)) {
+          if (login.tls) addressesNeedingTls.delete(address);
+          else addressesNeedingTls.add(address);
+        }
         events.ended();
       });
       void greet(session, events, getClientTimeouts(from).greeting);

@@ -54,18 +54,22 @@ async function describeLossFromFiles(
   database: DatabaseView,
   { node, kind }: Replica,
 ): Promise<string | null> {
+  // Returns the content, null if the file does not exist, or undefined if it cannot be read.
   const read = (path: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
-  const signal = await read('standby.signal');
-  if (typeof signal === 'string') return null;
+  const standbySignal = await read('standby.signal');
+  // A standby has no data in unlogged tables.
+  if (typeof standbySignal === 'string') return null;
   // A stopped server only has `postmaster.pid` after a crash, and then its unlogged tables are lost already.
   if ((kind === 'gone' || kind === 'stopped') && typeof (await read('postmaster.pid')) === 'string') return null;
-  const [other] = database.replicas
+  const [listingServer] = database.replicas
     .filter((one) => respondsWithRole(database, one.node))
     .toSorted((a, b) => Number(b.leads) - Number(a.leads));
-  if (other === undefined) return `${node} may have unlogged tables, since no server can list them`;
-  const printed = await queryEachDatabase(operator, other.node, tableFilesQuery);
-  const [nonEmpty, unreadable]: [string[], string[]] = [[], []];
+  if (listingServer === undefined) return `${node} may have unlogged tables, since no server can list them`;
+  const printed = await queryEachDatabase(operator, listingServer.node, tableFilesQuery);
+  const nonEmpty: string[] = [];
+  const unreadable: string[] = [];
   for (const line of splitLines(printed)) {
+    // A line is e.g. `base/16385/16390 app.sessions`.
     const [, path, name = ''] = /^((?:base|pg_tblspc)\/[\w/]+) (.*)/.exec(line) ?? [];
     const content = path === undefined ? null : await read(path);
     if (content === undefined) unreadable.push(name);
@@ -75,10 +79,11 @@ async function describeLossFromFiles(
     describeOnlyCopy(node, nonEmpty) ??
     describeOnlyCopy(node, unreadable, 'may have') ??
     describeFailedSearch(node, printed);
-  // A node whose files cannot be read while it is stopped cannot be made a standby before it starts, so `rejoin`
-  // queries its server then.
-  const isCheckedLater = kind === 'gone' && signal === undefined;
-  if (listedLoss !== null || other.leads !== true || isCheckedLater) return listedLoss;
+  // The files of this stopped node cannot be read, so it has to start before it can become a standby. `rejoin` then
+  // queries its server.
+  const isCheckedLater = kind === 'gone' && standbySignal === undefined;
+  if (listedLoss !== null || listingServer.leads !== true || isCheckedLater) return listedLoss;
+  // The listing server is a primary too, so this node may have created tables that the listing lacks.
   const unlistedLoss = await tryRead(describeUncataloguedTables(operator, node));
   return unlistedLoss === undefined ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
 }

@@ -35,13 +35,14 @@ export const computeDataDigest = (operator: Operator, node: string): Promise<str
 const userTablesQuery = `SELECT d.oid || '/' || pg_relation_filenode(c.oid) FROM pg_class c, pg_database d
   WHERE datname = current_database() AND c.oid >= 16384 AND relkind = 'r' AND relname <> '${canaryTable}'`;
 
+/** Prints `DATABASE/FILE` for each table with an INSERT, UPDATE or DELETE in a range of the write-ahead log. */
 const changedTablesScript = String.raw`${postgresBinFolder}/pg_waldump --path=${walFolder} --rmgr=Heap --rmgr=Heap2 "$@" |
 sed -nE 's,.*desc: [A-Z_]*(INSERT|UPDATE|DELETE).* rel [0-9]+/([0-9/]+).*,\2,p' | sort -u`;
 
 /**
- * Whether the running server `replica` may have changed a user table since its history diverged from that of `other`.
- * It searches the WAL, because equal digests prove nothing: both servers may have added 10 to the same balance. Returns
- * true if in doubt.
+ * Whether the running server `replica` may have changed a user table since the fork, the point at which its history
+ * diverged from that of `other`. It searches the write-ahead log (WAL), because equal digests prove nothing: both
+ * servers may have added 10 to the same balance. Returns true if in doubt.
  */
 export async function mayHaveWrittenSinceFork(
   operator: Operator,
@@ -54,14 +55,16 @@ export async function mayHaveWrittenSinceFork(
   if (tables.exitCode !== 0) return true;
   const userTables = new Set(tables.stdout.match(/\S+/g));
   for (const [index, { number, begin }] of replica.history.entries()) {
-    const [from, to] = [index === fork.index ? fork.position : begin, replica.history[index + 1]?.begin ?? replica.end];
+    // The part of this timeline after the fork.
+    const from = index === fork.index ? fork.position : begin;
+    const to = replica.history[index + 1]?.begin ?? replica.end;
     if (userTables.size === 0 || index < fork.index || to <= from) continue;
     const range = [`--timeline=${number}`, `--start=${formatWalPosition(from)}`, `--end=${formatWalPosition(to)}`];
     const { exitCode, stdout, stderr } = await operator.attempt(
       asPostgres(replica.node, 'bash', '-o', 'pipefail', '-c', changedTablesScript, 'bash', ...range),
     );
-    if ((exitCode !== 0 && !endOfWalError.test(stderr)) || stdout.split('\n').some((table) => userTables.has(table)))
-      return true;
+    const hasSearchFailed = exitCode !== 0 && !endOfWalError.test(stderr);
+    if (hasSearchFailed || stdout.split('\n').some((table) => userTables.has(table))) return true;
   }
   return false;
 }
@@ -93,6 +96,8 @@ export async function hasOnlyAnalyzed(
     ),
   );
   const analyzeTransactions = new Set<string>();
+  // Each match is a record that belongs to a transaction (`tx` is not 0). Besides the records of ANALYZE, such a
+  // transaction may only have housekeeping records and its end.
   for (const [line, id = ''] of records?.matchAll(/^rmgr: .*?tx: +([1-9]\d*),.*/gm) ?? []) {
     if (analyzeRecord.test(line)) analyzeTransactions.add(id);
     else if (!analyzeTransactions.has(id) || !/desc: (?:COMMIT |ABORT |INVALIDATION|PRUNE)/.test(line)) return false;

@@ -35,17 +35,19 @@ export type ComparisonOperator = (typeof comparisonOperators)[number];
  * @returns the condition, or an error message if the text is invalid
  */
 export function parseCheckCondition(text: string): CheckCondition | string {
+  // A node or a variable, a `$` as the prompt, and a command, e.g. `node-1$ true` or `$leader$ true`.
   const commandMatch = /^([a-z][a-z0-9-]*|\$\w+)\$\s*(\S[\s\S]*)$/.exec(text.trim());
   if (commandMatch !== null) return { kind: 'command', node: commandMatch[1] ?? '', command: commandMatch[2] ?? '' };
-  const not = /^not\s+/i.exec(text.trim());
-  const expression = text.trim().slice(not?.[0].length ?? 0);
+  const notPrefix = /^not\s+/i.exec(text.trim());
+  const expression = text.trim().slice(notPrefix?.[0].length ?? 0);
   const { path, end } = parsePath(expression);
   if (path.length === 0) return 'A condition begins with a field of `quorate inspect --json`, e.g. `members.node-2`.';
   const afterPath = expression.slice(end).trim();
   if (afterPath.startsWith('[')) return 'A filter is written as `[key=value]`, and knows no other operator.';
   if (/^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1)
     return `A condition cannot begin with the name of a node alone. ${syntaxHint}`;
-  if (afterPath === '') return { kind: 'view', path, compare: null, not: not !== null };
+  if (afterPath === '') return { kind: 'view', path, compare: null, not: notPrefix !== null };
+  // Also read operators that do not exist, such as `~` or `≠`, so that the error can name them.
   const operatorText = /^[!=<>~≠≤≥]+/.exec(afterPath)?.[0] ?? '';
   const operator = comparisonOperators.find((one) => one === (operatorText === '==' ? '=' : operatorText));
   if (multipleConditionsPattern.test(` ${afterPath}`) && operatorText === '') return oneConditionMessage;
@@ -53,22 +55,29 @@ export function parseCheckCondition(text: string): CheckCondition | string {
     return `"${expression}" is not a condition. ${syntaxHint}`;
   if (operator === undefined)
     return `"${operatorText || afterPath}" is not an operator. Available: ${comparisonOperators.join(' ')}`;
-  if (not !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
+  if (notPrefix !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
   const valueText = afterPath.slice(operatorText.length).trim();
   const value = unquote(valueText);
   if (valueText === '') return `A value is missing after \`${operator}\`.`;
-  if (value === valueText && multipleConditionsPattern.test(valueText)) return oneConditionMessage;
-  if (value === valueText && /^["'“”‘’]|[=<>]/.test(valueText) && !/^[\w.-]+=\S+$/.test(valueText))
+  const isUnquoted = value === valueText;
+  if (isUnquoted && multipleConditionsPattern.test(valueText)) return oneConditionMessage;
+  const hasStrayQuoteOrOperator = /^["'“”‘’]|[=<>]/.test(valueText);
+  const isKeyValuePair = /^[\w.-]+=\S+$/.test(valueText);
+  if (isUnquoted && hasStrayQuoteOrOperator && !isKeyValuePair)
     return `"${valueText}" is not one value. Put a value with quotes or operators in straight quotes.`;
-  if (/^[<>]/.test(operator) && Number.isNaN(Number(value))) return `\`${operator}\` needs a number, not "${value}".`;
-  if (/^[<>]/.test(operator) && hasThousandsSeparator(value))
+  const needsNumber = /^[<>]/.test(operator);
+  if (needsNumber && Number.isNaN(Number(value))) return `\`${operator}\` needs a number, not "${value}".`;
+  if (needsNumber && hasThousandsSeparator(value))
     return `"${value}" can be read in two ways. Write ${value.replace('.', '')} or ${Number(value)}.`;
   return { kind: 'view', path, compare: { operator, value }, not: false };
 }
 
 const syntaxHint = 'Write e.g. `nodes.node-1.state = stopped`, `not members.node-2`, or `node-1$ COMMAND`.';
 
-/** Matches a second condition or value after the first. A text such as `up and running` is one value. */
+/**
+ * Matches a second condition or value after the first, e.g. `and members.node-3`, `or node-2`, `&&` or
+ * `, nodes.node-1`. A text such as `up and running` is one value.
+ */
 const multipleConditionsPattern =
   /\s(?:and|or)\s+(?:not\s+)?(?:\S+[.[]\S|\S+\s*[!=<>]|node-\d|\d)|&&|\|\||[,;]\s*[a-z]+[.[]\S/i;
 const oneConditionMessage =
@@ -83,17 +92,18 @@ const unquote = (value: string) => /^"([^"]*)"$|^'([^']*)'$/.exec(value)?.slice(
 const segmentPattern = /(?:"([^"]*)"|(\*|\$?[\w/-]+))((?:\[[\w-]+\s*=[^\]]*\])*)(\.?)/y;
 const filterPattern = /\[([\w-]+)\s*==?\s*([^\]]*?)\s*\]/g;
 
+/** Parses the path at the start of the text, and returns it with the offset at which it ends. */
 function parsePath(text: string): { readonly path: readonly PathSegment[]; readonly end: number } {
   const path: PathSegment[] = [];
   segmentPattern.lastIndex = 0;
   let end = 0;
   for (let match = segmentPattern.exec(text); match !== null; match = segmentPattern.exec(text)) {
-    const [, quoted, plain, filters = '', dot = ''] = match;
+    const [, quoted, unquoted, filters = '', dot = ''] = match;
     const where = [...filters.matchAll(filterPattern)].map(([, key = '', value = '']) => ({
       key,
       value: unquote(value),
     }));
-    path.push({ name: quoted ?? plain ?? '', where });
+    path.push({ name: quoted ?? unquoted ?? '', where });
     end = segmentPattern.lastIndex - dot.length;
     if (dot === '') break;
   }

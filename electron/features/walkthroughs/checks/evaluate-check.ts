@@ -19,8 +19,8 @@ export interface CheckResult {
 const done: CheckResult = { state: 'done', message: '' };
 
 /**
- * Evaluates a check's condition against a view of the lab. The result is `unknown` if the source of the value does not
- * respond.
+ * Evaluates a check's condition against a view of the lab. The result is `done` if the condition is met, `open` if it
+ * is not, and `unknown` if the source of the value does not respond.
  */
 export function evaluateViewCondition(condition: ViewCondition, view: LabView): CheckResult {
   const { path, compare, not } = condition;
@@ -32,9 +32,11 @@ export function evaluateViewCondition(condition: ViewCondition, view: LabView): 
   const lookup = lookUpViewPath(facts, path);
   if (lookup.kind === 'silent') return { state: 'unknown', message: describeUnresponsiveSource(lookup) };
   if (lookup.kind === 'missing') return not ? done : { state: 'open', message: describeMissingItem(lookup, facts) };
-  const [firstUnmet, ...otherUnmet] = lookup.values.filter((fieldValue) =>
-    compare === null ? exists(fieldValue) === not : !holds(fieldValue.value, compare.operator, compare.value),
-  );
+  const isMet = (fieldValue: ViewValue) => {
+    if (compare !== null) return satisfiesComparison(fieldValue.value, compare.operator, compare.value);
+    return not ? !exists(fieldValue) : exists(fieldValue);
+  };
+  const [firstUnmet, ...otherUnmet] = lookup.values.filter((fieldValue) => !isMet(fieldValue));
   if (firstUnmet === undefined) return done;
   const othersClause =
     otherUnmet.length === 0 ? '' : `, and ${otherUnmet.length} more ${plural(otherUnmet.length, 'is', 'are')} not done`;
@@ -59,7 +61,7 @@ const exists = ({ value, list }: ViewValue): boolean =>
  * Evaluates a comparison. A field without a value only satisfies `= none`, not even `!=`: while there is no leader, it
  * is not true that another node leads.
  */
-function holds(value: unknown, operator: ComparisonOperator, expected: string): boolean {
+function satisfiesComparison(value: unknown, operator: ComparisonOperator, expected: string): boolean {
   if (value === null) return operator === '=' && expected === 'none';
   switch (operator) {
     case '=':
@@ -88,8 +90,8 @@ function findUnresponsiveSource(rootField: string, { nodes, logical, entities }:
   const running = nodes.filter(({ state }) => state === 'running');
   const pendingNode = running.find(({ answers }) => answers.asking === true);
   if (pendingNode !== undefined) return `${pendingNode.name} has not responded yet.`;
-  // A lab in which no node has ever responded counts as known: nothing listens on a MicroOVN node before there is a
-  // cluster.
+  // A lab in which no node has ever responded counts as known, because nothing listens on a MicroOVN node before there
+  // is a cluster.
   const isUnformed = nodes.every(({ state, answers }) => state === 'running' && answers.observedAt === null);
   if (isUnformed) return null;
   if (!running.some(({ answers }) => answers.answers)) return 'No node responds.';

@@ -79,20 +79,23 @@ const alwaysCurrentFields: readonly string[] =
 function followItem(item: ViewItem, [segment, ...path]: readonly PathSegment[], parent: ViewLocation): ViewLookup {
   if (segment === undefined) return singleValue({ ...parent, value: true, isItem: true });
   const { name, where } = segment;
+  const isQuorum = 'voters' in item;
   if (item['answers'] === false && !alwaysCurrentFields.includes(name))
     return { ...parent, kind: 'silent', asking: item['asking'] === true };
   // The fields of a quorum whose state is unknown are stale too.
-  if (item['state'] === 'unknown' && 'voters' in item && name !== 'state')
-    return { ...parent, kind: 'silent', asking: false };
+  if (isQuorum && item['state'] === 'unknown' && name !== 'state') return { ...parent, kind: 'silent', asking: false };
   const location = { ...parent, field: parent.field === '' ? name : `${parent.field}.${name}` };
   // Treat a missing list as empty, because the JSON omits some lists while they are empty.
-  const next = Object.hasOwn(item, name) ? item[name] : isListField(location.field) ? [] : undefined;
-  if (Array.isArray(next)) return followList(next.map(asItem), where, path, location);
-  if (typeof next === 'object' && next !== null)
-    return path.length === 0 ? singleValue({ ...location, value: true }) : followItem(next as ViewItem, path, location);
+  const getDefault = () => (isListField(location.field) ? [] : undefined);
+  const child = Object.hasOwn(item, name) ? item[name] : getDefault();
+  if (Array.isArray(child)) return followList(child.map(asItem), where, path, location);
+  if (typeof child === 'object' && child !== null)
+    return path.length === 0
+      ? singleValue({ ...location, value: true })
+      : followItem(child as ViewItem, path, location);
   // A path through a missing field has no value: e.g. a primary has no `sync`, and so no `sync.lag`.
   const field = [location.field, ...path.map((remaining) => remaining.name)].join('.');
-  return singleValue({ ...location, field, value: path.length === 0 ? (next ?? null) : null });
+  return singleValue({ ...location, field, value: path.length === 0 ? (child ?? null) : null });
 }
 
 function followList(
@@ -112,6 +115,7 @@ function followList(
   );
 }
 
+/** Wraps a string in a list as an item with that name, so that a path can test whether the list contains it. */
 const asItem = (item: unknown): ViewItem =>
   typeof item === 'string' ? { name: item, isText: true } : (item as ViewItem);
 

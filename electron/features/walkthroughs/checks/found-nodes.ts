@@ -18,7 +18,10 @@ import { getLabFacts } from './view-facts.ts';
 /** How long to wait for a node that matches. An election in MicroOVN takes 16 s. */
 const findTimeoutMs = 30_000;
 
-/** The nodes that a walkthrough's `find` entries have resolved to, by variable name, e.g. `node-2` for `leader`. */
+/**
+ * The nodes that a walkthrough's `find` entries have resolved to, by variable name. With the entry
+ * `leader: databases.nb.quorum.leader` in the front matter, `$leader` may resolve to `node-2`.
+ */
 export type FoundNodes = ReadonlyMap<string, string>;
 
 type WalkthroughWithFind = Pick<Walkthrough, 'find' | 'steps'>;
@@ -47,6 +50,7 @@ export function validateFindPath(
 /** Returns the `find` variables that a step uses, in the order of the front matter. */
 export function listFindVariablesUsed({ find = {}, steps }: WalkthroughWithFind, index: number): readonly string[] {
   const used = new Set<string>();
+  // Only visits every string of the step. The copy is not used.
   mapTexts(steps[index], (text) => {
     for (const name of listShellVariables(text)) used.add(name);
     return text;
@@ -107,19 +111,20 @@ export function resolveFindVariablesInView(
   const names = listFindVariablesUsed(walkthrough, index);
   const resolved = new Map(known);
   for (const name of names.filter((one) => !known.has(one))) {
-    const missing = (why: string) => `This step needs a node as its "${name}", and there is none. ${why}`.trim();
+    const describeMissingNode = (why: string) =>
+      `This step needs a node as its "${name}", and there is none. ${why}`.trim();
     const condition = parsePlainPath(substituteVariables(walkthrough.find?.[name] ?? '', resolved));
     // This cannot happen in a valid walkthrough, because the parser rejects such a path.
-    if (condition === null) return missing('');
+    if (condition === null) return describeMissingNode('');
     const { state, message } = evaluateViewCondition(condition, view);
-    const inView = lookUpViewPath(getLabFacts(view), condition.path);
-    const [value] = inView.kind === 'values' ? inView.values : [];
-    if (state !== 'done' || value === undefined) return missing(message);
+    const lookup = lookUpViewPath(getLabFacts(view), condition.path);
+    const [value] = lookup.kind === 'values' ? lookup.values : [];
+    if (state !== 'done' || value === undefined) return describeMissingNode(message);
     const node = chooseNode(
       value,
       names.map((other) => resolved.get(other)),
     );
-    if (node === undefined) return missing(toCheckSentence(describeUnmetValue(value, condition)));
+    if (node === undefined) return describeMissingNode(toCheckSentence(describeUnmetValue(value, condition)));
     resolved.set(name, node);
   }
   return resolved;
@@ -132,10 +137,10 @@ export function resolveFindVariablesInView(
 function chooseNode({ value, list }: ViewValue, taken: readonly (string | undefined)[]): string | undefined {
   if (list === undefined) return String(value);
   // Skip items that do not respond, because their fields are stale, unless the path filters by `answers`.
-  const current = list.kept.filter(
+  const usableItems = list.kept.filter(
     ({ answers }) => answers !== false || list.where.some(({ key }) => key === 'answers'),
   );
-  return current.map((item) => String(item['node'] ?? item['name'])).find((node) => !taken.includes(node));
+  return usableItems.map((item) => String(item['node'] ?? item['name'])).find((node) => !taken.includes(node));
 }
 
 function parsePlainPath(path: string): ViewCondition | null {

@@ -4,9 +4,9 @@ import { groupIntoTasks } from '../tasks.ts';
 
 /**
  * Returns the checks that can verify a restored snapshot of a step: those of the preceding step that still hold after a
- * restart of all nodes. Steps that only have text or questions are skipped.
- * @returns `all` such checks, and the `final` ones, which belong to the step's last task, so that no later command can
- *   have undone them
+ * restart of all nodes. A preceding step that only has text or questions is skipped in favour of the one before it.
+ * @returns `all` such checks, and the `final` ones. These belong to the last task (commands with their checks) of that
+ *   step, so no later command can have undone them
  */
 export function listRestartSafeChecks(
   steps: readonly WalkthroughStep[],
@@ -19,15 +19,16 @@ export function listRestartSafeChecks(
 }
 
 /**
- * Whether a check can be expected to hold after a restart of all nodes. Those about leaders, terms and roles cannot,
- * because there is a new election. Neither can those that expect a lost quorum or a warning: the servers may then not
- * respond at all, and a fault can show differently.
+ * Whether a check can be expected to hold after a restart of all nodes. A check about leaders, terms or roles cannot,
+ * because there is a new election. Neither can a check that expects a lost quorum or a warning, because the servers may
+ * then not respond at all.
  */
 function survivesRestart(check: WalkthroughCheck): boolean {
   const condition = parseCheckCondition(check.condition);
   if (typeof condition === 'string' || condition.kind === 'command') return true;
   const { path, compare, not } = condition;
   const names = path.flatMap(({ name, where }) => [name, ...where.map(({ key }) => key)]);
+  // Only the absence of a warning survives.
   if (names[0] === 'warnings') return not;
   if (names[0] !== 'databases') return true;
   if (names.slice(-2).join('.') === 'quorum.state') return compare?.operator === '=' && compare.value === 'quorum';

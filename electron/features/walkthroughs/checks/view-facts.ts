@@ -25,6 +25,7 @@ interface ViewFacts extends Omit<LabViewWithVerdict, 'entities'> {
   readonly links: readonly LabLink[];
 }
 
+/** The public keys of the facts, with the type of each. A list is written as an array with the keys of its items. */
 const factKeys: JsonKeys<ViewFacts, LabFacts> = {
   ...labJsonKeys,
   databases: [
@@ -98,8 +99,10 @@ export const conditionFields: ConditionFields = toFields(factKeys as AnyJsonKeys
  * @param path the field's path without the names of items, e.g. `databases.replicas.cutFrom`
  */
 export function isListField(path: string): boolean {
-  const descend = (field: ConditionField | undefined, key: string) =>
-    typeof field === 'object' ? ('items' in field ? field.items : field.fields)[key] : undefined;
+  const descend = (field: ConditionField | undefined, key: string): ConditionField | undefined => {
+    if (typeof field !== 'object') return undefined;
+    return 'items' in field ? field.items[key] : field.fields[key];
+  };
   const field = path.split('.').reduce(descend, { fields: conditionFields });
   return typeof field === 'object' && 'items' in field;
 }

@@ -59,6 +59,7 @@ export function parseStepBlocks(
 function readParagraph({ children, position }: Paragraph, context: ParseContext): readonly WalkthroughBlock[] {
   const commands: WalkthroughBlock[] = [];
   const phrases = children.map((node, index): PhrasingContent => {
+    // Looks for text that begins with `{{ACTION}}` right after inline code, and removes that mark from it.
     const code = children[index - 1];
     if (node.type !== 'text' || code?.type !== 'inlineCode') return node;
     const [mark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(node.value) ?? [];
@@ -69,7 +70,9 @@ function readParagraph({ children, position }: Paragraph, context: ParseContext)
   const content = parseInlineContent(phrases, context);
   const plainText = inlineToPlainText(content).trim();
   const [command] = commands;
+  // A paragraph that is nothing but the command would only repeat it.
   if (command?.type === 'command' && command.text === plainText) return commands;
+  // The pattern matches a prompt: `$ `, `node-1$ ` or `user@host$ `.
   if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(plainText) && looksLikeCommand(plainText, context))
     context.problems.warn(
       position?.start,
@@ -90,6 +93,7 @@ function readFold({ summary, children, at }: DetailsElement, context: ParseConte
     context.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
   // oxlint-disable-next-line quorate/own-words -- the words of the author
   const type = !/^hint/i.test(title) && /solution|answer/i.test(title) ? 'solution' : 'hint';
+  // The title is left out if it is only `Hint` or `Solution`.
   return title.toLowerCase() === type ? { type, blocks } : { type, title: title === '' ? 'Details' : title, blocks };
 }
 

@@ -14,8 +14,11 @@ export type ExpectedLab = Pick<ParseContext, 'nodes' | 'recipe' | 'recipes'>;
 const notInConditions = ['repairs', 'followUps', 'recipe'];
 
 /**
- * Validates the path of a check's condition when a walkthrough is parsed. Returns a message and a fix if it names a
- * field that does not exist, or a node, database or warning that the lab cannot have; otherwise null.
+ * Validates the path of a check's condition when a walkthrough is parsed. In a path such as
+ * `databases.nb.quorum.leader`, each segment names a field, except that a segment after a list (`databases`) names one
+ * of its items (`nb`).
+ * Returns a message and a fix if the path names a field that does not exist, or a node, database or warning that the
+ * lab cannot have. Otherwise returns null.
  */
 export function validateConditionPath(
   { path, compare }: ViewCondition,
@@ -27,6 +30,7 @@ export function validateConditionPath(
       `Conditions cannot use "${root}".`,
       'Ask for the state of the lab, e.g. `verdict.healthy` or `warnings = 0`.',
     ];
+  // The fields that can follow the previous segment, or null if it was a plain value.
   let fields: ConditionFields | null = conditionFields;
   // The name of the list that the previous segment ended at, so that this segment names one of its items.
   let list: string | null = null;
@@ -39,6 +43,7 @@ export function validateConditionPath(
       if (why !== null) return why;
     } else if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
     else if (field === undefined) return describeUnknownName(name, Object.keys(fields), 'There is no field');
+    // A field of the type `any` has no schema, so the rest of the path cannot be checked.
     else if (field === 'any') return null;
     else fields = itemFields ?? (typeof field === 'object' && 'fields' in field ? field.fields : null);
     if (itemFields === null && where.length > 0)
@@ -97,7 +102,9 @@ const distinctiveFields = [
  */
 export function looksLikeCondition(text: string): boolean {
   if (/^(?:node-?\d+|\$\w+)\$ /.test(text)) return true;
+  // A word, followed by more of a path (`members.node-2`) or by a comparison with a number (`warnings = 0`).
   const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
+  // These two also begin ordinary code, so they only count in a valid comparison.
   if (root === 'config' || root === 'request')
     return /\s[!=<>]/.test(rest) && typeof parseCheckCondition(text) !== 'string';
   return (

@@ -27,6 +27,7 @@ export const hasCheckboxes = ({ children }: List): boolean =>
 export function parseCheckboxList({ children }: List, context: ParseContext): readonly WalkthroughBlock[] {
   for (const item of children) {
     const at = item.position?.start;
+    // Record the line, so that it is not reported later as a checkbox that was not read.
     context.boxes.add(at?.line ?? 0);
     if (typeof item.checked !== 'boolean') context.problems.add(at, 'This item has no `[ ]`, unlike the others.');
   }
@@ -41,8 +42,9 @@ export function parseCheckboxList({ children }: List, context: ParseContext): re
 }
 
 /**
- * Splits the items into the lists that the author meant. Markdown merges lists that are only separated by an empty
- * line, e.g. checks and a question after them.
+ * Splits the items into the lists that the author meant, because Markdown merges lists that are only separated by an
+ * empty line. It first separates checks from other items. It then splits at empty lines, but only if each part is a
+ * complete question.
  */
 function splitIntoGroups(items: readonly ListItem[]): readonly (readonly ListItem[])[] {
   if (!items.some(({ checked }) => checked === true)) return [items];
@@ -81,8 +83,8 @@ function getPhrases({ children: [first] }: ListItem): readonly PhrasingContent[]
 }
 
 /**
- * Whether an item looks like a check: text, followed by a condition in code. A choice can also be a condition, or name
- * one in its explanation after a colon, so those forms do not count.
+ * Whether an item looks like a check: text, followed by a condition in code. Two forms do not count, because they are
+ * choices of a question: a condition without text, and a condition in the explanation after a colon.
  */
 function endsInCondition(item: ListItem): boolean {
   const phrases = getPhrases(item);
@@ -119,13 +121,14 @@ function readChoice(item: ListItem, context: ParseContext): QuestionChoice {
       'This is read as an answer to a question, so its condition is not checked.',
       'If it is a check, put a sentence between it and the answers.',
     );
-  const at = content.findIndex((part) => part.type === 'text' && /:\s/.test(part.text));
-  const part = content[at];
+  const colonPartIndex = content.findIndex((part) => part.type === 'text' && /:\s/.test(part.text));
+  const part = content[colonPartIndex];
   if (part?.type !== 'text') return { content, why: null, right };
   const colon = part.text.search(/:\s/);
-  const text = (words: string): readonly WalkthroughInline[] => (words === '' ? [] : [{ type: 'text', text: words }]);
-  const why = capitalised([...text(part.text.slice(colon + 1).trimStart()), ...content.slice(at + 1)]);
-  return { content: [...content.slice(0, at), ...text(part.text.slice(0, colon))], why, right };
+  const toInline = (words: string): readonly WalkthroughInline[] =>
+    words === '' ? [] : [{ type: 'text', text: words }];
+  const why = capitalised([...toInline(part.text.slice(colon + 1).trimStart()), ...content.slice(colonPartIndex + 1)]);
+  return { content: [...content.slice(0, colonPartIndex), ...toInline(part.text.slice(0, colon))], why, right };
 }
 
 function capitalised([first, ...rest]: readonly WalkthroughInline[]): readonly WalkthroughInline[] {
@@ -156,9 +159,12 @@ function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughC
   const separator = descriptionNodes.at(-1);
   const earlierCode = descriptionNodes.findLast((node) => node.type === 'inlineCode');
   if (earlierCode !== undefined && looksLikeCondition(earlierCode.value)) {
+    // Two conditions that are joined by `and`, `or` or punctuation were certainly both meant to count.
     const isJoined = separator?.type === 'text' && /^[\s,&+|]*(?:and|or)?\s*$/i.test(separator.value);
     const fix = 'Write a check for each of them.';
-    problems[isJoined ? 'add' : 'warn'](earlierCode.position?.start, 'Only the last condition of a check counts.', fix);
+    const message = 'Only the last condition of a check counts.';
+    if (isJoined) problems.add(earlierCode.position?.start, message, fix);
+    else problems.warn(earlierCode.position?.start, message, fix);
   }
   const content = parseInlineContent(descriptionNodes, context);
   if (inlineToPlainText(content).trim() === '')
@@ -176,9 +182,10 @@ function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughC
 }
 
 const listCodeSpans = (content: readonly WalkthroughInline[]): readonly string[] =>
-  content.flatMap((part) =>
-    'content' in part ? listCodeSpans(part.content) : part.type === 'code' ? [part.text] : [],
-  );
+  content.flatMap((part) => {
+    if ('content' in part) return listCodeSpans(part.content);
+    return part.type === 'code' ? [part.text] : [];
+  });
 
 /** Removes the trailing space that preceded the condition. */
 function trimEnd(content: readonly WalkthroughInline[]): readonly WalkthroughInline[] {
@@ -186,16 +193,16 @@ function trimEnd(content: readonly WalkthroughInline[]): readonly WalkthroughInl
   return last?.type === 'text' ? [...content.slice(0, -1), { type: 'text', text: last.text.trimEnd() }] : content;
 }
 
-/** Validates the condition of a check, and reports errors through `add` and doubts through `warn`. */
+/** Validates the condition of a check, and reports errors through `add` and warnings through `warn`. */
 function checkCondition(text: string, context: ParseContext, add: ReportProblem, warn: ReportProblem): void {
   const condition = parseCheckCondition(text);
   if (typeof condition === 'string') return add(condition);
   if (condition.kind === 'command') {
     reportUnknownNodeOrRole(condition.node, context, add);
     for (const { why } of findUntypableText(condition.command)) add(...why);
-    const { bare, missing } = scanShell(condition.command);
-    if (bare.trim() === '') warn('This command is a comment, so the check is always done.');
-    else if (missing !== null) add(`This command lacks ${missing}.`);
+    const { bare: withoutComments, missing: missingEnd } = scanShell(condition.command);
+    if (withoutComments.trim() === '') warn('This command is a comment, so the check is always done.');
+    else if (missingEnd !== null) add(`This command lacks ${missingEnd}.`);
     else if (isSql(condition.command, '', context))
       add(
         'This is SQL, but a shell would run it.',
@@ -205,6 +212,6 @@ function checkCondition(text: string, context: ParseContext, add: ReportProblem,
   }
   const why = validateConditionPath(condition, context) ?? detectNeverTrue(condition, context);
   if (why !== null) return add(...why);
-  const doubt = detectAlwaysTrue(condition, context) ?? detectUnlikelyCondition(condition, context);
-  if (doubt !== null) warn(...doubt);
+  const warning = detectAlwaysTrue(condition, context) ?? detectUnlikelyCondition(condition, context);
+  if (warning !== null) warn(...warning);
 }

@@ -11,6 +11,7 @@ export interface FenceInfo {
   readonly save: string | null;
   /** Whether the command is expected to fail. */
   readonly fails: boolean;
+  /** Whether the command's effect is lost when its node restarts, so that a snapshot cannot preserve it. */
   readonly volatile: boolean;
 }
 
@@ -32,6 +33,7 @@ const foreignAttribute =
  */
 const punctuatedOption = /^\W*(?:(?:node-\d+|fails|volatile)\W*\d*)+$/;
 
+/** Whether a word is meant as a node, even if it is misspelt: `node-1`, `node1`, `n1`, `$leader` or `quorate`. */
 const looksLikeNode = (word: string) =>
   /^(?:no?d?e?[-_]?\d+|\$\w+)$/i.test(word) || didYouMean(word, ['quorate']) !== null;
 
@@ -47,28 +49,33 @@ export function parseFenceInfo(info: string, add: ReportProblem, warn: ReportPro
   const hasLanguage = (!looksLikeNode(first) || /^(?:n\d+|quote)$/.test(first)) && !/^(?:node|on|save)=/.test(first);
   const language = hasLanguage ? (/^\.?([\w+#-]*)/.exec(first)?.[1] ?? '').toLowerCase() : '';
   const result = { language, on: null as string | null, save: null as string | null, fails: false, volatile: false };
-  const unknown: string[] = [];
+  const unknownWords: string[] = [];
   const unsupportedOptions: string[] = [];
   for (const word of words.slice(hasLanguage ? 1 : 0)) {
     const [, key = word, value] = /^([\w-]+)=["']?(.*?)["']?$/s.exec(word) ?? [];
-    const node = value === undefined ? word : /^(?:node|on|host)$/.test(key) ? value : '';
+    // A word is bare (`node-1`, `fails`), or has a key and a value (`node=node-1`, `save=token`).
+    const isBareWord = value === undefined;
+    const namedNode = /^(?:node|on|host)$/.test(key) ? (value ?? '') : '';
+    const node = isBareWord ? word : namedNode;
+    const isUnknownOption = isBareWord
+      ? !foreignAttribute.test(word) || punctuatedOption.test(word)
+      : isNearOption(key);
     if (word === 'fails' || word === 'volatile') result[word] = true;
     else if (key === 'save' && /^[A-Za-z_]\w*$/.test(value ?? '')) {
       if (result.save !== null) warn('Only the last `save` of a command counts.');
       result.save = value ?? null;
-    } else if (looksLikeNode(node) || (value !== undefined && node !== '')) {
+    } else if (looksLikeNode(node) || namedNode !== '') {
       if (result.on !== null) add('A command runs on one node.', `Write another fence for ${node}.`);
       result.on ??= node;
-    } else if (value === undefined ? !foreignAttribute.test(word) || punctuatedOption.test(word) : isNearOption(key))
-      unknown.push(word);
+    } else if (isUnknownOption) unknownWords.push(word);
     else if (/^(?:user|as|timeout|cwd|dir|env|wait|retry|expect)$/.test(key)) unsupportedOptions.push(word);
   }
   // Take any other word in the position of the node as a node, e.g. `leader` or `all`, because it is most likely meant
   // as one.
-  if (result.on === null && isShellLanguage(language) && /^[\w-]+$/.test(unknown[0] ?? ''))
-    result.on = unknown.shift() ?? null;
+  if (result.on === null && isShellLanguage(language) && /^[\w-]+$/.test(unknownWords[0] ?? ''))
+    result.on = unknownWords.shift() ?? null;
   if (result.on !== null || isShellLanguage(language))
-    for (const word of unknown)
+    for (const word of unknownWords)
       add(`"${word}" is not an option of a command.`, 'Available: `save=NAME`, `fails` and `volatile`.');
   if (result.on !== null)
     for (const word of unsupportedOptions) warn(`"${word}" has no effect.`, 'Write it into the command.');
@@ -83,8 +90,10 @@ const isNearOption = (key: string) => /^(?:sav|fail|volat|var$|out(?:put)?$)/i.t
  * are kept.
  */
 function splitInfoString(info: string): readonly string[] {
+  // Splits at spaces and commas, except within quotes and square brackets.
   const split = (text: string) => text.match(/(?:"[^"]*"|'[^']*'|\[[^\]]*\]|[^\s,])+/g) ?? [];
   const isRelevant = (word: string) => /^(?:(?:node|on|save)=|(?:node-\d+|quorate|fails|volatile)$)/.test(word);
+  // Removes a directive such as `{code-block}`, turns `bash:node-1` into `bash node-1`, and unwraps braces.
   const normalised = info
     .replace(/^\{(?:code-block|code|sourcecode)\}\s*/, '')
     .replace(/^([\w-]+):(?=node-\d+\b|quorate\b)/, '$1 ')

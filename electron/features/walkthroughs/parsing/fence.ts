@@ -9,7 +9,10 @@ import { isSqlLanguage, findSqlClient } from './commands/sql.ts';
 
 const emptyFenceInfo = { language: '', on: null, save: null, fails: false, volatile: false } as const;
 
-/** Whether a Killercoda action in `{{…}}` runs its code, e.g. `exec` or `execute T1`. */
+/**
+ * Whether an action in `{{…}}` runs its code, e.g. `exec` or `execute T1`. This is the syntax of the tutorial platform
+ * Killercoda, which puts the action after inline code or after a closing fence.
+ */
 export const isExecAction = (action: string | undefined): boolean => /^exec(?:ute)?\b/.test(action ?? '');
 
 /**
@@ -30,6 +33,7 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
     (...why) => problems.add(at, ...why),
     (...why) => problems.warn(at, ...why),
   );
+  // `isGuess` says that the block is only presumed to be a command, because nothing marks it as one.
   const source: Omit<CommandSource, 'on'> = { ...info, text, at, firstLine: at.line + 1, isGuess: false };
   if (info.on !== null) return parseCommandBlocks({ ...source, on: info.on }, context);
   const action = markdown.actions.get(end.line);
@@ -40,6 +44,7 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
     isShellLanguage(language) ||
     (isSqlLanguage(language, context) && findSqlClient(context) !== null) ||
     (language === '' && hasPrompt(text));
+  // Any other action, such as `copy`, means that the block is not to be run.
   if (action !== undefined || text.trim() === '') return sample;
   if (isCommand && defaultNode !== null && fenceMarker !== undefined)
     return parseOnDefaultNode({ ...source, isGuess: true }, context);
@@ -81,8 +86,9 @@ function parseOnDefaultNode(source: Omit<CommandSource, 'on'>, context: ParseCon
 }
 
 /**
- * Detects a fence without its closing line, which extends to the end of the next fence or of the file. Reports that,
- * and returns false if the fence has swallowed more than its own lines.
+ * Whether a fence ends where its author meant it to. A fence without its closing line extends to the end of the next
+ * fence or of the file. This function reports that, and returns false if the fence has swallowed more than its own
+ * lines.
  */
 function isClosed({ value, position }: Code, fenceMarker: string, { markdown, problems }: ParseContext): boolean {
   const { start = { line: 1, column: 1 }, end = start } = position ?? {};
@@ -91,19 +97,18 @@ function isClosed({ value, position }: Code, fenceMarker: string, { markdown, pr
   const innerMarkerIndex = lines.findIndex(
     (line) => line.trimStart().startsWith(fenceMarker) || line.trimEnd().endsWith(fenceMarker),
   );
-  const hasEnd =
+  const hasClosingLine =
     end.line > start.line + (value === '' ? 0 : lines.length) && markdown.lines[end.line - 1]?.includes(fenceMarker);
-  if (hasEnd === true) {
+  if (hasClosingLine === true) {
     // A line of tildes inside the block is no sign of a missing end, because programs underline their output with them.
-    if (
-      innerMarkerIndex === -1 ||
-      !/`|^~+\w/.test(lines[innerMarkerIndex] ?? '') ||
-      !fenceMarker.startsWith(lines[innerMarkerIndex]?.match(/[`~]/)?.[0] ?? '')
-    )
-      return true;
+    const innerLine = lines[innerMarkerIndex] ?? '';
+    const looksLikeFence = /`|^~+\w/.test(innerLine);
+    const hasSameMarkerCharacter = fenceMarker.startsWith(innerLine.match(/[`~]/)?.[0] ?? '');
+    if (innerMarkerIndex === -1 || !looksLikeFence || !hasSameMarkerCharacter) return true;
     problems.add(start, `This fence is not closed, so it goes on past line ${start.line + innerMarkerIndex + 1}.`, fix);
     return false;
   }
+  // Nothing was swallowed if the block has no empty line, heading, checkbox or further fence.
   const isHarmless =
     innerMarkerIndex === -1 && value !== '' && !/\n\s*\n|^\s*(?:#+ |[-*] \[|[`~']{2})/m.test(value.trim());
   if (isHarmless) problems.warn(start, 'This fence is not closed.', fix);

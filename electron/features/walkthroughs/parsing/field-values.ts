@@ -73,18 +73,33 @@ interface Comparison {
  */
 function analysePath({ path, compare }: ViewCondition) {
   const comparisons: Comparison[] = [];
-  let [fields, parent, key] = [conditionFields, '', ''];
+  // The fields that can follow the previous segment, and the name of their parent.
+  let fields = conditionFields;
+  let parent = '';
+  // The last field of the path so far, with its key as `PARENT.FIELD`.
+  let key = '';
   let field: ConditionField | undefined;
+  // What the path has reached so far. `any` is a field without a schema, below which nothing can be checked.
   let end: 'value' | 'list' | 'item' | 'any' = 'item';
   for (const { name, where } of path) {
+    // A segment after a list names one of its items.
     if (end === 'list') end = 'item';
     else if (end !== 'any') {
-      [field, key] = [fields[name], `${parent}.${name}`];
+      field = fields[name];
+      key = `${parent}.${name}`;
       const inner = typeof field === 'object' ? (field as { items?: ConditionFields; fields?: ConditionFields }) : null;
-      end = field === 'any' ? 'any' : inner === null ? 'value' : inner.items ? 'list' : 'item';
-      [fields, parent] = [inner?.items ?? inner?.fields ?? {}, name];
-      for (const one of where)
-        comparisons.push({ key: `${name}.${one.key}`, field: fields[one.key], operator: '=', value: one.value });
+      if (field === 'any') end = 'any';
+      else if (inner === null) end = 'value';
+      else end = inner.items ? 'list' : 'item';
+      fields = inner?.items ?? inner?.fields ?? {};
+      parent = name;
+      for (const filter of where)
+        comparisons.push({
+          key: `${name}.${filter.key}`,
+          field: fields[filter.key],
+          operator: '=',
+          value: filter.value,
+        });
     }
   }
   if (compare !== null && end === 'value') comparisons.push({ ...compare, key, field });
@@ -145,12 +160,12 @@ function validateComparison({ key, field, operator, value }: Comparison, lab: Ex
   const name = key.slice(key.indexOf('.') + 1);
   if (field === 'flag' && value.toLowerCase() === 'false')
     return [`"${name}" is true or missing, so it is never false.`, 'Compare it with `none`.'];
-  const kind =
-    field === 'boolean' || field === 'flag'
-      ? ['true', 'false']
-      : field === 'number'
-        ? field
-        : getPossibleValues(key, lab);
+  // A list of values, a kind of value (`number`, `node` or `database`), or undefined for any text.
+  const getAllowedKind = () => {
+    if (field === 'boolean' || field === 'flag') return ['true', 'false'];
+    return field === 'number' ? field : getPossibleValues(key, lab);
+  };
+  const kind = getAllowedKind();
   const allowed = kind === 'database' ? lab.recipe?.databases.map(({ id }) => id) : kind;
   if (allowed === 'number')
     return value === 'none' || /^-?\d+(?:\.\d+)?$/.test(value)
@@ -176,12 +191,9 @@ export function detectUnlikelyCondition(condition: ViewCondition, lab: ExpectedL
   }
   for (const { key, value } of analysePath(condition).comparisons) {
     const allowed = usualValues[key];
-    if (
-      allowed === undefined ||
-      value === 'none' ||
-      includesIgnoringCase(allowed, value.replace(/^UNCLEAN.*/, 'offline').replace(/ \(.*/, ''))
-    )
-      continue;
+    // Pacemaker's `UNCLEAN …` counts as offline, and a remark in parentheses is ignored.
+    const baseValue = value.replace(/^UNCLEAN.*/, 'offline').replace(/ \(.*/, '');
+    if (allowed === undefined || value === 'none' || includesIgnoringCase(allowed, baseValue)) continue;
     const suggestion = didYouMean(value, allowed);
     const fix =
       suggestion === null ? '`quorate inspect LAB --json` shows the values of a lab.' : `Did you mean "${suggestion}"?`;

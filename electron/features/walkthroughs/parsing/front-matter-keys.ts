@@ -71,6 +71,7 @@ export const frontMatterShape = section(
   {
     synonyms: { ...labSynonyms, Memory: 'memoryMiB', RAM: 'memoryMiB' },
     spellings: { node: defaultNodeKeyPattern },
+    // An unknown key only counts as a misspelling of one of these if its value has the right form.
     resembles: {
       title: isText,
       minutes: isCount,

@@ -68,6 +68,7 @@ function buildFrontMatter(
   if (file.input === null) return null;
   const input = { ...file.input, ...(on === 'vm' || vm === true ? { on: 'vm' } : {}) };
   const errors = new ErrorCollector();
+  // Null if `readNeeds` throws; `errors` then has the reasons.
   const validNeeds = errors.of(() => readNeeds(input, recipes), null);
   for (const { at = findings.getPosition([]), message, fix, reason } of locateRequestErrors(file, errors.all))
     problems.add(at, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
@@ -93,8 +94,8 @@ function buildFrontMatter(
 }
 
 /**
- * Parses the YAML and reports its syntax errors. Returns null if they leave it unclear which lab is meant. An error in
- * the title or summary does not.
+ * Parses the YAML and reports its syntax errors. Returns null if the errors leave it unclear which lab is meant. An
+ * error in the title or summary does not, so the text is parsed again with those values replaced.
  */
 function readYaml(text: string, firstLine: number, problems: ProblemCollector): YamlText | null {
   const source = new YamlText(text, { firstLine });
@@ -109,8 +110,9 @@ function readYaml(text: string, firstLine: number, problems: ProblemCollector): 
  * `readNeeds` reports the unknown name.
  */
 function findIntendedRecipe(name: string, recipes: Recipes): RecipeInfo | undefined {
-  const meant = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
-  return (new ErrorCollector().of(() => findRecipe(name, { recipes }), undefined) ?? recipes.get(meant ?? ''))?.info;
+  const similarName = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
+  const namedRecipe = new ErrorCollector().of(() => findRecipe(name, { recipes }), undefined);
+  return (namedRecipe ?? recipes.get(similarName ?? ''))?.info;
 }
 
 /** Returns the number of nodes to assume for a lab whose description is invalid. */
@@ -133,6 +135,7 @@ function readDefaultNode(
     : validateNodeName(node, lab);
   if (why === null) return node;
   if (findings.wasRead(['node'])) findings.refuse([key], why, 0);
+  // Go on with a valid node, so that the commands cause no further errors.
   return 'node-1';
 }
 

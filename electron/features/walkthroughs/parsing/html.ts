@@ -14,6 +14,7 @@ const selfContainedElements = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'details', '
 /**
  * Parses an HTML tag. Returns null for a placeholder in angle brackets such as `<name>`, recognised by having no
  * attributes and no end tag in the file.
+ * `closedTags` has the names of all end tags in the file.
  */
 export function parseHtmlTag(html: string, { closedTags }: Pick<ParsedMarkdown, 'closedTags'>): HtmlTag | null {
   const [, slash, tagName, attributes = ''] = /^<(\/?)([a-z][\w-]*)([^]*)>$/i.exec(html.trim()) ?? [];

@@ -4,7 +4,7 @@ import { parseHtmlTag, type HtmlTag } from './html.ts';
 import { convertImage, convertLink } from './links.ts';
 import type { ParseContext } from './parse-context.ts';
 
-const text = (words: string): readonly WalkthroughInline[] => [{ type: 'text', text: words }];
+const asText = (words: string): readonly WalkthroughInline[] => [{ type: 'text', text: words }];
 
 /**
  * Converts the inline Markdown of a paragraph, list item or table cell to a walkthrough's inline content. Simple HTML
@@ -20,17 +20,21 @@ export function parseInlineContent(
   const add = (parts: readonly WalkthroughInline[]) => (openElements.at(-1)?.content ?? topLevel).push(...parts);
   for (const node of nodes) {
     const tag = node.type === 'html' ? parseHtmlTag(node.value, context.markdown) : null;
-    const last = openElements.at(-1);
+    const innermost = openElements.at(-1);
     if (tag === null) add(readPhrase(node, context));
     else if (tag.name === 'img') add(convertImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
-    else if (!Object.hasOwn(inlineTypeByTag, tag.name)) add(/^(?:su[bp]|span|u|wbr)$/.test(tag.name) ? [] : text(' '));
-    else if (!tag.closes && !openElements.some((one) => one.tag.name === tag.name))
+    else if (!Object.hasOwn(inlineTypeByTag, tag.name)) {
+      // A tag that can stand within a word is dropped. Any other, such as `<br>`, becomes a space.
+      const canBeWithinWord = /^(?:su[bp]|span|u|wbr)$/.test(tag.name);
+      add(canBeWithinWord ? [] : asText(' '));
+    } else if (!tag.closes && !openElements.some((one) => one.tag.name === tag.name))
       openElements.push({ tag, content: [] });
-    else if (tag.closes && last?.tag.name === tag.name) {
+    else if (tag.closes && innermost?.tag.name === tag.name) {
       openElements.pop();
-      add(readElement(last.tag, last.content, node, context));
+      add(readElement(innermost.tag, innermost.content, node, context));
     }
   }
+  // The content of elements that were never closed is kept, without their formatting.
   return [...topLevel, ...openElements.flatMap(({ content }) => content)];
 }
 
@@ -52,12 +56,12 @@ const inlineTypeByTag: Readonly<Record<string, 'code' | 'strong' | 'emphasis' | 
 function readElement(
   tag: HtmlTag,
   content: readonly WalkthroughInline[],
-  end: PhrasingContent,
+  endTagNode: PhrasingContent,
   context: ParseContext,
 ): readonly WalkthroughInline[] {
   const type = inlineTypeByTag[tag.name] ?? 'emphasis';
   if (type === 'code') return [{ type, text: inlineToPlainText(content) }];
-  if (type === 'link') return convertLink(tag.attribute('href') ?? '', content, end.position?.start, context);
+  if (type === 'link') return convertLink(tag.attribute('href') ?? '', content, endTagNode.position?.start, context);
   return [{ type, content }];
 }
 
@@ -65,11 +69,11 @@ function readPhrase(node: PhrasingContent, context: ParseContext): readonly Walk
   const resolveReference = (name: string) => context.markdown.definitions.get(name) ?? '';
   switch (node.type) {
     case 'text':
-      return text(node.value.replaceAll('\n', ' '));
+      return asText(node.value.replaceAll('\n', ' '));
     case 'inlineCode':
       return [{ type: 'code', text: node.value }];
     case 'break':
-      return text(' ');
+      return asText(' ');
     case 'strong':
     case 'emphasis':
       return [{ type: node.type, content: parseInlineContent(node.children, context) }];
@@ -85,9 +89,9 @@ function readPhrase(node: PhrasingContent, context: ParseContext): readonly Walk
     case 'imageReference':
       return convertImage(resolveReference(node.identifier), node.alt ?? '');
     case 'footnoteReference':
-      return text(`[${node.label ?? node.identifier}]`);
+      return asText(`[${node.label ?? node.identifier}]`);
     case 'html':
-      return node.value.startsWith('<!--') ? [] : text(node.value);
+      return node.value.startsWith('<!--') ? [] : asText(node.value);
   }
 }
 

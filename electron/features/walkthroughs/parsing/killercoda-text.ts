@@ -9,18 +9,22 @@ export function wrapInFence(info: string, text: string): string {
 }
 
 /**
- * Converts the Markdown of one step of a Killercoda or Katacoda scenario to walkthrough Markdown. Code that is marked
- * `{{exec}}` becomes a command on node-1, and headings are demoted so that none begins a new step.
+ * Converts the Markdown of one step of a scenario from the tutorial platforms Killercoda and Katacoda to walkthrough
+ * Markdown. Code that is marked `{{exec}}` becomes a command on node-1, and headings are demoted so that none begins a
+ * new step.
  */
 export function convertKillercodaMarkdown(text: string): string {
   const fences = new FenceTracker();
   const lines: string[] = [];
   let fenceStart: number | null = null;
+  // Rewrites the opening line of the fence that has just ended, because its action only follows the closing line.
   const finishFence = (action: string | undefined) => {
-    const [, before = '', language = ''] = /^(.*?(?:`{3,}|~{3,}))\s*([\w-]*)/.exec(lines[fenceStart ?? 0] ?? '') ?? [];
+    const [, openingMarker = '', language = ''] =
+      /^(.*?(?:`{3,}|~{3,}))\s*([\w-]*)/.exec(lines[fenceStart ?? 0] ?? '') ?? [];
     const sampleLanguage = isShellLanguage(language) || language === '' ? 'text' : language;
     lines[fenceStart ?? 0] =
-      before + (isExecAction(action) ? `${isShellLanguage(language) ? language : 'bash'} node-1` : sampleLanguage);
+      openingMarker +
+      (isExecAction(action) ? `${isShellLanguage(language) ? language : 'bash'} node-1` : sampleLanguage);
     fenceStart = null;
   };
   for (const line of text.trim().split('\n')) {
@@ -35,6 +39,10 @@ export function convertKillercodaMarkdown(text: string): string {
   return lines.join('\n');
 }
 
+/**
+ * Converts a line of text: turns inline commands such as `` `ls`{{exec}} `` into fences after it, demotes headings, and
+ * removes checkboxes.
+ */
 function convertLine(line: string): string {
   const commands: string[] = [];
   const converted = line
@@ -46,6 +54,7 @@ function convertLine(line: string): string {
     // Replace a rule of `=` or `-`, which would make the text above it a heading.
     .replace(/^(?:={3,}|-{3,})\s*$/, '\n***')
     .replace(/^(\s*[-*+] )\[[ xX]\] /, '$1');
+  // Drop a line that is nothing but its command, because the fence shows that.
   const text = converted.trim() === `\`${commands[0] ?? ''}\`` ? '' : converted;
   return [text, ...commands.map((command) => `\n${wrapInFence('bash node-1', command)}\n`)].join('\n');
 }

@@ -39,7 +39,9 @@ const unsupportedFeatures: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Converts a Killercoda scenario to the Markdown of a walkthrough. `notes` lists what the author has to do by hand.
+ * Converts a scenario of the tutorial platform Killercoda to the Markdown of a walkthrough. Each page becomes a step:
+ * its set-up scripts become commands, and its `verify` script becomes a check. `notes` lists what the author has to do
+ * by hand.
  * @param path the scenario's folder, or its `index.json`
  * @throws LabError 'input/invalid' if it is not a scenario, or names a file that is missing or outside its folder
  */
@@ -47,9 +49,9 @@ export async function importKillercoda(
   path: string,
   recipe: string,
 ): Promise<{ text: string; notes: readonly string[] }> {
-  const index = path.endsWith('.json') ? path : join(path, 'index.json');
-  const { title, description, details } = parse((await readTextFile(index, 'the scenario')).text, index);
-  const folder = await realpath(dirname(index));
+  const indexPath = path.endsWith('.json') ? path : join(path, 'index.json');
+  const { title, description, details } = parse((await readTextFile(indexPath, 'the scenario')).text, indexPath);
+  const folder = await realpath(dirname(indexPath));
   const notes = details.assets === undefined ? [] : ['Its `assets` were not copied. Create these files with commands.'];
   const { intro, steps, finish } = details;
   const pages = [
@@ -63,8 +65,8 @@ export async function importKillercoda(
     parts.push(`## ${name}`);
     for (const script of [pageEntry.background ?? pageEntry.courseData, pageEntry.foreground ?? pageEntry.code]) {
       const source = await readWithin(folder, script);
-      if (/^\s*[^#\s]/m.test(source))
-        parts.push('First prepare the node:', wrapInFence('bash node-1', asScript(source)));
+      const hasMoreThanComments = /^\s*[^#\s]/m.test(source);
+      if (hasMoreThanComments) parts.push('First prepare the node:', wrapInFence('bash node-1', asScript(source)));
     }
     const page = await readWithin(folder, pageEntry.text);
     const body = convertKillercodaMarkdown(page);
@@ -72,13 +74,16 @@ export async function importKillercoda(
     parts.push(body);
     const verify = await readWithin(folder, pageEntry.verify);
     if (verify === '') continue;
-    const lines = verify.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
+    const verifyLines = verify.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
     // A condition must be one line without backticks, so any other script is embedded in base64.
-    const isPlain = lines.length === 1 && !verify.includes('`');
-    const command = isPlain ? lines.join('').trim() : `bash <(base64 -d <<< ${Buffer.from(verify).toString('base64')})`;
+    const isOneLiner = verifyLines.length === 1 && !verify.includes('`');
+    const command = isOneLiner
+      ? verifyLines.join('').trim()
+      : `bash <(base64 -d <<< ${Buffer.from(verify).toString('base64')})`;
     const check = `- [ ] The step is done \`node-1$ ${command}\``;
-    if (/[`~]{3}[\w-]+ node-1$/m.test(body))
-      parts.push(...(isPlain ? [] : ['This script checks the step:', wrapInFence('text', verify)]), check);
+    const hasCommand = /[`~]{3}[\w-]+ node-1$/m.test(body);
+    if (hasCommand)
+      parts.push(...(isOneLiner ? [] : ['This script checks the step:', wrapInFence('text', verify)]), check);
     else {
       parts.push(`<!--\n${check.replaceAll('-->', '-- >')}\n-->`);
       notes.push(

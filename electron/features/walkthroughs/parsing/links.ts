@@ -33,15 +33,15 @@ export function convertLink(
   if (to !== undefined) return [{ type: 'pointer', to, content: withoutLinks(content) }];
   const anchors = [...targets.keys()];
   const suggestion = didYouMean(id, anchors);
-  if (context.recipe === null || (suggestion === null && !/^(?:node|leader|database)-\w+$|^\$/.test(id)))
-    return content;
+  const looksLikePointer = suggestion !== null || /^(?:node|leader|database)-\w+$|^\$/.test(id);
+  if (context.recipe === null || !looksLikePointer) return content;
   const isHeading = context.markdown.lines.some((line) => line.startsWith('#') && toHeadingAnchor(line) === id);
   const fix =
     suggestion === null ? `Available: ${anchors.map((one) => `#${one}`).join(', ')}.` : `Did you mean #${suggestion}?`;
   // Only an unknown node or variable is an error. Other names may be meant as anchors in the page, e.g.
   // `#database-setup`.
-  const report = /^(?:node-\d+$|\$)/.test(id) ? 'add' : 'warn';
-  if (!isHeading) context.problems[report](at, `"${url}" does not name anything on the screen.`, fix);
+  const severityMethod = /^(?:node-\d+$|\$)/.test(id) ? 'add' : 'warn';
+  if (!isHeading) context.problems[severityMethod](at, `"${url}" does not name anything on the screen.`, fix);
   return content;
 }
 

@@ -36,8 +36,8 @@ export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem 
   const nodes: Nodes[] = [];
   const definitions = new Map<string, string>();
   const stack: (readonly [Nodes, number])[] = [[root, 0]];
-  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
-    const [node, depth] = next;
+  for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
+    const [node, depth] = entry;
     // The tree may be deeper than the nesting limit: each list adds two levels, and a paragraph with its text some
     // more.
     if (depth > 3 * maxNestingDepth) return createTooDeepProblem(node.position?.start.line ?? 1);

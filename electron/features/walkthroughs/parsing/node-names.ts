@@ -4,8 +4,8 @@ import type { ReportProblem, ProblemText } from './problems.ts';
 import type { ParseContext } from './parse-context.ts';
 
 /**
- * Validates a node name in a walkthrough. Returns a message and a fix if the lab has no such node. Returns null if it
- * has, or if its recipe, and so its nodes, are unknown.
+ * Validates a node name in a walkthrough. Returns a message and a fix if the lab has no such node, otherwise null. If
+ * the recipe is unknown, so are its nodes, and every name is accepted.
  */
 export function validateNodeName(
   node: string,
@@ -14,6 +14,7 @@ export function validateNodeName(
   if (recipe === null || nodes.includes(node)) return null;
   const suggestion = node === 'quorate' ? null : didYouMean(node, [...nodes, 'quorate']);
   const nodesHint = `This lab has ${nodes.join(', ')}.`;
+  // Suggest nothing for a name with a number: `node-4` is similar to `node-1`, but is no typo of it.
   return [
     `There is no node "${node}".`,
     suggestion === null || /\d/.test(node) ? nodesHint : `Did you mean "${suggestion}"? ${nodesHint}`,

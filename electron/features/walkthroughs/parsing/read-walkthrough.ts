@@ -45,20 +45,22 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
   const [first] = children;
   const frontMatter = parseFrontMatter(first?.type === 'yaml' ? first : undefined, recipes, problems);
   const getContext = createContexts({ problems, markdown, recipes }, frontMatter);
+  const contextOutsideSteps = getContext('');
   for (const [name, path] of Object.entries(frontMatter?.find ?? {})) {
-    const why = validateFindPath(path, getContext(''));
+    const why = validateFindPath(path, contextOutsideSteps);
     if (why !== null) problems.add(frontMatter?.findPosition('find', name), ...why);
   }
   const sections = splitIntoSections(children.filter(({ type }) => type !== 'yaml'));
   const ids = new Set<string>();
   const headedSteps = sections.steps.map(({ heading, content }) => {
-    const title = inlineToPlainText(parseInlineContent(heading.children, getContext(''))).trim();
+    const title = inlineToPlainText(parseInlineContent(heading.children, contextOutsideSteps)).trim();
     return { id: allocateStepId(title, ids), title, line: heading.position?.start.line ?? 1, content };
   });
   const introTitle = headedSteps.length === 0 ? (frontMatter?.title ?? '') : 'Introduction';
-  const read = (contents: readonly MarkdownContent[], id: string) => parseStepBlocks(contents, getContext(id));
+  const parseBlocks = (contents: readonly MarkdownContent[], introId: string) =>
+    parseStepBlocks(contents, getContext(introId));
   const id = allocateStepId(introTitle, ids);
-  const intro = read(nestDetailsElements(sections.intro, problems), id);
+  const intro = parseBlocks(nestDetailsElements(sections.intro, problems), id);
   // An introduction of a single paragraph is only the summary. A longer one becomes a step.
   const isOnlySummary = intro.length === 0 || (intro.length === 1 && intro[0]?.type === 'paragraph');
   const steps: readonly WalkthroughStep[] = [
@@ -67,11 +69,11 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
       : [{ id, title: introTitle, blocks: intro, line: sections.intro[0]?.position?.start.line ?? 1 }]),
     ...headedSteps.map(({ content, ...step }) => ({
       ...step,
-      blocks: read(nestDetailsElements(content, problems), step.id),
+      blocks: parseBlocks(nestDetailsElements(content, problems), step.id),
     })),
   ];
   for (const step of steps) reportUnfulfillableChecks(step, problems);
-  reportUnparsedLines(getContext(''));
+  reportUnparsedLines(contextOutsideSteps);
   if (steps.length === 0) problems.add(undefined, 'There are no steps.', 'Each step begins with a line `## Title`.');
   const { all: errors, warnings } = problems;
   if (frontMatter === null || errors.length > 0) return { walkthrough: null, problems: errors, warnings };
@@ -122,12 +124,15 @@ function createContexts(
       get recipe() {
         return recipe;
       },
-      replaceLab: (next, count) => {
-        recipe = next;
+      replaceLab: (newRecipe, count) => {
+        recipe = newRecipe;
         removed.clear();
         nodes.splice(0, nodes.length, ...listNumberedNodeNames(count), ...findVariables);
       },
-      nextId: (kind) => `${step}.${kind}-${(counts[kind] += 1)}`,
+      nextId: (kind) => {
+        counts[kind] += 1;
+        return `${step}.${kind}-${counts[kind]}`;
+      },
     };
   };
 }
@@ -143,9 +148,9 @@ function extractSummary(intro: readonly WalkthroughBlock[]): string {
  * `join-node-2-1`.
  */
 function allocateStepId(title: string, taken: Set<string>): string {
-  const plain = toHeadingAnchor(title);
-  let id = plain;
-  for (let number = 1; taken.has(id); number += 1) id = `${plain}-${number}`;
+  const anchor = toHeadingAnchor(title);
+  let id = anchor;
+  for (let number = 1; taken.has(id); number += 1) id = `${anchor}-${number}`;
   taken.add(id);
   return id;
 }

@@ -10,28 +10,37 @@ const isHeading = (node: RootContent, depth: number): node is Heading =>
   node.type === 'heading' && node.depth === depth;
 
 /**
- * Splits a walkthrough into its introduction and its steps, normally at `##` headings. A single `#` is the title, but
- * if there are several, they begin steps too. A file with neither is split at its highest headings. Headings inside
- * `<details>` do not split.
+ * Splits a walkthrough into its introduction and its steps. The headings that begin steps depend on the file:
+ * - Normally they are the highest subheadings (`##`, or else `###` and so on). A single `#` is then the title, and is
+ *   dropped.
+ * - With several `#` headings, or without subheadings, both `#` and `##` begin steps.
+ * Headings inside `<details>` never begin a step.
  */
 export function splitIntoSections(nodes: readonly RootContent[]): {
   readonly intro: readonly RootContent[];
   readonly steps: readonly StepSection[];
 } {
   const headings = listNodesOutsideDetails(nodes).filter((node) => node.type === 'heading');
-  const topHeadings = headings.filter(({ depth }) => depth === 1);
-  const highestSubheadingDepth = Math.min(...headings.map(({ depth }) => (depth === 1 ? 7 : depth)));
-  const depths = topHeadings.length > 1 || highestSubheadingDepth === 7 ? [1, 2] : [highestSubheadingDepth];
-  const starts = new Set<RootContent>(headings.filter(({ depth }) => depths.includes(depth)));
+  const topHeadingCount = headings.filter(({ depth }) => depth === 1).length;
+  const subheadingDepths = headings.map(({ depth }) => depth).filter((depth) => depth > 1);
+  const doTopHeadingsBeginSteps = topHeadingCount > 1 || subheadingDepths.length === 0;
+  const stepDepths = doTopHeadingsBeginSteps ? [1, 2] : [Math.min(...subheadingDepths)];
+  const stepHeadings = new Set<RootContent>(headings.filter(({ depth }) => stepDepths.includes(depth)));
   const intro: RootContent[] = [];
   const steps: StepSection[] = [];
   for (const node of nodes) {
-    if (node.type === 'heading' && starts.has(node)) steps.push({ heading: node, content: [] });
-    else if (steps.length > 0 || !isHeading(node, 1)) (steps.at(-1)?.content ?? intro).push(node);
+    const currentStep = steps.at(-1);
+    if (node.type === 'heading' && stepHeadings.has(node)) steps.push({ heading: node, content: [] });
+    else if (currentStep !== undefined) currentStep.content.push(node);
+    // A `#` before the first step is the title.
+    else if (!isHeading(node, 1)) intro.push(node);
   }
+  // A first `#` with at most one block before a `##` is the title too. That block belongs to the introduction.
   const [first, second] = steps;
-  const isTitle = first?.heading.depth === 1 && second?.heading.depth === 2 && first.content.length < 2;
-  if (isTitle) intro.push(...(steps.shift()?.content ?? []));
+  if (first?.heading.depth === 1 && second?.heading.depth === 2 && first.content.length <= 1) {
+    intro.push(...first.content);
+    steps.shift();
+  }
   // Drop `#` headings without content, which only name a group of steps.
   return { intro, steps: steps.filter(({ heading, content }) => heading.depth > 1 || content.length > 0) };
 }
@@ -41,13 +50,15 @@ export function splitIntoSections(nodes: readonly RootContent[]): {
  * does not hide the later steps.
  */
 function listNodesOutsideDetails(nodes: readonly RootContent[]): readonly RootContent[] {
-  let depth = 0;
+  let openDetailsCount = 0;
   const outside = nodes.filter((node) => {
-    const tags = (node.type === 'paragraph' ? node.children : [node]).flatMap((one) =>
-      one.type === 'html' && !one.value.startsWith('<!--') ? (one.value.match(/<\/?details\b/gi) ?? []) : [],
+    const parts = node.type === 'paragraph' ? node.children : [node];
+    // The start and end tags of `<details>`, except in HTML comments.
+    const tags = parts.flatMap((part) =>
+      part.type === 'html' && !part.value.startsWith('<!--') ? (part.value.match(/<\/?details\b/gi) ?? []) : [],
     );
-    for (const tag of tags) depth = Math.max(0, depth + (tag.includes('/') ? -1 : 1));
-    return depth === 0;
+    for (const tag of tags) openDetailsCount = Math.max(0, openDetailsCount + (tag.includes('/') ? -1 : 1));
+    return openDetailsCount === 0;
   });
-  return depth === 0 ? outside : nodes;
+  return openDetailsCount === 0 ? outside : nodes;
 }

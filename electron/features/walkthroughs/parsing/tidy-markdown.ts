@@ -35,7 +35,7 @@ export const unwrapHtmlLines = (text: string): string => text.replaceAll(/<\?\ue
  * Tracks line by line whether a Markdown text is inside a code fence, regardless of the lists that contain the fence.
  */
 export class FenceTracker {
-  #open: string | null = null;
+  #openingMarker: string | null = null;
 
   /**
    * Classifies the next line. `action` is the Killercoda action that follows a closing fence, e.g. `exec` for
@@ -43,14 +43,16 @@ export class FenceTracker {
    */
   next(line: string): { readonly is: 'text' | 'start' | 'content' | 'end'; readonly action?: string } {
     const [, marks, rest = ''] = /^(`{3,}|~{3,})(.*)$/s.exec(line.replace(containerPrefix, '')) ?? [];
-    if (this.#open === null) {
+    if (this.#openingMarker === null) {
+      // Further backticks on the line make it inline code instead of a fence.
       if (marks === undefined || (marks.startsWith('`') && rest.includes('`'))) return { is: 'text' };
-      this.#open = marks;
+      this.#openingMarker = marks;
       return { is: 'start' };
     }
-    const end = marks?.startsWith(this.#open) === true ? /^(?:\{\{([^{}]*)\}\})?$/.exec(rest.trim()) : null;
+    // A closing fence is at least as long as the opening one, and is only followed by an optional `{{ACTION}}`.
+    const end = marks?.startsWith(this.#openingMarker) === true ? /^(?:\{\{([^{}]*)\}\})?$/.exec(rest.trim()) : null;
     if (end === null) return { is: 'content' };
-    this.#open = null;
+    this.#openingMarker = null;
     return { is: 'end', ...(end[1] === undefined ? {} : { action: end[1].trim() }) };
   }
 }
@@ -66,19 +68,21 @@ export function tidyMarkdown(
   const lines = withOneFrontMatter(source).split('\n');
   const actions = new Map<number, string>();
   const fences = new FenceTracker();
-  let marks = 0;
+  let inlineMarkerCount = 0;
   for (const [index, line] of lines.entries()) {
     const prefix = containerPrefix.exec(line)?.[0] ?? '';
     const { is, action } = fences.next(line);
     const levels = prefix.match(/[>*+.):-]/g)?.length ?? 0;
     // Lines in a fence are limited too, though more generously, in case the parser does not recognise that fence.
     const limitFactor = is === 'content' ? 8 : 1;
-    if (levels > maxNestingDepth * limitFactor && !/^[-* \t]+$/.test(line.slice(0, 200)))
-      return createTooDeepProblem(index + 1);
+    // A horizontal rule such as `* * * *` only looks like nested lists, so it has a higher limit.
+    const isRule = /^[-* \t]+$/.test(line.slice(0, 200));
+    if (levels > maxNestingDepth * limitFactor && !isRule) return createTooDeepProblem(index + 1);
     if (levels > 200) return createTooDeepProblem(index + 1);
-    if (line.trim() === '' || is === 'start' || /[-*+.)]/.test(prefix)) marks = 0;
-    marks += line.match(/[[*~<]|\b_|_\b/g)?.length ?? 0;
-    if (marks > maxInlineMarkers * limitFactor) {
+    const beginsNewBlock = line.trim() === '' || is === 'start' || /[-*+.)]/.test(prefix);
+    if (beginsNewBlock) inlineMarkerCount = 0;
+    inlineMarkerCount += line.match(/[[*~<]|\b_|_\b/g)?.length ?? 0;
+    if (inlineMarkerCount > maxInlineMarkers * limitFactor) {
       const message = `This paragraph has more than ${maxInlineMarkers} brackets, stars and the like.`;
       return { line: index + 1, column: 1, message, fix: 'Split it with empty lines.' };
     }
@@ -93,8 +97,8 @@ export function tidyMarkdown(
 }
 
 /**
- * Moves empty lines before the front matter into it, and blanks a second front matter. A page from a site generator has
- * one of its own, which is left over when the walkthrough's is put before it.
+ * Moves empty lines before the front matter into it, and blanks a second front matter. A second one is left over when
+ * an author puts the walkthrough's front matter before a page from a site generator.
  */
 function withOneFrontMatter(text: string): string {
   return text

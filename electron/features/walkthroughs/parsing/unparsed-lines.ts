@@ -24,6 +24,8 @@ const commandFencePattern =
  */
 export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext): void {
   const { lines, nodes } = markdown;
+  // By line number. `hidden` lines are skipped: comments, the front matter, and fences with examples of Markdown.
+  // `fenced` lines are in any other fence.
   const kinds = new Map<number, 'hidden' | 'fenced'>();
   for (const node of nodes) {
     const { start = { line: 1, column: 1 }, end = start } = node.position ?? {};
@@ -37,10 +39,12 @@ export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext)
   for (const [index, rawLine] of lines.entries()) {
     const at = { line: index + 1, column: 1 };
     const kind = kinds.get(at.line);
-    if (kind === 'hidden' || boxes.has(at.line)) continue;
+    const wasCheckboxParsed = boxes.has(at.line);
+    if (kind === 'hidden' || wasCheckboxParsed) continue;
     const line = stripHiddenHtml(rawLine);
     const hasCondition = [...line.matchAll(/`([^`]+)`/g)].some(([, code = '']) => looksLikeCondition(code));
     const hasBox = checkboxPattern.test(line.replaceAll(/`[^`]*`/g, ''));
+    const endsInCode = /`\s*$/.test(line);
     const fix = 'A check is an item of a list, which begins with `- [ ] `.';
     if (kind === 'fenced') {
       if (hasBox && hasCondition) problems.warn(at, 'This check is inside a fence, so it is only shown.');
@@ -50,7 +54,7 @@ export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext)
         'This is not read as the start of a command.',
         'A fence is a line of its own that begins with three backticks, and is not indented outside of a list.',
       );
-    else if (leadingCheckboxPattern.test(line) && (hasCondition || /`\s*$/.test(line)))
+    else if (leadingCheckboxPattern.test(line) && (hasCondition || endsInCode))
       problems.add(at, 'This is not read as a check.', fix);
     else if (hasBox && hasCondition) problems.add(at, 'This box is not at the start of a list item.', fix);
     else if (leadingCheckboxPattern.test(line))

@@ -34,14 +34,14 @@ export function buildWalkthroughDraft(
   let blocks: string[] = [];
   for (const [index, command] of commands.entries()) {
     blocks.push(formatFence(command));
-    const next = commands[index + 1];
-    // Compare the states just before this command and the next. A Quorate command is only detected by its effect, so
-    // the state at its own time already includes that effect.
+    const nextCommand = commands[index + 1];
+    // Compare the state just before this command with the state just before the next one. "Just before" matters for a
+    // Quorate command: it is only detected by its effect, so the state at its own time already includes that effect.
     const checks = proposeChecks(
       recording.getConditionsBefore(command.at),
-      recording.getConditionsBefore(next?.at ?? Infinity),
+      recording.getConditionsBefore(nextCommand?.at ?? Infinity),
     );
-    if (checks.length === 0 && next !== undefined) continue;
+    if (checks.length === 0 && nextCommand !== undefined) continue;
     steps.push(
       [
         `## ${deriveTitle(command)}`,
@@ -96,6 +96,7 @@ function maskSecrets(commands: readonly ShellHistoryEntry[]): readonly DraftComm
       if (existingName !== undefined) return `$${existingName}`;
       const name = names.size === 0 ? 'token' : `token${names.size + 1}`;
       names.set(secret, name);
+      // Assume that the token comes from the latest earlier command that can print one.
       const producerIndex = masked.findLastIndex(
         (one, at) => at < index && one.save === null && tokenCommandPattern.test(one.text),
       );

@@ -1,9 +1,10 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
-/** A condition that is true in a view of the lab, with the text for a check on it in `words`. */
+/** A condition that is true in a view of the lab. */
 export interface TrueCondition {
   readonly condition: string;
+  /** The text for a check that the condition is true. */
   readonly words: string;
   /** The text for a check that the condition has become false, or null if such a check makes no sense. */
   readonly gone: string | null;

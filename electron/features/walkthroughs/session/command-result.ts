@@ -34,5 +34,7 @@ export function hasExpectedOutcome(
   { succeeded, exitCode }: WalkthroughCommandResult,
 ): boolean {
   if (!fails) return succeeded;
-  return !succeeded && (node === null || (exitCode !== null && exitCode !== 0 && exitCode !== interruptedExitCode));
+  const isQuorateCommand = node === null;
+  const hasFailedByItself = exitCode !== null && exitCode !== 0 && exitCode !== interruptedExitCode;
+  return !succeeded && (isQuorateCommand || hasFailedByItself);
 }

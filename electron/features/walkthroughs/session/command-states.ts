@@ -46,15 +46,15 @@ export class CommandStates {
   end(command: CommandBlock, result: WalkthroughCommandResult, isInTerminal: boolean): void {
     const isExpected = hasExpectedOutcome(command, result);
     const isDone = isExpected || this.isDone(command);
-    const isShown = !isInTerminal || !isDone;
+    const showsOutput = !isInTerminal || !isDone;
+    let note: string;
+    if (isExpected) note = expectedNote(command, result);
+    else if (isDone) note = failedRepeatNote(command);
+    else note = failureNote(command, result);
     this.#states.set(command.id, {
       state: isDone ? 'done' : 'failed',
-      note: isExpected
-        ? expectedNote(command, result)
-        : isDone
-          ? failedRepeatNote(command)
-          : failureNote(command, result),
-      output: isShown ? result.output.split('\n').slice(-shownLines).join('\n') : '',
+      note,
+      output: showsOutput ? result.output.split('\n').slice(-shownLines).join('\n') : '',
     });
     this.onChange();
   }

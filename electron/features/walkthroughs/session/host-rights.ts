@@ -3,8 +3,8 @@ import { getWalkthroughRights, type ExistingLab } from '../../../../shared/walkt
 import type { WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /**
- * The marker that is stored among a walkthrough's confirmed conditions if the user has also confirmed its privileges on
- * the host. It cannot be mistaken for a condition.
+ * The marker that the user has confirmed the privileges that a walkthrough's labs get on the host machine. It is stored
+ * in the same list as the check conditions that the user has confirmed, and cannot be mistaken for one.
  */
 export const hostRightsMark = '(rights over the host)';
 

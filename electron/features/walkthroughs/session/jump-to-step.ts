@@ -33,8 +33,10 @@ export async function jumpToStep(
     const firstReplayedStep = Math.max(0, snapshotStep, deployStep);
     session.commands.forgetFrom(firstReplayedStep);
     session.nodes.forgetFrom(firstReplayedStep);
-    if (deployStep > snapshotStep) reportProgress(`Step ${deployStep + 1}`);
-    else if (snapshotStep === -1) await deployAgain(session, client, signal, reportProgress);
+    const hasSnapshot = snapshotStep !== -1;
+    const replayDeploysLab = deployStep > snapshotStep;
+    if (replayDeploysLab) reportProgress(`Step ${deployStep + 1}`);
+    else if (!hasSnapshot) await deployAgain(session, client, signal, reportProgress);
     else {
       await snapshots.restore(snapshotStep, signal, (runId) =>
         reportProgress(`Restoring the start of step ${snapshotStep + 1}`, runId),

@@ -19,8 +19,9 @@ import { substituteVariables, listShellVariables, makeVariablesExpandable } from
 const commandTimeoutMs = 120_000;
 
 /**
- * A script that runs its argument as `bash -e -o pipefail` would, except that a broken pipe is not a failure. Commands
- * in a terminal are judged in the same way.
+ * A script that runs its argument as `bash -e -o pipefail` would, except that a broken pipe is not a failure. The first
+ * trap exits if any part of a pipeline has failed in another way, and the second turns a final broken pipe into
+ * success. Commands in a terminal are judged in the same way.
  */
 const strictShellScript = [
   'set -o pipefail',
@@ -39,12 +40,12 @@ export interface LabShellRunOptions {
  * Runs the commands of a walkthrough in its lab, and stores the outputs that they save as variables for later commands.
  */
 export class LabShell {
-  readonly #saved = new Map<string, string>();
+  readonly #savedOutputs = new Map<string, string>();
   readonly #secrets = new SecretMasker();
   /**
    * A cache of the engine's IDs by node name. An ID can become stale, because restoring a snapshot replaces the nodes.
    */
-  readonly #ids = new Map<string, string>();
+  readonly #engineIdByNode = new Map<string, string>();
 
   constructor(
     readonly lab: string,
@@ -61,12 +62,12 @@ export class LabShell {
 
   #save(name: string, output: string): void {
     const value = output.trim();
-    this.#saved.set(name, value);
+    this.#savedOutputs.set(name, value);
     if (isSecret(name, value)) this.#secrets.add(value);
   }
 
   has(name: string): boolean {
-    return this.#saved.has(name);
+    return this.#savedOutputs.has(name);
   }
 
   /** Returns the text of a command with the saved values filled in, as Quorate types it. */
@@ -76,12 +77,14 @@ export class LabShell {
 
   /** Returns the text of a command with the saved values left as variables, as the learner can type it. */
   formatForDisplay({ text }: Pick<CommandBlock, 'text'>): string {
-    return makeVariablesExpandable(substituteVariables(text, new Map([['lab', this.lab]])), [...this.#saved.keys()]);
+    return makeVariablesExpandable(substituteVariables(text, new Map([['lab', this.lab]])), [
+      ...this.#savedOutputs.keys(),
+    ]);
   }
 
   /** The variables that commands can use. */
   get variables(): ReadonlyMap<string, string> {
-    return new Map([...this.#saved, ['lab', this.lab]]);
+    return new Map([...this.#savedOutputs, ['lab', this.lab]]);
   }
 
   mask(text: string): string {
@@ -90,19 +93,19 @@ export class LabShell {
 
   /** A copy of all saved outputs. It can contain secrets. */
   get saved(): ReadonlyMap<string, string> {
-    return new Map(this.#saved);
+    return new Map(this.#savedOutputs);
   }
 
   /** Replaces the saved outputs by earlier ones, after the lab was restored to that time. */
   replaceSaved(saved: ReadonlyMap<string, string>): void {
-    this.#saved.clear();
+    this.#savedOutputs.clear();
     for (const [name, value] of saved) this.#save(name, value);
     this.onSaved();
   }
 
   /**
-   * Runs a command: on its node, in `terminal` if one is given, or as a Quorate action. A command that fails is
-   * returned as a result.
+   * Runs a command. A command for a node is typed into `terminal` if one is given, and otherwise runs in its own shell
+   * there. A command without a node is a Quorate action. A failure of the command is returned as a result.
    * @throws LabError 'cancelled', 'engine/*', 'node/not-running'
    */
   async run(
@@ -156,11 +159,11 @@ export class LabShell {
   /** Prefixes a command with assignments of the saved values that are still variables in it. */
   #withAssignments(line: string): string {
     const used = listShellVariables(line);
-    return `${formatShellAssignments(new Map([...this.#saved].filter(([name]) => used.has(name))))}${line}`;
+    return `${formatShellAssignments(new Map([...this.#savedOutputs].filter(([name]) => used.has(name))))}${line}`;
   }
 
   async #exec(name: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
-    const cachedId = this.#ids.get(name);
+    const cachedId = this.#engineIdByNode.get(name);
     if (cachedId !== undefined) {
       try {
         return await this.deps.engine.exec(cachedId, command, options);
@@ -169,12 +172,12 @@ export class LabShell {
         // the command may have run.
         const isUnstarted = ['engine/not-found', 'node/not-running'].includes(toWireError(thrown).code);
         if (!isUnstarted) throw thrown;
-        this.#ids.delete(name);
+        this.#engineIdByNode.delete(name);
       }
     }
     const { id } = await this.#findNode(name);
     const result = await this.deps.engine.exec(id, command, options);
-    this.#ids.set(name, id);
+    this.#engineIdByNode.set(name, id);
     return result;
   }
 
@@ -191,7 +194,7 @@ export class LabShell {
         this.deps.client,
         this.lab,
         command.action,
-        (one) => messages.push(one),
+        (sentence) => messages.push(sentence),
         signal,
       );
       await performWalkthroughAction(this.deps.client, this.lab, action, signal, onRun);

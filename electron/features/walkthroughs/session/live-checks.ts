@@ -9,9 +9,9 @@ import { parseCheckCondition, type CheckCondition } from '../checks/conditions.t
 import type { LabShell } from './lab-shell.ts';
 
 /**
- * The intervals between two runs of a check's command. `openMs` and `doneMs` are the minimums while the check is unmet
- * and once it is met. A slow command runs less often: the interval is `durationFactor` times its duration, so that it
- * uses at most 1 % of a core, but never longer than `maxMs`.
+ * The intervals between two runs of a check's command. The minimum is `openMs` while the check is unmet, and `doneMs`
+ * once it is met. A slow command waits `durationFactor` times its own duration, so that it uses at most 1 % of a core,
+ * but at most `maxMs`.
  */
 const intervals = { openMs: 2000, doneMs: 6000, durationFactor: 100, maxMs: 10_000 };
 /** The timeout for the command of a check. */

@@ -40,8 +40,8 @@ export interface TaskPlayer {
 }
 
 /**
- * Plays one task of a walkthrough step: runs its commands, and verifies that its checks are unmet before and met after
- * them.
+ * Plays one task of a walkthrough step, i.e. some commands and the checks that they fulfil. It runs the commands, and
+ * verifies that the checks are unmet before and met after them.
  */
 export async function playTask(task: WalkthroughTask, player: TaskPlayer): Promise<TaskResult> {
   const { shell, client, signal } = player;
@@ -94,7 +94,10 @@ function listFaults(
 ): readonly CheckFault[] {
   return checks.flatMap((check) => {
     const view = views[check.id];
-    return view === undefined || (view.state === 'done') === (kind === 'open') ? [] : [{ kind, check, view }];
+    if (view === undefined) return [];
+    const isDone = view.state === 'done';
+    const isFault = kind === 'too-early' ? isDone : !isDone;
+    return isFault ? [{ kind, check, view }] : [];
   });
 }
 

@@ -34,6 +34,8 @@ export interface SessionStart {
 /**
  * One open walkthrough in one lab. It tracks the current step with its commands, checks and answers, stores the
  * progress, and publishes a view. Checks are only evaluated while the view has watchers.
+ * Showing another step leaves the lab as it is, while a jump also brings the lab to the start of that step. To solve a
+ * step is to run its commands for the learner.
  */
 export class WalkthroughSession {
   readonly nodes: StepNodes;
@@ -41,7 +43,7 @@ export class WalkthroughSession {
   readonly shell: LabShell;
   readonly snapshots: StepSnapshots;
   readonly #watchers = new Set<(view: WalkthroughView) => void>();
-  readonly #done: Set<string>;
+  readonly #doneStepIds: Set<string>;
   readonly #answers: QuestionAnswers;
   readonly #checks: StepChecks;
   readonly #work = new SessionWork(() => this.#notify());
@@ -63,10 +65,10 @@ export class WalkthroughSession {
     this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommand());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
-    this.#done = new Set(progress?.done);
+    this.#doneStepIds = new Set(progress?.done);
     this.#lastJumpTarget = progress?.reached ?? 0;
     this.#answers = new QuestionAnswers(progress?.answers);
-    const mayRun = (condition: string) => start.confirmed?.includes(condition) !== false;
+    const mayRun = (condition: string) => start.confirmed === null || start.confirmed.includes(condition);
     this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#onCheck());
     this.#stepIndex = findStepIndex(walkthrough, progress?.step, progress?.at ?? 0);
   }
@@ -149,17 +151,17 @@ export class WalkthroughSession {
   show(index: number): void {
     if (this.walkthrough.steps[index] === undefined)
       throw new LabError('input/invalid', `There is no step ${index + 1}.`, { field: 'step' });
-    this.#switchTo(index, false);
+    this.#switchTo(index, { hasEnded: false });
   }
 
   /** Shows the final page of the walkthrough. */
   finish(): void {
-    this.#switchTo(this.#stepIndex, true);
+    this.#switchTo(this.#stepIndex, { hasEnded: true });
   }
 
-  #switchTo(index: number, hasEnded: boolean): void {
+  #switchTo(index: number, { hasEnded }: { readonly hasEnded: boolean }): void {
     const leavesStep = hasEnded || index !== this.#stepIndex;
-    if (leavesStep && this.#isComplete()) this.#done.add(this.step.id);
+    if (leavesStep && this.#isComplete()) this.#doneStepIds.add(this.step.id);
     if (this.#work.current?.kind === 'jump') {
       this.#checks.forget();
       this.#lastJumpTarget = index;
@@ -200,6 +202,7 @@ export class WalkthroughSession {
     try {
       await this.#work.run(kind, operation);
     } finally {
+      // Resume the lookup of `find` variables, which does not run during an operation.
       if (this.nodes.hasUnresolvedVariables(this.#stepIndex) && this.#work.error === null) this.#startChecks();
     }
   }
@@ -245,8 +248,8 @@ export class WalkthroughSession {
 
   #onCheck(): void {
     if (this.#isComplete()) this.#work.forgetError('solve');
-    if (this.#isComplete() && !this.#done.has(this.step.id)) {
-      this.#done.add(this.step.id);
+    if (this.#isComplete() && !this.#doneStepIds.has(this.step.id)) {
+      this.#doneStepIds.add(this.step.id);
       this.#saveProgress();
     }
     this.#notify();
@@ -258,7 +261,8 @@ export class WalkthroughSession {
    */
   #findNodes(): void {
     if (this.isWorking) return;
-    const { signal } = (this.#nodeLookup = new AbortController());
+    this.#nodeLookup = new AbortController();
+    const { signal } = this.#nodeLookup;
     this.ready(signal).catch((thrown: unknown) => {
       if (!signal.aborted) this.#work.fail(toWireError(thrown));
     });
@@ -285,14 +289,15 @@ export class WalkthroughSession {
     return (
       index >= this.#lastJumpTarget &&
       index < this.#stepIndex &&
-      !this.#done.has(id) &&
+      !this.#doneStepIds.has(id) &&
       listCommandBlocks(blocks).length > 0
     );
   }
 
   #getStepProgress({ id, title }: WalkthroughStep, index: number): StepProgress {
     const isPast = index < this.#stepIndex || this.#hasEnded;
-    const state = this.#done.has(id) ? 'done' : isPast ? 'skipped' : 'todo';
+    const unfinishedState = isPast ? 'skipped' : 'todo';
+    const state = this.#doneStepIds.has(id) ? 'done' : unfinishedState;
     return { id, title, state, saved: this.snapshots.has(index) };
   }
 
@@ -304,7 +309,7 @@ export class WalkthroughSession {
       step: this.step.id,
       at: this.#stepIndex,
       ...(this.#lastJumpTarget === 0 ? {} : { reached: this.#lastJumpTarget }),
-      done: [...this.#done],
+      done: [...this.#doneStepIds],
       answers: this.#answers.all,
       ...(this.start.confirmed === null ? {} : { confirmed: [...this.start.confirmed] }),
     };

@@ -11,8 +11,9 @@ import { listShellVariables } from '../variables.ts';
 const lateChecksTimeoutMs = 15_000;
 
 /**
- * Solves the current step for the learner: runs its remaining commands and waits for its checks. While a page shows the
- * walkthrough, the commands are typed in terminals.
+ * Solves the current step for the learner. For each task (commands, and the checks that they fulfil), it runs the
+ * remaining commands and waits for the checks. If all commands have run but a check stays open, it runs them all again.
+ * While a page shows the walkthrough, the commands are typed in terminals.
  * @throws LabError 'command/failed' or 'step/timeout' if a check stays open
  */
 export async function solveStep(session: WalkthroughSession, client: Pick<BackendClient, 'subscribe'>): Promise<void> {
@@ -38,13 +39,13 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
     for (const task of groupIntoTasks(session.step.blocks)) {
       const { checks } = task;
       const remaining = listRemainingCommands(task, session);
-      const shown = session.view().checks;
-      if (checks.length > 0 && checks.every(({ id }) => shown[id]?.state === 'done')) continue;
+      const shownChecks = session.view().checks;
+      if (checks.length > 0 && checks.every(({ id }) => shownChecks[id]?.state === 'done')) continue;
       if (checks.length > 0) {
-        const open = await (remaining.length === 0
+        const openChecks = await (remaining.length === 0
           ? findOpenChecks(checks, 'done', lateChecksTimeoutMs, player)
           : findOpenChecks(checks, 'answered', checkResultTimeoutMs, player));
-        if (open.length === 0) continue;
+        if (openChecks.length === 0) continue;
       } else if (remaining.length === 0) continue;
       const { failed, faults } = await playTask(
         { checks, commands: remaining.length > 0 ? remaining : task.commands },
@@ -56,8 +57,8 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
 }
 
 /**
- * Returns the commands of a task that still have to run: those that are not done, and those whose output a failed
- * command has used, because e.g. a token can be spent.
+ * Returns the commands of a task that still have to run. Besides those that are not done, these are the commands whose
+ * saved output a failed command has used: a token, for example, may be spent.
  */
 function listRemainingCommands(
   task: WalkthroughTask,
@@ -82,10 +83,11 @@ export function assertTaskCompleted(
   faults: TaskResult['faults'] = [],
 ): void {
   const open = faults.find(({ kind }) => kind === 'open');
-  if (open === undefined && (checks.length > 0 || failed.length === 0)) return;
-  const [first] = failed;
-  if (first === undefined) throw new LabError('step/timeout', describeOpenCheck(open));
-  const { line, succeeded, output, why } = first.result;
+  const isCompleted = open === undefined && (checks.length > 0 || failed.length === 0);
+  if (isCompleted) return;
+  const [firstFailure] = failed;
+  if (firstFailure === undefined) throw new LabError('step/timeout', describeOpenCheck(open));
+  const { line, succeeded, output, why } = firstFailure.result;
   const outcome = succeeded ? 'was meant to fail, but succeeded' : 'failed';
   throw new LabError('command/failed', `\`${line.split('\n')[0] ?? ''}\` ${outcome}.`, { detail: output || why });
 }

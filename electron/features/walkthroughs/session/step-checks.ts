@@ -14,7 +14,10 @@ interface StepChecksDeps {
   readonly mayRun: (condition: string) => boolean;
 }
 
-/** Evaluates the checks of the walkthrough step that is shown, and remembers those of earlier tasks that were done. */
+/**
+ * Evaluates the checks of the walkthrough step that is shown. A step consists of tasks, each with commands and the
+ * checks that they fulfil. A check of an earlier task stays done once it has been done.
+ */
 export class StepChecks {
   readonly #wereDone = new Map<string, CheckView>();
   #live: LiveChecks | null = null;
@@ -67,9 +70,11 @@ export class StepChecks {
     for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#wereDone.set(id, view);
     const hasBegun = (command: CommandBlock) => this.deps.commands.states.get(command).state !== 'todo';
     const tasks = groupIntoTasks(blocks);
-    const current = tasks.findLastIndex(({ commands, checks }) => checks.length > 0 && commands.some(hasBegun));
-    const earlier = tasks.slice(0, Math.max(0, current)).flatMap(({ checks }) => checks);
-    const stillDone = [...this.#wereDone].filter(([id]) => earlier.some((check) => check.id === id));
+    const currentTaskIndex = tasks.findLastIndex(
+      ({ commands, checks }) => checks.length > 0 && commands.some(hasBegun),
+    );
+    const earlierChecks = tasks.slice(0, Math.max(0, currentTaskIndex)).flatMap(({ checks }) => checks);
+    const stillDone = [...this.#wereDone].filter(([id]) => earlierChecks.some((check) => check.id === id));
     return { ...views, ...Object.fromEntries(stillDone) };
   }
 }

@@ -33,7 +33,7 @@ export class StepCommands {
   constructor(
     private readonly lab: string,
     private readonly deps: StepCommandsDeps,
-    private readonly place: () => StepPosition,
+    private readonly getPosition: () => StepPosition,
     onChange: () => void,
   ) {
     this.shell = new LabShell(lab, deps, () => void this.shareVariables());
@@ -49,7 +49,7 @@ export class StepCommands {
 
   /** The commands of the step that is shown. */
   get current(): readonly CommandBlock[] {
-    const { steps, at } = this.place();
+    const { steps, at } = this.getPosition();
     return listCommandBlocks(steps[at]?.blocks ?? []);
   }
 
@@ -100,7 +100,7 @@ export class StepCommands {
     options: LabShellRunOptions = {},
   ): Promise<WalkthroughCommandResult> {
     const { terminal = null } = options;
-    const stop = this.states.begin(command);
+    const markStopped = this.states.begin(command);
     try {
       if (terminal !== null) await this.shareVariables();
       const result = await this.shell.run(command, signal, options);
@@ -110,10 +110,10 @@ export class StepCommands {
       const { code, message: why } = toWireError(thrown);
       const result = { line: command.text, succeeded: false, exitCode: null, output: '', why };
       // The command did not run, so this counts as a failure even if it is expected to fail.
-      if (code !== 'cancelled') this.states.end({ ...command, fails: false }, result, false);
+      if (code !== 'cancelled') this.states.end({ ...command, fails: false }, result, /* isInTerminal */ false);
       throw thrown;
     } finally {
-      stop();
+      markStopped();
     }
   }
 
@@ -122,7 +122,7 @@ export class StepCommands {
    * before them.
    */
   forgetFrom(step: number): void {
-    const later = this.place().steps.slice(step);
+    const later = this.getPosition().steps.slice(step);
     this.states.forget(later.flatMap(({ blocks }) => listCommandBlocks(blocks)));
     this.#watch.clear();
   }
@@ -135,12 +135,16 @@ export class StepCommands {
     return this.#listSavedValues(command).some(({ shown }) => shown === null);
   }
 
+  /**
+   * Lists the saved outputs that a command uses, each with the latest step up to the current one that saves it. `shown`
+   * is the masked value, or null while it is unknown.
+   */
   #listSavedValues({ text }: CommandBlock): readonly SavedValue[] {
-    const { steps, at } = this.place();
+    const { steps, at } = this.getPosition();
     const { saved } = this.shell;
     return [...listShellVariables(text)].flatMap((name) => {
-      const saves = steps.map(({ blocks }) => listCommandBlocks(blocks).some(({ save }) => save === name));
-      const step = saves.lastIndexOf(true, at);
+      const doesStepSave = steps.map(({ blocks }) => listCommandBlocks(blocks).some(({ save }) => save === name));
+      const step = doesStepSave.lastIndexOf(true, at);
       const value = saved.get(name);
       return step === -1 ? [] : [{ name, step, shown: value === undefined ? null : this.shell.mask(value) }];
     });

@@ -24,10 +24,10 @@ export class StepSnapshots {
    * The saved outputs at the time of each snapshot, by the snapshot's name. They can be secrets, so they are only kept
    * in memory.
    */
-  readonly #saved = new Map<string, ReadonlyMap<string, string>>();
+  readonly #savedOutputs = new Map<string, ReadonlyMap<string, string>>();
   /** The conditions of the preceding step that were true at the time of each snapshot, by the snapshot's name. */
   readonly #trueConditions = new Map<string, readonly string[]>();
-  #existing: ReadonlySet<string> = new Set();
+  #existingNames: ReadonlySet<string> = new Set();
 
   constructor(
     private readonly deps: { readonly client: Pick<BackendClient, 'call' | 'subscribe'>; readonly shell: LabShell },
@@ -38,12 +38,12 @@ export class StepSnapshots {
   async refresh(): Promise<void> {
     const { client, shell } = this.deps;
     const snapshots = await client.call('snapshot.list', { lab: shell.lab });
-    this.#existing = new Set(snapshots.filter(({ complete }) => complete).map(({ name }) => name));
+    this.#existingNames = new Set(snapshots.filter(({ complete }) => complete).map(({ name }) => name));
   }
 
   /**
-   * Whether the start of this step can be saved in a snapshot. It cannot after a `volatile` command, until the lab is
-   * replaced.
+   * Whether the start of this step can be saved in a snapshot. A restart undoes the effect of a `volatile` command, so
+   * no snapshot is possible after one, until a deploy replaces the lab.
    */
   canSave(step: number): boolean {
     const before = this.walkthrough()
@@ -58,17 +58,17 @@ export class StepSnapshots {
    */
   has(step: number): boolean {
     const name = this.#name(step);
-    if (!this.#existing.has(name) || !this.canSave(step)) return false;
+    if (!this.#existingNames.has(name) || !this.canSave(step)) return false;
     const { steps } = this.walkthrough();
     const before = steps.slice(0, step).flatMap(({ blocks }) => listCommandBlocks(blocks));
-    const names = before.flatMap(({ save }) => save ?? []);
-    const used = new Set(
+    const savedVariables = before.flatMap(({ save }) => save ?? []);
+    const variablesUsedLater = new Set(
       steps
         .slice(step)
         .flatMap(({ blocks }) => listCommandBlocks(blocks).flatMap(({ text }) => [...listShellVariables(text)])),
     );
-    const saved = this.#saved.get(name);
-    return names.every((one) => !used.has(one) || saved?.has(one) === true);
+    const saved = this.#savedOutputs.get(name);
+    return savedVariables.every((one) => !variablesUsedLater.has(one) || saved?.has(one) === true);
   }
 
   /** Takes a snapshot of the lab's current state as the start of a step. */
@@ -76,19 +76,19 @@ export class StepSnapshots {
     const { client, shell } = this.deps;
     const name = this.#name(step);
     await this.refresh();
-    if (this.#existing.has(name)) await client.call('snapshot.remove', { lab: shell.lab, name });
-    // The snapshot is forced, because `verify` checks after a restore which results of earlier steps it has brought
-    // back.
+    if (this.#existingNames.has(name)) await client.call('snapshot.remove', { lab: shell.lab, name });
+    // `force` takes the snapshot even if a database holds some writes only in memory. That is safe, because `verify`
+    // checks after a restore which results of earlier steps are back.
     const { runId } = await client.call('snapshot.take', { lab: shell.lab, name, force: true });
     await waitForRun(client, runId, signal);
     // Evaluate the checks only after the snapshot, because observers need a moment to see what the last command has
     // undone.
     const { all } = listRestartSafeChecks(this.walkthrough().steps, step);
-    const undone = await findOpenChecks(all, 'answered', checkTimeoutsMs.take, { client, shell, signal });
+    const openChecks = await findOpenChecks(all, 'answered', checkTimeoutsMs.take, { client, shell, signal });
     const trueConditions = all
-      .filter((one) => !undone.some(({ check }) => check === one))
+      .filter((one) => !openChecks.some(({ check }) => check === one))
       .map(({ condition }) => condition);
-    this.#saved.set(name, shell.saved);
+    this.#savedOutputs.set(name, shell.saved);
     this.#trueConditions.set(name, trueConditions);
     await this.refresh();
   }
@@ -104,7 +104,7 @@ export class StepSnapshots {
     const { runId } = await client.call('snapshot.restore', { lab: shell.lab, name });
     onRun(runId);
     await waitForRun(client, runId, signal);
-    shell.replaceSaved(this.#saved.get(name) ?? new Map());
+    shell.replaceSaved(this.#savedOutputs.get(name) ?? new Map());
   }
 
   /**
@@ -117,6 +117,8 @@ export class StepSnapshots {
     const name = this.#name(step);
     const { all, final } = listRestartSafeChecks(this.walkthrough().steps, step);
     const trueConditions = this.#trueConditions.get(name);
+    // If the snapshot is from an earlier run of Quorate, it is unknown which conditions were true. Only the checks of
+    // the preceding step's last task are certain then.
     const checks =
       trueConditions === undefined ? final : all.filter(({ condition }) => trueConditions.includes(condition));
     const [open] = await findOpenChecks(checks, 'done', checkTimeoutsMs.restore, { client, shell, signal });

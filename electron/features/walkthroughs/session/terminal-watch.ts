@@ -52,13 +52,14 @@ export class TerminalWatch {
           if (isWhole) this.#partialBlocks.delete(key);
           else this.#partialBlocks.set(key, { lines, ends: [...ends, end] });
         }
+      // A block has ended once its last line has run, or any of its lines has failed.
       const ended = matches.filter(({ isWhole }) => isWhole || end.exitCode !== 0);
       const match = this.#chooseMatch(ended, end);
       if (match !== undefined)
         this.states.end(
           match.command,
           this.shell.recordEnd(match.command, combineCommandEnds([...match.ends, end], 0)),
-          true,
+          /* isInTerminal */ true,
         );
       for (const stop of stops) stop();
     };
@@ -70,10 +71,16 @@ export class TerminalWatch {
 
   #match(command: CommandBlock, { terminalId, node, text }: TypedCommand): Match | null {
     if (command.node !== node) return null;
+    // Ignore a leading `clear;` or `reset &&`.
     const typed = normaliseLines(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
+    // The learner can type the saved values, or the variables that stand for them.
     const forms = [this.shell.fill(command), this.shell.formatForDisplay(command)].map(normaliseLines);
     const key = `${terminalId} ${command.id}`;
-    for (const { lines, ends } of [this.#partialBlocks.get(key) ?? [], { lines: 0, ends: [] }].flat()) {
+    // The typed text can continue a partly typed block, or begin the block anew.
+    const partialBlock = this.#partialBlocks.get(key);
+    const blockStart: PartialBlock = { lines: 0, ends: [] };
+    const startingPoints = partialBlock === undefined ? [blockStart] : [partialBlock, blockStart];
+    for (const { lines, ends } of startingPoints) {
       const form = forms.find(
         (formLines) => typed.length > 0 && typed.every((line, at) => line === formLines[lines + at]),
       );

@@ -6,11 +6,15 @@ import { legacyFoundNodes, renamedStepIds } from './course.ts';
  * are dropped, because its choices may have changed too.
  */
 export function migrateProgress(name: string, progress: WalkthroughProgress): WalkthroughProgress {
-  const ids = new Map(Object.entries(renamedStepIds[name] ?? {}));
-  const toCurrentId = (id: string) => ids.get(id) ?? id;
-  const answers = Object.entries(progress.answers).filter(([id]) => !ids.has(id.replace(/\.question-\d+$/, '')));
-  // Progress without `found` is from a release that named fixed nodes, so its lab continues with those.
-  const found = progress.found !== undefined || progress.lab === null ? undefined : legacyFoundNodes[name];
+  const currentIdByOldId = new Map(Object.entries(renamedStepIds[name] ?? {}));
+  const toCurrentId = (id: string) => currentIdByOldId.get(id) ?? id;
+  const answers = Object.entries(progress.answers).filter(
+    ([id]) => !currentIdByOldId.has(id.replace(/\.question-\d+$/, '')),
+  );
+  // `found` has the nodes that variables such as `$leader` stand for. Progress without it is from a release whose
+  // walkthroughs named fixed nodes, so its lab continues with those.
+  const needsLegacyNodes = progress.found === undefined && progress.lab !== null;
+  const found = needsLegacyNodes ? legacyFoundNodes[name] : undefined;
   return {
     ...progress,
     ...(found === undefined ? {} : { found }),

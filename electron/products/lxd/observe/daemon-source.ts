@@ -75,7 +75,7 @@ export interface DaemonSourceOptions extends SourceOptions {
  * Raft servers in its local database, and the status, term and vote of its dqlite server. It polls at intervals, and
  * immediately when a connection closes. If the daemon does not respond, its local database is read once from the file.
  * Of the inherited members, `answers` says whether the daemon responds, `asking` whether the initial poll is still
- * pending, and `open` whether the node can be reached.
+ * pending, and `open` that the source is neither paused nor closed.
  */
 export class DaemonSource extends PolledSource {
   /**

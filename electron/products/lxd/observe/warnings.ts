@@ -60,19 +60,19 @@ export interface LxdWarningFacts {
 /**
  * Returns all warnings about an LXD or Incus lab. `lasts` debounces conditions that occur briefly in normal operation.
  */
-export function buildLxdWarnings(facts: LxdWarningFacts, lasts: HasPersisted): readonly Warning[] {
+export function buildLxdWarnings(facts: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   return [
     ...quorumWarning(facts),
     ...foreignWarnings(facts.lab, facts.database),
     ...impairmentWarnings(facts),
     ...buildFailureDomainWarnings(facts),
-    ...disagreementWarnings(facts.database, lasts),
-    ...apiUnresponsiveWarnings(facts, lasts),
+    ...disagreementWarnings(facts.database, hasPersisted),
+    ...apiUnresponsiveWarnings(facts, hasPersisted),
     ...stuckWarnings(facts),
     ...removedWarnings(facts),
-    ...nonMemberWarnings(facts, lasts),
+    ...nonMemberWarnings(facts, hasPersisted),
     ...leftoverWarnings(facts),
-    ...pendingJoinWarnings(facts, lasts),
+    ...pendingJoinWarnings(facts, hasPersisted),
     ...clockWarnings(facts),
   ];
 }
@@ -81,10 +81,11 @@ export function buildLxdWarnings(facts: LxdWarningFacts, lasts: HasPersisted): r
  * Warns if no API responds although there is a leader. dqlite elects a new leader within seconds, but LXD may keep its
  * connection to one that has vanished (30 to 40 s were measured).
  */
-function apiUnresponsiveWarnings(facts: LxdWarningFacts, lasts: HasPersisted): readonly Warning[] {
+function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { database, members, sources, upgrade } = facts;
   const { leader } = getQuorum(database);
-  if (leader === null || members !== null || upgrade !== null || !lasts('silent', debounceMs.silent)) return [];
+  const doesAnyApiRespond = members !== null;
+  if (leader === null || doesAnyApiRespond || upgrade !== null || !hasPersisted('silent', debounceMs.silent)) return [];
   return [
     {
       code: 'database/api-silent',
@@ -97,8 +98,11 @@ function apiUnresponsiveWarnings(facts: LxdWarningFacts, lasts: HasPersisted): r
 
 function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarningFacts, leader: string): Advice {
   const quote = findLoggedError(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
-  const hasVanished = database.replicas.some(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true));
-  if (!hasVanished) return explainError(quote, listLxdKnownCauses({ lab, evidence, leader }, quote?.node ?? leader));
+  const hasVanishedMember = database.replicas.some(
+    ({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true),
+  );
+  if (!hasVanishedMember)
+    return explainError(quote, listLxdKnownCauses({ lab, evidence, leader }, quote?.node ?? leader));
   return {
     fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
     ...(quote === null ? {} : { quote }),
@@ -110,6 +114,7 @@ function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarni
  * allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0).
  */
 function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning[] {
+  // A report that is not `about` another node is one of clock skew.
   return evidence.reports
     .filter(({ node, about }) => about === null && evidence.members.some((member) => member.node === node))
     .map(({ node, text }) => ({
@@ -124,7 +129,7 @@ function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning
 /** Warns of each running node that is not in the member list. */
 function nonMemberWarnings(
   { lab, members, running, sources, database, nodeAt }: LxdWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   if (members === null) return [];
   const accountedFor = new Set([
@@ -135,7 +140,7 @@ function nonMemberWarnings(
       .map(({ node }) => node),
   ]);
   return running
-    .filter((node) => !accountedFor.has(node) && lasts(`member ${node}`, debounceMs.member))
+    .filter((node) => !accountedFor.has(node) && hasPersisted(`member ${node}`, debounceMs.member))
     .map((node) => ({
       code: 'node/not-a-member',
       message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
@@ -152,12 +157,12 @@ function nonMemberWarnings(
 export function findLeftovers(
   raft: readonly RaftNode[] | null,
   rows: readonly SqlResultRow[] | null,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly RaftNode[] {
   if (raft === null || rows === null) return [];
   const addresses = rows.map((row) => getCellText(row, 'address'));
   return raft.filter(
-    ({ address }) => !addresses.includes(address) && lasts(`leftover ${address}`, debounceMs.leftover),
+    ({ address }) => !addresses.includes(address) && hasPersisted(`leftover ${address}`, debounceMs.leftover),
   );
 }
 
@@ -178,11 +183,11 @@ function leftoverWarnings({ lab, leftovers, nodeAt, database }: LxdWarningFacts)
  * Warns of joins that have not finished. A join begins with a row in state 1 (pending) of the table `nodes`, which no
  * member list shows.
  */
-function pendingJoinWarnings({ rows, sources }: LxdWarningFacts, lasts: HasPersisted): readonly Warning[] {
+function pendingJoinWarnings({ rows, sources }: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   return (rows ?? [])
     .filter((row) => row['state'] === 1)
     .map((row) => getCellText(row, 'name'))
-    .filter((name) => lasts(`pending ${name}`, debounceMs.pending))
+    .filter((name) => hasPersisted(`pending ${name}`, debounceMs.pending))
     .map((name) => ({
       code: 'member/pending',
       message: `${name} has not finished joining. ${sources.product} keeps a row for it that no list shows and no command removes.`,
@@ -213,7 +218,7 @@ const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'rem
  * Warns of impaired members. Duplicates are removed, because all members in a rolling upgrade have the same message.
  */
 function impairmentWarnings({ database, impairments: faults }: LxdWarningFacts): readonly Warning[] {
-  const warnings = listImpairmentWarnings(applyMemberFaults(database, faults, false));
+  const warnings = listImpairmentWarnings(applyMemberFaults(database, faults, /* isAnyMemberServing */ false));
   return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
 }
 
@@ -231,17 +236,22 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
   const quorum = getQuorum(database);
   if (quorum.state !== 'lost') return [];
   const verb = quorum.answering === 1 ? 'responds' : 'respond';
-  const fix = describeVoterRepairs(database, quorum, faults);
+  const voterRepairs = describeVoterRepairs(database, quorum, faults);
   const quote = findLoggedError(evidence, (text) => /leader|transaction|global database/i.test(text), ...quorum.voting);
   const survivor = chooseSurvivor(database, quorum);
-  const recover =
+  const recoveryAdvice =
     survivor === null ? null : advise(lab, 'If they are lost for good', actionRemedy('recover-quorum', survivor));
   return [
     {
       code: 'database/no-quorum',
       message: `${database.short} has no quorum. ${quorum.answering} of ${quorum.voters} voters ${verb}, ${quorum.needed} are needed. ${sources.product}'s API hangs until then; instances keep running.`,
-      ...recover,
-      fix: [fix, recover === null ? '' : `${recover.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`]
+      ...recoveryAdvice,
+      fix: [
+        voterRepairs,
+        recoveryAdvice === null
+          ? ''
+          : `${recoveryAdvice.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`,
+      ]
         .filter((part) => part !== '')
         .join('. '),
       ...(quote === null ? {} : { quote }),
@@ -251,8 +261,8 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
 }
 
 /**
- * Describes how to bring back each missing voter. Restarting a node is not suggested, because it only helps with causes
- * that have their own warning.
+ * Describes how to bring back each missing voter. A restart of the node is not suggested: the causes that a restart
+ * repairs have their own warnings.
  */
 function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: LxdWarningFacts['impairments']): string {
   return database.replicas
@@ -267,9 +277,9 @@ function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: Lx
 }
 
 /**
- * Chooses the member to suggest for a quorum recovery: the voter, or else the stand-by, with the newest term. The
- * recovery action compares the replicas itself. Returns null while a voter that does not count still responds, because
- * it may have newer writes.
+ * Chooses the member to suggest for a quorum recovery: the responding voter with the newest term, or else such a
+ * stand-by. This is only a suggestion, because the recovery action compares the replicas itself.
+ * Returns null if an impaired voter still responds, because that voter may have newer writes.
  */
 function chooseSurvivor({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
   const responding = replicas.filter(({ node, answers }) => answers && members.includes(node));

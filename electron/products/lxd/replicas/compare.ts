@@ -27,8 +27,8 @@ export interface DqliteComparison {
   /** A description of the missing writes, e.g. `2 rows of profiles (a, b)`, or null if there are none. */
   readonly missingWrites: string | null;
   /**
-   * The unreadable voters, if the voters that were not read are a majority and so could have acknowledged writes on
-   * their own.
+   * The unreadable voters that may have acknowledged writes which no other node has. That is only possible if the
+   * voters that were not read form a majority; otherwise the list is empty.
    */
   readonly uncertain: readonly string[];
   /** The contents of the database after the last acknowledged write. */
@@ -36,37 +36,39 @@ export interface DqliteComparison {
 }
 
 /**
- * Finds the acknowledged writes that the survivor of a quorum recovery lacks. The Raft logs show which entries were
- * acknowledged. The tables are then rebuilt and compared, because missing entries may only be heartbeats, which a
- * cluster writes every few seconds and which are no loss.
+ * Finds the acknowledged writes that the survivor of a quorum recovery lacks:
+ * 1. The Raft logs show the last entry that may have been acknowledged.
+ * 2. The tables are rebuilt as of that entry, and as of the last entry that the survivor shares.
+ * 3. Both states are compared, because the missing entries may only be heartbeats, which are no loss.
  * @throws RangeError if a replica has an unknown format
  */
 export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteComparison {
   const { survivor, others, unreadable, findNode } = replicaSet;
-  const getLastTerm = ({ log }: DqliteReplica) => findEntryTerm(log, log.last) ?? 0;
+  const getLastTerm = ({ log: referenceLog }: DqliteReplica) => findEntryTerm(referenceLog, referenceLog.last) ?? 0;
   // The reference is the most up-to-date log by Raft's rule: the highest last term, then the highest index.
-  const [{ log } = survivor] = [survivor, ...others].toSorted(
+  const [mostUpToDate = survivor] = [survivor, ...others].toSorted(
     (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.last - a.log.last,
   );
-  const index = findLastAcknowledgedIndex(log, replicaSet);
-  const tables = readSqliteTables(replayRaftLog(log, index));
-  let commonIndex = Math.min(index, survivor.log.last);
+  const log = mostUpToDate.log;
+  const acknowledgedIndex = findLastAcknowledgedIndex(log, replicaSet);
+  const tables = readSqliteTables(replayRaftLog(log, acknowledgedIndex));
+  let commonIndex = Math.min(acknowledgedIndex, survivor.log.last);
   while (commonIndex > 0 && !haveSameLogPrefix(survivor.log, log, commonIndex)) commonIndex--;
   const missingWrites =
-    commonIndex === index
+    commonIndex === acknowledgedIndex
       ? null
       : describeDifference(tables, readSqliteTables(replayRaftLog(survivor.log, commonIndex)));
   const voters = listVotersAtIndex(log, log.last);
   const isRead = (address: string) => [survivor, ...others].some(({ node }) => node === findNode(address));
   const unread = voters.filter((address) => !isRead(address));
+  const areUnreadVotersMajority = unread.length * 2 > voters.length;
   return {
     ahead:
       missingWrites === null
         ? []
-        : others.filter((one) => haveSameLogPrefix(one.log, log, index)).map(({ node }) => node),
+        : others.filter((one) => haveSameLogPrefix(one.log, log, acknowledgedIndex)).map(({ node }) => node),
     missingWrites,
-    uncertain:
-      unread.length * 2 > voters.length ? unreadable.filter((node) => unread.map(findNode).includes(node)) : [],
+    uncertain: areUnreadVotersMajority ? unreadable.filter((node) => unread.map(findNode).includes(node)) : [],
     tables,
   };
 }
@@ -103,13 +105,13 @@ function describeDifference(newer: SqliteTables, older: SqliteTables): string | 
     .toSorted()
     .flatMap((table) => {
       const [newRows, oldRows] = [newer.get(table), older.get(table)];
-      const rows = [...new Set([...(newRows?.keys() ?? []), ...(oldRows?.keys() ?? [])])]
+      const changedRows = [...new Set([...(newRows?.keys() ?? []), ...(oldRows?.keys() ?? [])])]
         .filter((id) => serialise(newRows?.get(id)) !== serialise(oldRows?.get(id)))
         .map((id) => newRows?.get(id) ?? oldRows?.get(id) ?? {});
-      const names = rows.flatMap((row) => row['name'] ?? row['key'] ?? []);
-      return rows.length === 0
+      const names = changedRows.flatMap((row) => row['name'] ?? row['key'] ?? []);
+      return changedRows.length === 0
         ? []
-        : [`${rows.length} ${plural(rows.length, 'row', 'rows')} of ${table}${formatSampleNames(names)}`];
+        : [`${changedRows.length} ${plural(changedRows.length, 'row', 'rows')} of ${table}${formatSampleNames(names)}`];
     });
   return parts.length === 0 ? null : formatList(parts);
 }
@@ -119,11 +121,12 @@ function describeDifference(newer: SqliteTables, older: SqliteTables): string | 
  * @param isMember selects the member's row in the table `nodes`
  */
 export function describeMemberLocalData(tables: SqliteTables, isMember: (row: SqliteRow) => boolean): string | null {
-  const [id] = [...(tables.get('nodes') ?? [])].find(([, row]) => isMember(row)) ?? [];
+  const [memberId] = [...(tables.get('nodes') ?? [])].find(([, row]) => isMember(row)) ?? [];
   const listMemberRows = (table: string) =>
-    [...(tables.get(table)?.values() ?? [])].filter((row) => row['node_id'] === String(id));
+    [...(tables.get(table)?.values() ?? [])].filter((row) => row['node_id'] === String(memberId));
   const kinds = {
     instance: listMemberRows('instances'),
+    // Type 2 is a custom volume.
     volume: listMemberRows('storage_volumes').filter(({ type }) => type === '2'),
   };
   const parts = Object.entries(kinds)

@@ -31,32 +31,36 @@ export interface RaftLog {
  * @throws RangeError if a file has an unknown format
  */
 export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
+  // `first` and `second` are the numbers that the pattern captures from the file name.
   const listFilesMatching = (pattern: RegExp) =>
     [...files].flatMap(([name, bytes]) => {
       const [, first, second] = pattern.exec(name) ?? [];
       return first === undefined ? [] : [{ name, first: Number(first), second: Number(second), data: toBuffer(bytes) }];
     });
-  const [newest] = listFilesMatching(/^snapshot-(\d+)-(\d+)-\d+$/)
+  const [newestSnapshot] = listFilesMatching(/^snapshot-(\d+)-(\d+)-\d+$/)
     .filter(({ name }) => files.has(`${name}.meta`))
     .toSorted((a, b) => b.second - a.second);
-  const snapshot = newest && {
-    term: newest.first,
-    index: newest.second,
-    servers: toBuffer(files.get(`${newest.name}.meta`) ?? new Uint8Array()).subarray(32),
-    data: newest.data,
+  const snapshot = newestSnapshot && {
+    term: newestSnapshot.first,
+    index: newestSnapshot.second,
+    servers: toBuffer(files.get(`${newestSnapshot.name}.meta`) ?? new Uint8Array()).subarray(snapshotMetaHeaderBytes),
+    data: newestSnapshot.data,
   };
   const entries = new Map<number, RaftLogEntry>();
   let last = snapshot?.index ?? 0;
-  for (const { name, first, second, data } of listFilesMatching(/^(\d+)-(\d+)$/).toSorted(
-    (a, b) => a.first - b.first,
-  )) {
-    const segmentEntries = readSegment(data).slice(0, second - first + 1);
-    if (first + segmentEntries.length <= second) throw new RangeError(`${name} lacks entries`);
-    segmentEntries.forEach((entry, position) => entries.set(first + position, entry));
-    last = second;
+  const closedSegments = listFilesMatching(/^(\d+)-(\d+)$/).toSorted((a, b) => a.first - b.first);
+  for (const { name, first: firstIndex, second: lastIndex, data } of closedSegments) {
+    const segmentEntries = readSegment(data).slice(0, lastIndex - firstIndex + 1);
+    if (firstIndex + segmentEntries.length <= lastIndex) throw new RangeError(`${name} lacks entries`);
+    segmentEntries.forEach((entry, position) => entries.set(firstIndex + position, entry));
+    last = lastIndex;
   }
-  for (const { data } of listFilesMatching(/^open-(\d+)$/).toSorted((a, b) => a.first - b.first))
-    for (const entry of readSegment(data)) entries.set(++last, entry);
+  const openSegments = listFilesMatching(/^open-(\d+)$/).toSorted((a, b) => a.first - b.first);
+  for (const { data } of openSegments)
+    for (const entry of readSegment(data)) {
+      last++;
+      entries.set(last, entry);
+    }
   return { snapshot: snapshot ?? null, entries, last: Math.max(last, snapshot?.index ?? 0) };
 }
 
@@ -84,38 +88,47 @@ export function haveSameLogPrefix(a: RaftLog, b: RaftLog, index: number): boolea
 export function listVotersAtIndex({ entries, snapshot }: RaftLog, index: number): readonly string[] {
   for (let entryIndex = index; entryIndex > (snapshot?.index ?? 0); entryIndex--) {
     const entry = entries.get(entryIndex);
-    if (entry?.type === 3) return readVoters(entry.data);
+    if (entry?.type === configurationEntryType) return readVoters(entry.data);
   }
   return snapshot === null ? [] : readVoters(snapshot.servers);
 }
 
 /**
- * Parses a Raft configuration and returns the addresses of its voters. The format is a version byte and the number of
- * servers, then for each server its ID, its address and a role byte (1 for a voter).
+ * Parses a Raft configuration and returns the addresses of its voters. The format is a version (1 byte) and the number
+ * of servers (8). For each server follow its ID (8), its address, which ends with a zero byte, and its role (1).
  */
 function readVoters(data: Buffer): readonly string[] {
-  let offset = 9;
-  return Array.from({ length: Number(data.readBigUInt64LE(1)) }).flatMap(() => {
-    const end = data.indexOf(0, offset + 8);
-    const address = data.toString('utf8', offset + 8, end);
-    offset = end + 2;
-    return data.readUInt8(end + 1) === 1 ? [address] : [];
+  const serverCount = Number(data.readBigUInt64LE(1));
+  let serverOffset = 1 + 8;
+  return Array.from({ length: serverCount }).flatMap(() => {
+    const addressStart = serverOffset + 8;
+    const addressEnd = data.indexOf(0, addressStart);
+    const address = data.toString('utf8', addressStart, addressEnd);
+    const roleOffset = addressEnd + 1;
+    serverOffset = roleOffset + 1;
+    return data.readUInt8(roleOffset) === voterRole ? [address] : [];
   });
 }
 
 /**
- * Parses a segment file: a format version, then batches. Each batch has two checksums, the number of entries, a 16-byte
- * header for each entry, and the entries' data. The rest of an open segment is zeros.
+ * Parses a segment file: a format version (8 bytes), then batches of entries. A batch consists of:
+ * - a batch header: two checksums (8 bytes) and the number of entries (8);
+ * - a header for each entry: its term (8 bytes), type (1), padding (3) and size (4);
+ * - the data of each entry, padded to a multiple of 8 bytes.
  */
 function readSegment(data: Buffer): readonly RaftLogEntry[] {
   const format = data.length < 8 ? 0n : data.readBigUInt64LE(0);
   if (format > 1n) throw new RangeError(`a segment of format ${format}`);
   const entries: RaftLogEntry[] = [];
-  for (let offset = 8; offset + 16 <= data.length;) {
+  let offset = 8;
+  while (offset + batchHeaderBytes <= data.length) {
     const count = Number(data.readBigUInt64LE(offset + 8));
+    // The unused rest of an open segment is zeros.
     if (count === 0) break;
-    let dataOffset = offset + 16 + 16 * count;
-    for (let headerOffset = offset + 16; headerOffset < offset + 16 + 16 * count; headerOffset += 16) {
+    const headersStart = offset + batchHeaderBytes;
+    const headersEnd = headersStart + entryHeaderBytes * count;
+    let dataOffset = headersEnd;
+    for (let headerOffset = headersStart; headerOffset < headersEnd; headerOffset += entryHeaderBytes) {
       const size = data.readUInt32LE(headerOffset + 12);
       if (dataOffset + size > data.length) throw new RangeError('an entry that is longer than its segment');
       entries.push({
@@ -129,5 +142,12 @@ function readSegment(data: Buffer): readonly RaftLogEntry[] {
   }
   return entries;
 }
+
+const configurationEntryType = 3;
+const voterRole = 1;
+const batchHeaderBytes = 16;
+const entryHeaderBytes = 16;
+/** In the `.meta` file of a snapshot, the Raft configuration follows a header of this size. */
+const snapshotMetaHeaderBytes = 32;
 
 const toBuffer = (bytes: Uint8Array) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -4,6 +4,12 @@ import type { RaftLog } from './raft-log.ts';
 /** The pages of an SQLite database, by their number. */
 export type SqlitePages = ReadonlyMap<number, Buffer>;
 
+const commandEntryType = 1;
+const framesCommandType = 2;
+/** The sizes of the header of SQLite's write-ahead log, and of the header before each page in it. */
+const walHeaderBytes = 32;
+const walFrameHeaderBytes = 24;
+
 /**
  * Rebuilds the pages of LXD's SQLite database by replaying its Raft log up to and including this index. If the log's
  * snapshot is later, returns the state of the snapshot. LXD has one database, and each transaction is one entry with
@@ -12,17 +18,24 @@ export type SqlitePages = ReadonlyMap<number, Buffer>;
  */
 export function replayRaftLog({ snapshot, entries }: RaftLog, index: number): SqlitePages {
   const pages = snapshot === null ? new Map<number, Buffer>() : readSnapshotPages(decompressLz4(snapshot.data));
-  for (let at = (snapshot?.index ?? 0) + 1; at <= index; at++) {
-    const entry = entries.get(at);
-    if (entry === undefined) throw new RangeError(`entry ${at} is missing`);
+  for (let entryIndex = (snapshot?.index ?? 0) + 1; entryIndex <= index; entryIndex++) {
+    const entry = entries.get(entryIndex);
+    if (entry === undefined) throw new RangeError(`entry ${entryIndex} is missing`);
     const { type, data } = entry;
-    // Only dqlite commands (entry type 1) that carry WAL frames (command type 2) change pages.
-    if (type !== 1 || data.readUInt8(1) !== 2) continue;
-    // Skip the name of the database and the 16 bytes of transaction metadata that follow it.
+    // Only dqlite commands that carry frames of the write-ahead log (WAL) change pages.
+    if (type !== commandEntryType || data.readUInt8(1) !== framesCommandType) continue;
+    // Skip the command's header (8 bytes), the name of the database, and the transaction metadata (16 bytes).
     const framesOffset = skipString(data, 8) + 16;
-    const [count, pageBytes] = [data.readUInt32LE(framesOffset), data.readUInt16LE(framesOffset + 4)];
-    for (let n = 0, start = framesOffset + 8 + 8 * count; n < count; n++, start += pageBytes)
-      pages.set(Number(data.readBigUInt64LE(framesOffset + 8 + 8 * n)), data.subarray(start, start + pageBytes));
+    // A header of 8 bytes is followed by all page numbers (8 bytes each), and then by all pages.
+    const pageCount = data.readUInt32LE(framesOffset);
+    const pageBytes = data.readUInt16LE(framesOffset + 4);
+    const numbersOffset = framesOffset + 8;
+    const contentsOffset = numbersOffset + 8 * pageCount;
+    for (let n = 0; n < pageCount; n++) {
+      const pageNumber = Number(data.readBigUInt64LE(numbersOffset + 8 * n));
+      const start = contentsOffset + n * pageBytes;
+      pages.set(pageNumber, data.subarray(start, start + pageBytes));
+    }
   }
   return pages;
 }
@@ -38,13 +51,17 @@ function readSnapshotPages(data: Buffer): Map<number, Buffer> {
   const mainOffset = sizesOffset + 16;
   const walOffset = mainOffset + Number(data.readBigUInt64LE(sizesOffset));
   const end = walOffset + Number(data.readBigUInt64LE(sizesOffset + 8));
+  // SQLite stores the page size at byte 16 of the main file. The smallest valid size is 512.
   const pageBytes = data.readUInt16BE(mainOffset + 16);
   if (pageBytes < 512) throw new RangeError(`pages of ${pageBytes} bytes`);
   const pages = new Map<number, Buffer>();
   for (let at = mainOffset; at < walOffset; at += pageBytes)
     pages.set(pages.size + 1, data.subarray(at, at + pageBytes));
-  for (let at = walOffset + 32; at < end; at += 24 + pageBytes)
-    pages.set(data.readUInt32BE(at), data.subarray(at + 24, at + 24 + pageBytes));
+  // The pages in the write-ahead log are newer. The header of each frame begins with the page number.
+  for (let at = walOffset + walHeaderBytes; at < end; at += walFrameHeaderBytes + pageBytes) {
+    const start = at + walFrameHeaderBytes;
+    pages.set(data.readUInt32BE(at), data.subarray(start, start + pageBytes));
+  }
   return pages;
 }
 

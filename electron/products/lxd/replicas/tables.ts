@@ -16,6 +16,7 @@ export type SqliteTables = ReadonlyMap<string, ReadonlyMap<number, SqliteRow>>;
  */
 export function readSqliteTables(pages: SqlitePages): SqliteTables {
   if (pages.size === 0) return new Map();
+  // The table that lists all other tables starts at page 1.
   const schema = [...readRows(pages, 1, ['type', 'name', 'table', 'root', 'sql']).values()];
   return new Map(
     schema
@@ -29,13 +30,14 @@ export function readSqliteTables(pages: SqlitePages): SqliteTables {
  * harmless: they follow the columns, so no value is matched with them.
  */
 function parseColumnNames(sql: string): readonly string[] {
+  // Remove inner parentheses, as in `UNIQUE (a, b)`, so that their commas do not split a part.
   const parts = sql.slice(sql.indexOf('(') + 1).replace(/\([^()]*\)/g, '');
   return parts.split(',').map((part) => /\w+/.exec(part)?.[0] ?? '');
 }
 
 /**
- * Reads all rows of the table whose B-tree starts at the page `root`. Page type 5 is an interior page and 13 a leaf;
- * page 1 begins with the 100-byte file header.
+ * Reads all rows of the table whose B-tree starts at the page `root`. Each page has a header, followed by the offsets
+ * of its cells. A cell of a leaf holds one row, and a cell of an interior page holds the number of a child page.
  */
 function readRows(pages: SqlitePages, root: number, columns: readonly string[]): ReadonlyMap<number, SqliteRow> {
   const rows = new Map<number, SqliteRow>();
@@ -43,26 +45,35 @@ function readRows(pages: SqlitePages, root: number, columns: readonly string[]):
   const pageNumbers = new Set([root]);
   for (const number of pageNumbers) {
     const page = getPage(pages, number);
+    // Page 1 begins with the 100-byte header of the file.
     const headerOffset = number === 1 ? 100 : 0;
-    const kind = page.readUInt8(headerOffset);
-    if (kind !== 5 && kind !== 13) throw new RangeError(`page ${number} is not part of a table`);
-    const isLeaf = kind === 13;
-    for (let n = 0; n < page.readUInt16BE(headerOffset + 3); n++) {
-      const cell = page.readUInt16BE(headerOffset + (isLeaf ? 8 : 12) + 2 * n);
-      if (!isLeaf) pageNumbers.add(page.readUInt32BE(cell));
+    const pageType = page.readUInt8(headerOffset);
+    const isLeaf = pageType === 13;
+    const isInterior = pageType === 5;
+    if (!isLeaf && !isInterior) throw new RangeError(`page ${number} is not part of a table`);
+    const cellCount = page.readUInt16BE(headerOffset + 3);
+    const headerBytes = isLeaf ? 8 : 12;
+    for (let n = 0; n < cellCount; n++) {
+      const cellOffset = page.readUInt16BE(headerOffset + headerBytes + 2 * n);
+      if (isInterior) pageNumbers.add(page.readUInt32BE(cellOffset));
       else {
-        const [size, afterSize] = readVarint(page, cell);
-        const [id, start] = readVarint(page, afterSize);
-        const values = readRecord(readPayload(pages, page, start, size));
-        rows.set(id, Object.fromEntries(values.map((value, at) => [columns[at] ?? String(at), value])));
+        const [payloadBytes, rowIdOffset] = readVarint(page, cellOffset);
+        const [rowId, payloadOffset] = readVarint(page, rowIdOffset);
+        const values = readRecord(readPayload(pages, page, payloadOffset, payloadBytes));
+        rows.set(rowId, Object.fromEntries(values.map((value, index) => [columns[index] ?? String(index), value])));
       }
     }
-    if (!isLeaf) pageNumbers.add(page.readUInt32BE(headerOffset + 8));
+    // The last child of an interior page is named in its header.
+    if (isInterior) pageNumbers.add(page.readUInt32BE(headerOffset + 8));
   }
   return rows;
 }
 
-/** Returns the payload of a cell. The part that does not fit into its page continues in a chain of overflow pages. */
+/**
+ * Returns the payload of a cell. The part that does not fit into its page continues in a chain of overflow pages, each
+ * of which begins with the number of the next one (4 bytes). The formulas for the size of the local part are those of
+ * section 1.6 of SQLite's file format.
+ */
 function readPayload(pages: SqlitePages, page: Buffer, start: number, size: number): Buffer {
   const maxLocalBytes = page.length - 35;
   if (size <= maxLocalBytes) return page.subarray(start, start + size);
@@ -70,33 +81,40 @@ function readPayload(pages: SqlitePages, page: Buffer, start: number, size: numb
   const candidateLocalBytes = minLocalBytes + ((size - minLocalBytes) % (page.length - 4));
   const localBytes = candidateLocalBytes <= maxLocalBytes ? candidateLocalBytes : minLocalBytes;
   const parts = [page.subarray(start, start + localBytes)];
-  for (
-    let remainingBytes = size - localBytes, next = page.readUInt32BE(start + localBytes);
-    remainingBytes > 0;
-    remainingBytes -= page.length - 4
-  ) {
-    const overflowPage = getPage(pages, next);
+  let remainingBytes = size - localBytes;
+  let nextPageNumber = page.readUInt32BE(start + localBytes);
+  while (remainingBytes > 0) {
+    const overflowPage = getPage(pages, nextPageNumber);
     parts.push(overflowPage.subarray(4));
-    next = overflowPage.readUInt32BE(0);
+    nextPageNumber = overflowPage.readUInt32BE(0);
+    remainingBytes -= page.length - 4;
   }
   return Buffer.concat(parts, size);
 }
 
 /**
- * The sizes in bytes of SQLite's serial types 0 to 9. Types from 12 on are blobs and texts, whose size follows from the
- * type.
+ * The sizes in bytes of SQLite's serial types 0 to 9, which say how a value is stored: 0 is NULL, 1 to 6 are integers,
+ * 7 is a float, and 8 and 9 are the constants 0 and 1. From 12 on, even types are blobs and odd types are texts, of
+ * `(type - 12) / 2` bytes.
  */
 const serialTypeBytes = [0, 1, 2, 3, 4, 6, 8, 8, 0, 0];
 
+/**
+ * Parses the values of a row. A record has a header (its own size, then the serial type of each value), followed by the
+ * values.
+ */
 function readRecord(record: Buffer): readonly (string | null)[] {
   const values: (string | null)[] = [];
-  const [headSize, first] = readVarint(record, 0);
-  for (let at = first, body = headSize; at < headSize;) {
-    const [type, next] = readVarint(record, at);
-    const bytes = record.subarray(body, body + (serialTypeBytes[type] ?? Math.floor((type - 12) / 2)));
+  const [headerBytes, firstTypeOffset] = readVarint(record, 0);
+  let typeOffset = firstTypeOffset;
+  let valueOffset = headerBytes;
+  while (typeOffset < headerBytes) {
+    const [type, nextTypeOffset] = readVarint(record, typeOffset);
+    const valueBytes = serialTypeBytes[type] ?? Math.floor((type - 12) / 2);
+    const bytes = record.subarray(valueOffset, valueOffset + valueBytes);
     values.push(decodeValue(type, bytes));
-    at = next;
-    body += bytes.length;
+    typeOffset = nextTypeOffset;
+    valueOffset += bytes.length;
   }
   return values;
 }
@@ -106,10 +124,15 @@ function decodeValue(type: number, bytes: Buffer): string | null {
   if (type < 6) return String(bytes.readIntBE(0, bytes.length));
   if (type === 6) return String(bytes.readBigInt64BE(0));
   if (type === 8 || type === 9) return String(type - 8);
-  return bytes.toString(type > 12 && type % 2 === 1 ? 'utf8' : 'hex');
+  const isText = type > 12 && type % 2 === 1;
+  return bytes.toString(isText ? 'utf8' : 'hex');
 }
 
-/** Reads a variable-length integer. @returns its value, and the offset after it */
+/**
+ * Reads a variable-length integer. Each of up to eight bytes has seven bits of the value, and its highest bit set if
+ * more bytes follow. A ninth byte has eight bits of the value.
+ * @returns the value, and the offset after it
+ */
 function readVarint(data: Buffer, start: number): readonly [number, number] {
   let value = 0;
   for (let at = start; at < start + 8; at++) {

@@ -12,9 +12,10 @@ export function buildLxdFaultScripts({ client, admin, service, folder, localData
   const crash = `sv kill ${service}`;
   // Falls back to SIGKILL, because a daemon without a majority ignores SIGTERM.
   const stop = `{ sv -w 15 stop ${service} || sv -w 1 force-stop ${service} || sv -w 10 stop ${service}; }`;
-  const moveTo = (destination: string) =>
+  const moveDatabaseTo = (destination: string) =>
     `${stop} && mv ${globalFolder} ${destination}/ && ln -s ${destination}/global ${globalFolder}`;
-  const fill = '{ cat /dev/zero >/dev/shm/fill; truncate -s -2M /dev/shm/fill; }';
+  // Leaves 2 MiB free, which is less than a segment of dqlite's log needs.
+  const fillDisk = '{ cat /dev/zero >/dev/shm/fill; truncate -s -2M /dev/shm/fill; }';
   const newKeyPair = (name: string) =>
     `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:secp384r1 -nodes -days 30 -subj /CN=other -keyout ${folder}/${name}.key -out ${folder}/${name}.crt`;
   const fingerprint = `$(openssl x509 -in ${folder}/server.crt -outform der | sha256sum | cut -c1-64)`;
@@ -25,15 +26,15 @@ export function buildLxdFaultScripts({ client, admin, service, folder, localData
     crash,
     ready,
     /**
-     * Moves the database to `/dev/shm`, which has 64 MiB in a node, and fills that. The daemon then starts without an
-     * open segment.
+     * Moves the database to `/dev/shm`, which has 64 MiB in a node, and fills that file system. The daemon then cannot
+     * create an open segment, the file to which dqlite appends its log.
      */
-    fullDisk: `${moveTo('/dev/shm')} && ${fill} && ${start}`,
+    fullDisk: `${moveDatabaseTo('/dev/shm')} && ${fillDisk} && ${start}`,
     /** Like `fullDisk`, but fills the disk only after the daemon has allocated its open segments. */
-    fillingDisk: `${moveTo('/dev/shm')} && ${start} && ${ready} && timeout 30 sh -c 'until [ -e ${globalFolder}/open-3 ]; do sleep 0.3; done' && ${fill}`,
+    fillingDisk: `${moveDatabaseTo('/dev/shm')} && ${start} && ${ready} && timeout 30 sh -c 'until [ -e ${globalFolder}/open-3 ]; do sleep 0.3; done' && ${fillDisk}`,
     freeDisk: 'rm /dev/shm/fill',
     /** This script and the next three mount file systems or undo that, so they need a lab with `instances=true`. */
-    noInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${tryToStart}`,
+    noInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveDatabaseTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${tryToStart}`,
     freeInodes: 'rm /mnt/fill-*',
     readOnly: `${stop} && mount -o bind,ro ${globalFolder}/ ${globalFolder}/ && ${tryToStart}`,
     writable: `umount ${globalFolder}/`,
@@ -58,6 +59,7 @@ export function buildLxdFaultScripts({ client, admin, service, folder, localData
     outdated: (memberCondition: string) =>
       `for try in 1 2 3 4 5; do timeout 20 ${admin.join(' ')} sql global "UPDATE nodes SET schema = schema - 1 WHERE ${memberCondition}" && exit; sleep 1; done; exit 1`,
     openPorts: 'iptables -F INPUT',
+    /** Truncates the closed segments of the Raft log, whose names begin with a zero. */
     damaged: `${stop} && for file in ${globalFolder}/0*; do truncate -s 100 $file; done && ${tryToStart}`,
   } as const;
 }

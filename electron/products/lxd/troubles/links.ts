@@ -3,8 +3,10 @@ import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubl
 import type { LxdDialect } from '../dialect.ts';
 
 /**
- * Returns the troubles with partitions and slow links in an LXD or Incus cluster, each with its expected headline and
- * the expected outcome of further actions.
+ * Returns the troubles with partitions and slow links in an LXD or Incus cluster. Each has three nodes, called by their
+ * roles before the fault: `leader`, `follower` and `other` (the second follower). `stage` causes the fault, and
+ * `headline` is a part of the expected headline, which must not change for `stableMs`. `sequel` lists further steps
+ * with their expected outcomes.
  */
 export const lxdLinkTroubles = ({ client }: LxdDialect): readonly Trouble[] => [
   exactTrouble({

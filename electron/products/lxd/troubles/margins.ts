@@ -10,8 +10,10 @@ import type { LxdDialect } from '../dialect.ts';
 import { buildLxdFaultScripts } from './fault-scripts.ts';
 
 /**
- * Returns the troubles that test the verdict on an LXD or Incus cluster in states where a running member may or may not
- * still vote. `margin` is the expected number of nodes, or the particular nodes, that the cluster can still lose.
+ * Returns the troubles that test the headline of an LXD or Incus cluster in states where a running member may or may
+ * not still vote. Nodes are called by their roles before the fault: `leader`, `follower` and `other` (the second
+ * follower). `stage` causes the fault, and `margin` says which nodes the cluster can then still lose. `warning` is the
+ * expected warning, and `also` lists others that are allowed.
  */
 export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);

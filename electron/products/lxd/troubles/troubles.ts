@@ -13,8 +13,11 @@ import { lxdMarginTroubles } from './margins.ts';
 import { advisesWithoutButton } from '../../../core/recipes/troubles/claims.ts';
 
 /**
- * Returns all troubles of the LXD and Incus recipes: the faults that `quorate recipe test` injects, each with the
- * warning that Quorate must show.
+ * Returns all troubles of the LXD and Incus recipes: the faults that `quorate recipe test` injects. In a trouble:
+ * - `stage` causes the fault, and `mend` repairs it by hand;
+ * - `says` is the warning that Quorate must show, and `claims` are further checks of the view;
+ * - `expect` says whether clients can still write, and which or how many nodes the lab can lose;
+ * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
  */
 export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
   const { service, daemon } = dialect;
@@ -35,8 +38,9 @@ export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
 }
 
 /**
- * Returns the shell scripts of the test client. Each write creates a profile. No command reads a member's own replica,
- * so `has` searches its Raft log, which contains the name verbatim.
+ * Returns the shell scripts of the test client. Each write creates a profile whose name has the series (`$drill`) and
+ * the number of the write (`$n`). `list` prints both for each write. No command reads a member's own replica, so `has`
+ * searches the member's Raft log, which contains the name verbatim.
  */
 const buildClientScripts = ({ client, folder }: LxdDialect): ClientScripts => ({
   database: 'dqlite',
@@ -173,8 +177,8 @@ function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
   const route = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
   return [
     {
-      // The daemon is restarted because, after it had one listener for both addresses, it only reopens the cluster
-      // listener at its next start.
+      // Restart the daemon. It had one listener for clients and members, and after the change of the client port it
+      // only listens for members again from its next start.
       ...onFollower(
         'client-port-blocked',
         "A follower's port for clients is blocked",

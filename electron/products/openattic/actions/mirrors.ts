@@ -22,7 +22,10 @@ const listEntities = (view: LabView | null, kind: string): readonly EntityView[]
 const hasDrbd = ({ view }: ActionRequest, node: string) =>
   view?.nodes.some((one) => one.name === node && one.services.includes('drbd')) === true;
 
-/** The action that mirrors a new volume between two hosts with DRBD. */
+/**
+ * The action that mirrors a new volume between two hosts with DRBD, the kernel's replicated block device. Each side of
+ * the mirror is a backing volume in a pool on one host.
+ */
 export const createMirrorAction: RecipeAction = {
   info: {
     id: 'create-mirror',
@@ -71,7 +74,7 @@ export const createMirrorAction: RecipeAction = {
         field: 'settings.name',
       });
     const minor = findFreeMinor(actionRequest.view);
-    const resource = [
+    const resourceConfig = [
       `resource ${mirror} {`,
       `  device /dev/drbd${minor};`,
       '  meta-disk internal;',
@@ -106,7 +109,7 @@ export const createMirrorAction: RecipeAction = {
         'up',
         'Start DRBD on both hosts',
         sides.map(({ node }) => [
-          { ...on(node, 'tee', resourceFile(mirror)), stdin: [resource] },
+          { ...on(node, 'tee', resourceFile(mirror)), stdin: [resourceConfig] },
           on(node, 'drbdadm', 'create-md', '--force', mirror),
           on(node, 'drbdadm', 'up', mirror),
         ]),
@@ -150,9 +153,10 @@ export const deleteMirrorAction: RecipeAction = {
     const entity = listEntities(actionRequest.view, 'mirror').find((one) => one.name === mirror);
     if (entity === undefined)
       throw new LabError('input/unknown', `There is no mirror "${mirror}".`, { field: 'settings.name' });
-    // The primary goes first: it refuses while the mirror is mounted, and the secondary is then still intact.
-    const isPrimary = ({ state }: EntityView['on'][number]) => Number(state?.startsWith('Primary') === true);
-    const nodes = entity.on.toSorted((a, b) => isPrimary(b) - isPrimary(a)).map(({ node }) => node);
+    // Take down the primary first. If the mirror is mounted, the primary refuses, and the secondary is then still
+    // intact.
+    const isPrimary = ({ state }: EntityView['on'][number]) => state?.startsWith('Primary') === true;
+    const nodes = entity.on.toSorted((a, b) => Number(isPrimary(b)) - Number(isPrimary(a))).map(({ node }) => node);
     return [
       commandsStep('delete', `Delete ${mirror}`, [
         nodes.flatMap((node) => [...takeDown(mirror, node), deleteVolume(mirror, node)]),

@@ -54,7 +54,10 @@ export const createVolumeAction = nodeAction({
       { ...objectNameParameter('pool', 'pool1'), key: 'pool', title: 'Pool', help: 'The pool that gets the volume.' },
     ],
   },
-  check: (actionRequest) => void [readObjectName(actionRequest), readObjectName(actionRequest, 'pool')],
+  check: (actionRequest) => {
+    readObjectName(actionRequest);
+    readObjectName(actionRequest, 'pool');
+  },
   plan: (actionRequest) => {
     const args = [
       'volumes',

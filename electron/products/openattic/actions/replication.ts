@@ -107,11 +107,10 @@ export const rejoinAndPointAction: RecipeAction = {
   ...rejoinAction,
   plan: (actionRequest) => {
     const steps = rejoinAction.plan(actionRequest);
-    const hosts = listRegisteredHosts(actionRequest.view).filter((host) => host === actionRequest.node);
-    const [host] = hosts;
-    return host === undefined
-      ? steps
-      : [...steps, pointHostsStep(hosts, requirePrimaryToFollow(requirePostgresDatabase(actionRequest), host))];
+    const host = listRegisteredHosts(actionRequest.view).find((registered) => registered === actionRequest.node);
+    if (host === undefined) return steps;
+    const primary = requirePrimaryToFollow(requirePostgresDatabase(actionRequest), host);
+    return [...steps, pointHostsStep([host], primary)];
   },
 };
 
@@ -138,8 +137,8 @@ function pointSteps(actionRequest: ActionRequest, primary: string): readonly Ste
   const hosts = running.filter(
     (node) => listRegisteredHosts(actionRequest.view).includes(node) && !partitioned.includes(node),
   );
-  const reaching = hosts.filter((node) => canReach(actionRequest, node, primary));
-  return [pointHostsStep(hosts, primary), { ...openatticHealthStep(reaching), id: 'hosts' }];
+  const hostsReachingPrimary = hosts.filter((node) => canReach(actionRequest, node, primary));
+  return [pointHostsStep(hosts, primary), { ...openatticHealthStep(hostsReachingPrimary), id: 'hosts' }];
 }
 
 /** Whether `host` can reach the database on the node `server`, i.e. no cut link is in the way. */

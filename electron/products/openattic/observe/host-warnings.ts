@@ -4,8 +4,9 @@ import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts'
 import type { AgentFacts } from './inventory.ts';
 
 /**
- * How long an agent must be unresponsive before there is a warning. One that has exited is restarted within seconds.
- * The delay is shorter for an agent that has never responded, because the initial poll has already waited for it.
+ * How long an agent (the management daemon of a host) must be unresponsive before there is a warning. `usual` allows
+ * for the automatic restart of an agent that has exited. `atFirst` applies to an agent that has never responded, for
+ * which the initial poll has already waited.
  */
 const debounceMs = { usual: 5000, atFirst: 500 };
 
@@ -25,11 +26,11 @@ export interface HostFacts {
  * Warns of openATTIC hosts that cannot manage any storage, not even their own: their agent does not respond, or cannot
  * reach the shared database.
  */
-export function buildHostWarnings(facts: HostFacts, lasts: HasPersisted): readonly Warning[] {
+export function buildHostWarnings(facts: HostFacts, hasPersisted: HasPersisted): readonly Warning[] {
   return facts.hosts.flatMap((host): readonly Warning[] => {
     const { node, answers, status } = host;
     if (!answers) {
-      if (!lasts(`agent ${node}`, status === null ? debounceMs.atFirst : debounceMs.usual)) return [];
+      if (!hasPersisted(`agent ${node}`, status === null ? debounceMs.atFirst : debounceMs.usual)) return [];
       const advice = advise(facts.lab, 'Restart its node', { do: 'restart', nodes: [node] });
       return [{ code: 'host/silent', message: `The agent on ${node} does not respond.`, ...advice, node }];
     }

@@ -12,18 +12,18 @@ export interface AgentFacts {
 }
 
 /**
- * Chooses the agent whose inventory is shown: one that responds and reaches the database, or else one that reached it
- * in its last response.
+ * Chooses the agent whose inventory (the hosts and storage objects in the shared database) is shown. It prefers an
+ * agent that responds and reaches the database, then one that reached the database in its last response.
  */
 function chooseInventorySource(agents: readonly AgentFacts[]): AgentFacts | undefined {
   const withInventory = agents.filter(({ status }) => status?.inventory != null);
   return withInventory.toSorted((a, b) => Number(b.answers) - Number(a.answers))[0];
 }
 
-const describeSource = (best: AgentFacts | undefined) => ({
-  source: best === undefined ? 'openATTIC' : `openATTIC on ${best.node}`,
-  observedAt: best?.lastAnswerAt ?? null,
-  answers: best?.answers === true,
+const describeSource = (inventoryAgent: AgentFacts | undefined) => ({
+  source: inventoryAgent === undefined ? 'openATTIC' : `openATTIC on ${inventoryAgent.node}`,
+  observedAt: inventoryAgent?.lastAnswerAt ?? null,
+  answers: inventoryAgent?.answers === true,
 });
 
 /**
@@ -35,20 +35,21 @@ export function buildHostMembers(
   agents: readonly AgentFacts[],
   nodeAt: (address: string) => string | null,
 ): readonly MemberView[] {
-  const best = chooseInventorySource(agents);
-  if (best === undefined)
+  const inventoryAgent = chooseInventorySource(agents);
+  if (inventoryAgent === undefined)
     return agents.flatMap(({ node, answers, lastAnswerAt, status }) => {
       if (status?.isSetUp !== true) return [];
       const observed = { source: `openATTIC on ${node}`, observedAt: lastAnswerAt, answers };
       return [{ ...observed, name: node, address: status.name, role: 'host', status: answers ? 'no database' : null }];
     });
-  return (best.status?.inventory?.hosts ?? []).flatMap(({ name, address, version }) => {
+  return (inventoryAgent.status?.inventory?.hosts ?? []).flatMap(({ name, address, version }) => {
     const node = nodeAt(address);
     if (node === null) return [];
     const agentStatus = agents.find((one) => one.node === node && one.answers)?.status;
-    const status = agentStatus == null ? 'no response' : agentStatus.error === null ? 'online' : 'no database';
+    const databaseStatus = agentStatus?.error === null ? 'online' : 'no database';
+    const status = agentStatus == null ? 'no response' : databaseStatus;
     const facts = [{ label: 'Version', value: version }];
-    return [{ ...describeSource(best), name: node, address: name, role: 'host', status, facts }];
+    return [{ ...describeSource(inventoryAgent), name: node, address: name, role: 'host', status, facts }];
   });
 }
 
@@ -66,8 +67,8 @@ export function buildStorageEntities(
   agents: readonly AgentFacts[],
   findNode: (host: string) => string | null,
 ): EntitiesView {
-  const best = chooseInventorySource(agents);
-  const inventory = best?.status?.inventory;
+  const inventoryAgent = chooseInventorySource(agents);
+  const inventory = inventoryAgent?.status?.inventory;
   const entity = (
     kind: string,
     object: { readonly name: string; readonly host: string; readonly megs: number; readonly type: string },
@@ -90,7 +91,7 @@ export function buildStorageEntities(
     };
   };
   return {
-    ...describeSource(best),
+    ...describeSource(inventoryAgent),
     entities: [
       ...(inventory?.disks ?? []).map((disk) => entity('disk', disk)),
       ...(inventory?.pools ?? []).map((pool) => entity('pool', pool)),

@@ -37,7 +37,11 @@ export function buildMirrorEntities(agents: readonly AgentFacts[]): readonly Ent
   });
 }
 
-/** Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. */
+/**
+ * Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. `WFConnection` means
+ * that a side waits for its peer, and `StandAlone` that it has stopped trying. A side whose disk is `Inconsistent` has
+ * no complete data yet, and is skipped.
+ */
 export function buildMirrorWarnings(agents: readonly AgentFacts[]): readonly Warning[] {
   return listSides(agents)
     .filter(

@@ -13,21 +13,21 @@ import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
  * nested PostgreSQL watch on the shared database.
  */
 export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): ProductWatch {
-  const agents = pollNodes(lab, agentPoll);
-  const postgres = lab.nest((inner) =>
+  const getAgents = pollNodes(lab, agentPoll);
+  const observePostgres = lab.nest((inner) =>
     watchPostgres(inner, subject, {
       name: openatticDatabaseName,
       passwordFile: databaseIni,
       findPassword: (text) => /^[ \t]*password[ \t]*=[ \t]*(.*?)[ \t]*$/m.exec(text)?.[1] ?? null,
       printPassword: `sed -n 's/^password *= *//p' ${databaseIni}`,
-      canRunOn: (node) => agents().some(({ name, report }) => name === node && report?.isSetUp === true),
+      canRunOn: (node) => getAgents().some(({ name, report }) => name === node && report?.isSetUp === true),
       useLoopback: true,
     }),
   );
   return {
-    current: (lasts) => {
-      const database = postgres();
-      const facts = agents().map(({ name, answers, report, lastAnswerAt }): AgentFacts => ({
+    current: (hasPersisted) => {
+      const databaseObservations = observePostgres();
+      const facts = getAgents().map(({ name, answers, report, lastAnswerAt }): AgentFacts => ({
         node: name,
         answers,
         status: report,
@@ -37,26 +37,26 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Prod
       const findNodeByHostName = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
       const objects = buildStorageEntities(facts, findNodeByHostName);
       const hasBeenPolled = (node: string) =>
-        agents().some((one) => one.name === node && one.state === 'running' && !one.asking);
+        getAgents().some((one) => one.name === node && one.state === 'running' && !one.asking);
       const hosts = facts.filter(({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node));
-      const [primary = null] = database.databases.map((one) => getQuorum(one).leader);
+      const [primary = null] = databaseObservations.databases.map((one) => getQuorum(one).leader);
       const warningsAboutHosts = buildHostWarnings(
         { lab: lab.request.name, hosts, primary, findNode: findNodeByHostName },
-        lasts,
+        hasPersisted,
       );
       const listServices = ({ node, answers, status }: AgentFacts) => [
         ...(answers ? ['openattic'] : []),
         ...(answers && status?.mirrors != null ? ['drbd'] : []),
-        ...(database.services.get(node) ?? []),
+        ...(databaseObservations.services.get(node) ?? []),
       ];
       return {
-        ...database,
+        ...databaseObservations,
         members,
         possibleMembers: listPossibleHosts(facts),
         clients: members.map(({ name }) => name),
         entities: { ...objects, entities: [...objects.entities, ...buildMirrorEntities(facts)] },
         services: new Map(facts.map((agent) => [agent.node, listServices(agent)])),
-        warnings: [...warningsAboutHosts, ...database.warnings, ...buildMirrorWarnings(facts)],
+        warnings: [...warningsAboutHosts, ...databaseObservations.warnings, ...buildMirrorWarnings(facts)],
       };
     },
   };

@@ -19,7 +19,7 @@ import { getPostgresHost } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { checkReplicationLogin, ensureReplicationSlot } from './standby-steps.ts';
 
-/** The nodes that take part in the promotion of the standby `node`, grouped by what happens to them. */
+/** The nodes that take part in the promotion of the standby `node` (the candidate), grouped by what happens to them. */
 export interface PromotionParticipants {
   readonly actionRequest: ActionRequest;
   readonly database: DatabaseView;
@@ -48,8 +48,9 @@ export interface PromotionParticipants {
 }
 
 /**
- * Returns the first check of a promotion, which runs before anything is stopped. It compares the candidate with every
- * replica that can be read, and fails without `force` if commits or unlogged tables would be lost.
+ * Returns the first check of a promotion, which runs before anything is stopped. It compares the write-ahead log (WAL)
+ * of the candidate with that of each other replica (a source). Without `force`, it fails if commits or unlogged tables
+ * would be lost.
  */
 export function checkCandidateStep(promotion: PromotionParticipants): Step {
   const {
@@ -68,19 +69,19 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
     ...sources.map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
     ...demoted.map((one): GuardedChange => ({ does: 'demote', database, node: one })),
   ];
-  const isReceiving = oldPrimaries.length > 0 && findReplica(database, node)?.sync?.connected === true;
+  const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, node)?.sync?.connected === true;
   return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
     const statesByNode = new Map<string, WalState | null>();
     const skipped: string[] = [];
     const findMissingWrites: ReplicaComparer['findMissingWrites'] = async (_operator, { source }) => {
       const replicaState = await readWalState(operator, database, source);
       statesByNode.set(source, replicaState);
-      // Let the candidate catch up first if the source's WAL may still be in transit: that of a running primary, or of
-      // another standby that is ahead for a moment while clients write.
-      const mayBeInTransit = oldPrimaries.includes(source) || (isReceiving && standbys.includes(source));
+      // The source's WAL may still be in transit if the source is a running primary, or a standby that is ahead for a
+      // moment while clients write. Let the candidate catch up first then.
+      const mayBeInTransit = oldPrimaries.includes(source) || (isCandidateReceiving && standbys.includes(source));
       const candidateState = await awaitWalCatchUp(operator, node, mayBeInTransit ? replicaState : null);
-      if (!unresponsive.includes(source) || !isLeftBehind(replicaState, candidateState))
-        return describeCommitLoss(operator, source, replicaState, candidateState);
+      const shouldSkip = unresponsive.includes(source) && isLeftBehind(replicaState, candidateState);
+      if (!shouldSkip) return describeCommitLoss(operator, source, replicaState, candidateState);
       skipped.push(source);
       return null;
     };
@@ -88,6 +89,7 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
       changes,
       copies: { ...postgresReplicaComparer, findMissingWrites },
       consent: getActionConsent('promote', actionRequest),
+      // The advice for a refusal, given the changes that would lose data.
       instead: (losing) =>
         describeAlternative(
           promotion,
@@ -99,8 +101,10 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
       await checkReplicationLogin(operator, other, node, getPostgresHost(actionRequest, node));
     const compared = sources.filter((other) => !skipped.includes(other));
     const { end } = await queryWalState(operator, node);
-    const summary = `${node} is at ${formatWalPosition(end)}${compared.length === 0 ? '' : `, and lacks no commit of ${formatList(compared)}`}.`;
-    return `${acceptedLosses ?? summary}${skipped.length === 0 ? '' : ` Not compared, and not erased: ${formatList(skipped)}.`}`;
+    const comparedClause = compared.length === 0 ? '' : `, and lacks no commit of ${formatList(compared)}`;
+    const summary = `${node} is at ${formatWalPosition(end)}${comparedClause}.`;
+    const skippedNote = skipped.length === 0 ? '' : ` Not compared, and not erased: ${formatList(skipped)}.`;
+    return `${acceptedLosses ?? summary}${skippedNote}`;
   });
 }
 
@@ -133,6 +137,7 @@ function describeAlternative(
   const command = (action: string, on: string) =>
     `${quoteRemedy(actionRequest.request.name, actionRemedy(action, on))}.`;
   const getEnd = ({ end }: WalState) => end ?? 0n;
+  // Prefer a primary, and then the replica with the most WAL.
   const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getEnd(b) - getEnd(a)));
   if (best === undefined) return null;
   if (hung.includes(best.node))
@@ -197,6 +202,7 @@ export function unblockFollowersStep({
       const replicaState = await queryWalState(operator, other);
       const candidateState = await queryWalState(operator, node);
       const fork = computeFork(replicaState, candidateState);
+      // The standby has nothing that the new primary lacks, so it can follow without a rewind.
       if (fork !== null && endsBeforeFork(replicaState, fork)) continue;
       await runGuard(operator, {
         changes: [{ does: 'replace', database, source: other, survivor: node }],

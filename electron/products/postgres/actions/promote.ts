@@ -78,15 +78,14 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
   const replayPaused = following.filter((one) => findReplica(database, one)?.sync?.paused === true);
   const awaited = following.filter((one) => !replayPaused.includes(one));
+  const hasNothingToCompare = demoted.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0;
   return [
     ...unreachableNodesSteps(
       node,
       partitioned,
       getQuorum(database).leaders.filter((one) => partitioned.includes(one)),
     ),
-    ...(demoted.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0
-      ? []
-      : [checkCandidateStep(promotion)]),
+    ...(hasNothingToCompare ? [] : [checkCandidateStep(promotion)]),
     ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
@@ -126,7 +125,7 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
 /** Returns the steps that fence the old primaries, so that no other server accepts writes, now or when it resumes. */
 function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
   const { oldPrimaries, hung, paused } = promotion;
-  const kill = commandsStep(
+  const killHungServersStep = commandsStep(
     'fence',
     `Kill the primary on ${formatList(hung)}, which does not respond`,
     hung.map((one) => [killServer(one)]),
@@ -136,7 +135,7 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
       nothingToUndo: () => false,
     },
   );
-  const killPausedNodes: Step = {
+  const killPausedNodesStep: Step = {
     kind: 'power-cut',
     id: 'power-cut',
     title: `Kill ${formatList(paused)}, the paused primary`,
@@ -148,10 +147,10 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
       stopServersStep(`Stop the primary on ${formatList(oldPrimaries)}`, oldPrimaries, (one) =>
         dropUnresponsiveStandbys(promotion, one),
       ),
-      kill,
+      killHungServersStep,
     ),
     ...(oldPrimaries.length + hung.length === 0 ? [] : [recheckCandidateStep(promotion)]),
-    ...(paused.length === 0 ? [] : [killPausedNodes]),
+    ...(paused.length === 0 ? [] : [killPausedNodesStep]),
   ];
 }
 
@@ -169,6 +168,8 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
       fix: 'If another node does not follow it, make that node a standby.',
     });
   assertStandbyNotBlocked(candidate);
+  // With the setting `others` off, the promotion ignores all other nodes. Of a replica's kinds, `none` means that the
+  // node has no data, `gone` that it is not running, `frozen` that it is paused, and `unknown` that its server hangs.
   const others = actionRequest.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
   if (others.length > 0) refuseIsolatedCandidate(actionRequest.request.name, database, node);
   const beyondPartition = listNodesBeyondCut(actionRequest.view, node);
@@ -213,8 +214,8 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     demoted: names(
       sameSide.filter((one) => {
         if (responding.includes(one)) return one.leads === true;
-        // A stopped primary is not demoted here if a newer primary responds: it keeps its tables until `rejoin`
-        // compares it. The promotion kills all other primaries.
+        // If a newer primary responds, a stopped primary is not demoted here: it keeps its tables until `rejoin`
+        // compares it.
         const isStopped = one.kind === 'gone' || one.kind === 'stopped';
         return isStopped ? oldPrimaries.length === 0 && wasPrimary(database, one) : isPrimary(one);
       }),
@@ -223,14 +224,15 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
 }
 
 /**
- * Returns the command that terminates a primary's connections to standbys that cannot confirm. Otherwise its shutdown
- * would wait a minute for each of them (`wal_sender_timeout`).
+ * Returns the command that terminates a primary's connections to the standbys that cannot confirm its writes. Otherwise
+ * the primary's shutdown would wait a minute for each of them (`wal_sender_timeout`).
  */
 function dropUnresponsiveStandbys({ actionRequest, database }: PromotionParticipants, primary: string) {
-  const isCut = findReplica(database, primary)?.cut === true;
+  const isPrimaryCut = findReplica(database, primary)?.cut === true;
   const hosts = database.replicas
     .filter(
-      (one) => one.node !== primary && (isCut || !one.answers || one.cut || one.impaired || isCutFrom(one, primary)),
+      (one) =>
+        one.node !== primary && (isPrimaryCut || !one.answers || one.cut || one.impaired || isCutFrom(one, primary)),
     )
     .map(({ node }) => `'${getPostgresHost(actionRequest, node)}'`);
   const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;

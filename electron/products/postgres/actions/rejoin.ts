@@ -72,8 +72,11 @@ interface SafeReturn {
 }
 
 /**
- * Plans a rejoin: checks that the node has nothing that the primary lacks, stops it, replaces its data, and starts it
- * as a standby.
+ * Plans a rejoin, which makes the node a standby of the current primary:
+ * 1. An old primary that is stopped, paused or disconnected is brought back without accepting writes (the safe return).
+ * 2. A comparison checks that the node has nothing that the primary lacks.
+ * 3. Its server is stopped, and the comparison is repeated for its last writes.
+ * 4. Its data is replaced, and it starts as a standby.
  */
 function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const database = requirePostgresDatabase(actionRequest);
@@ -91,8 +94,13 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     });
   const isStopped = kind === 'stopped';
   const usesBaseBackup = actionRequest.settings['how'] === 'copy';
-  const settings = { how: 'copy', ...(actionRequest.settings['force'] === true ? { force: true } : {}) };
-  const copyCommand = quoteRemedy(actionRequest.request.name, { do: 'action', action: 'rejoin', node, settings });
+  const copySettings = { how: 'copy', ...(actionRequest.settings['force'] === true ? { force: true } : {}) };
+  const copyCommand = quoteRemedy(actionRequest.request.name, {
+    do: 'action',
+    action: 'rejoin',
+    node,
+    settings: copySettings,
+  });
   const { prepare, replace } = usesBaseBackup
     ? planBaseBackupReplacement(node, host)
     : planRewindReplacement(node, host, { isStopped, copyCommand });
@@ -100,37 +108,43 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const isUnresponsive = !respondsWithRole(database, node);
   const demotion = { does: 'demote', database, node } as const;
   // The description of the node's extra commits, if they were found to change no user data, e.g. those of a drill's
-  // clients. It contains their number, so any later commit makes it differ.
+  // clients. The description contains the number of commits, so it no longer matches after any later commit.
   let harmlessCommits: string | null = null;
   // The state of the node's replica when it last had nothing to lose.
   let lastSafeState: WalState | null = null;
 
-  // Fails without `force` if the node has commits or unlogged tables that would be lost. `isFirst` is false for the
-  // check after the stop.
+  // Fails without `force` if the node has commits or unlogged tables that would be lost. `role` is the kind of the
+  // node's replica at the time of the check, where 'active' means a primary.
   async function compare(
     operator: Operator,
     replicaState: WalState | null,
-    isFirst: boolean,
+    moment: 'before-stop' | 'after-stop',
     role = kind,
   ): Promise<string> {
+    const isBeforeStop = moment === 'before-stop';
     const primaryState = await queryWalState(operator, primary);
     const extraCommits = await describeCommitLoss(operator, node, replicaState, primaryState);
     const pair = { source: node, survivor: primary };
     const mayBeHarmless =
       extraCommits !== null &&
-      isFirst &&
+      isBeforeStop &&
       !isStopped &&
       !(await mayHaveWrittenSinceFork(operator, replicaState, primaryState));
     if (mayBeHarmless && (await hasOnlyTestRows(computeDataDigest, operator, pair, null)) === true)
       harmlessCommits = extraCommits;
     if (extraCommits === null || extraCommits === harmlessCommits) lastSafeState = replicaState;
-    else if (!isFirst && (await hasOnlyAnalyzed(operator, lastSafeState, replicaState))) harmlessCommits = extraCommits;
-    const obstacle = isFirst && !usesBaseBackup ? await findRewindObstacle(operator, replicaState, primaryState) : null;
+    // Autovacuum may have committed an ANALYZE since the previous check, which is no loss either.
+    else if (!isBeforeStop && (await hasOnlyAnalyzed(operator, lastSafeState, replicaState)))
+      harmlessCommits = extraCommits;
+    const mayStillBePrimary = role === 'active' || (isUnresponsive && safeReturn === null);
+    const obstacle =
+      isBeforeStop && !usesBaseBackup ? await findRewindObstacle(operator, replicaState, primaryState) : null;
     const readOnlyNote = safeReturn !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
     const acceptedLosses = await runGuard(operator, {
       changes: [
         { does: 'replace', database, source: node, survivor: primary },
-        ...(isFirst && (role === 'active' || (isUnresponsive && safeReturn === null)) ? [demotion] : []),
+        // A demotion empties the unlogged tables, so the guard looks for those too.
+        ...(isBeforeStop && mayStillBePrimary ? [demotion] : []),
       ],
       copies: {
         ...postgresReplicaComparer,
@@ -155,7 +169,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     ...(safeReturn !== null && initialKind === 'active'
       ? [
           procedureStep('compare-apart', `Check what only ${node} has`, async (operator) =>
-            compare(operator, await queryWalState(operator, node), true, initialKind),
+            compare(operator, await queryWalState(operator, node), 'before-stop', initialKind),
           ),
         ]
       : []),
@@ -175,7 +189,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       await checkReplicationLogin(operator, node, primary, host);
       const replicaState =
         safeReturn?.kind === 'standby' ? queryWalState(operator, node) : readWalState(operator, database, node);
-      return compare(operator, await replicaState, true);
+      return compare(operator, await replicaState, 'before-stop');
     }),
     ...prepare,
     ...(isStopped ? [] : [stopServersStep(`Stop the server of ${node}`, [node])]),
@@ -184,7 +198,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       ? []
       : [
           procedureStep('compare-again', `Check the last writes of ${node}`, async (operator) =>
-            compare(operator, await readStoppedWalState(operator, node), false),
+            compare(operator, await readStoppedWalState(operator, node), 'after-stop'),
           ),
         ]),
     ...replace,
@@ -217,9 +231,10 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
  */
 export function requirePrimaryToFollow(database: DatabaseView, node: string): string {
   const { leaders } = getQuorum(database);
-  const [other, another] = leaders.filter((one) => one !== node);
-  if (other !== undefined && another === undefined) return other;
-  if (leaders.join() === node)
+  const [otherPrimary, thirdPrimary] = leaders.filter((leader) => leader !== node);
+  if (otherPrimary !== undefined && thirdPrimary === undefined) return otherPrimary;
+  const isOnlyPrimary = leaders.join() === node;
+  if (isOnlyPrimary)
     throw new LabError('input/invalid', `${node} is the only primary.`, {
       field: 'node',
       fix: 'Promote a standby instead. This node then follows it.',
@@ -237,13 +252,16 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
   const isolation = planIsolatedRestart(actionRequest, [database], {
     file: { path: standbySignal, mode: 0o666, edit: () => '' },
   });
+  // `wake` runs the node while it is still isolated from the others, and `reconnect` ends the isolation. `starts` says
+  // whether the node has to be started for that.
   if (isolation === null) return null;
   if (!isolation.starts && findReplica(database, node)?.kind === 'stopped')
     return { steps: [...isolation.wake, isolation.reconnect], kind: 'stopped' };
   const blockWritesStep = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
     if (isolation.starts) await operator.run(awaitServer(node));
     const canQuery = isolation.starts || respondsWithRole(database, node);
-    if (!canQuery || (await operator.run(psqlQueryCommand(node, 'SELECT pg_is_in_recovery()'))) !== 't') {
+    const isStandby = canQuery && (await operator.run(psqlQueryCommand(node, 'SELECT pg_is_in_recovery()'))) === 't';
+    if (!isStandby) {
       if (isolation.starts)
         await runGuard(operator, {
           changes: [{ does: 'demote', database, node }],
@@ -253,7 +271,8 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
       await operator.run(asPostgres(node, 'touch', standbySignal));
       await operator.run(restartServer(node));
     }
-    // Forget any earlier upstream server, which could send it a timeline with which it could not start again.
+    // Clear the setting for the previous primary, which could send this server a timeline with which it could not start
+    // again.
     await operator.run(psqlCommand(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
     return `${node} can only be read.`;
   });

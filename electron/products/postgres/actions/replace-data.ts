@@ -87,8 +87,8 @@ export function planRewindReplacement(
   return {
     prepare: [],
     replace: [
-      // Skip the dry run for a server that was already stopped: it refuses one that has crashed, and there is no
-      // running state to roll back to.
+      // Skip the dry run for a server that was already stopped. A dry run refuses a server that has crashed, and there
+      // is no running state to roll back to.
       ...(isStopped ? [] : [dryRunStep]),
       // This step cannot be rolled back or cancelled, because a server must not start on partly rewound data.
       commandsStep('rejoin', `Rewind and start ${node}`, [[rewindCommand(node, host), startServer(node)]], {
@@ -110,19 +110,19 @@ export async function findRewindObstacle(
   primary: LiveWalState,
 ): Promise<string | null> {
   if (replicaState === null) return 'its data cannot be read';
+  // The fork is the last point that the write-ahead logs of both servers have in common.
   const fork = await findFork(operator, replicaState, primary);
   if (fork === null) return `it is not a copy of ${primary.node}`;
-  // Detect two different timelines with the same number. pg_rewind only compares the numbers, and would report that
-  // there is nothing to do.
-  if (
-    fork.isTwin === true ||
-    (getCurrentTimeline(replicaState) === getCurrentTimeline(primary) && fork.index < replicaState.history.length - 1)
-  )
+  const hasSameTimelineNumber = getCurrentTimeline(replicaState) === getCurrentTimeline(primary);
+  const forksBeforeCurrentTimeline = fork.index < replicaState.history.length - 1;
+  // Detect twins: two different timelines with the same number. pg_rewind only compares the numbers, and would report
+  // that there is nothing to do.
+  if (fork.isTwin === true || (hasSameTimelineNumber && forksBeforeCurrentTimeline))
     return `it has its own timeline ${getCurrentTimeline(replicaState)}, and ${primary.node} has another one with that number`;
   if (fork.mayBeTwin === true) return `it has no write-ahead log in common with ${primary.node} any more`;
   const neededPosition = endsBeforeFork(replicaState, fork) ? (replicaState.end ?? fork.position) : fork.position;
-  const [oldest] = await listWalSegments(operator, primary);
-  return oldest !== undefined && oldest.begin > neededPosition
+  const [oldestSegment] = await listWalSegments(operator, primary);
+  return oldestSegment !== undefined && oldestSegment.begin > neededPosition
     ? `${primary.node} has removed the write-ahead log that it needs`
     : null;
 }

@@ -65,14 +65,14 @@ export const replayAction = nodeAction({
         field: 'node',
         fix: 'Choose a standby.',
       });
-    const paused = actionRequest.settings['paused'] === true;
-    if (!paused) assertStandbyNotBlocked(replica);
+    const shouldPause = actionRequest.settings['paused'] === true;
+    if (!shouldPause) assertStandbyNotBlocked(replica);
     return [
-      commandsStep('replay', `${paused ? 'Pause' : 'Resume'} replay on ${node}`, [
+      commandsStep('replay', `${shouldPause ? 'Pause' : 'Resume'} replay on ${node}`, [
         [
           psqlCommand(
             node,
-            `SELECT pg_wal_replay_${paused ? 'pause' : 'resume'}()`,
+            `SELECT pg_wal_replay_${shouldPause ? 'pause' : 'resume'}()`,
             'SELECT pg_get_wal_replay_pause_state()',
           ),
         ],
@@ -83,10 +83,10 @@ export const replayAction = nodeAction({
         title: `Wait until ${node} reports it`,
         node,
         timeout: 20_000,
-        unmet: ({ databases: [database] }) =>
-          (findReplica(database, node)?.sync?.paused === true) === paused
-            ? null
-            : `its replay is ${paused ? 'not' : 'still'} paused`,
+        unmet: ({ databases: [database] }) => {
+          const isPausedNow = findReplica(database, node)?.sync?.paused === true;
+          return isPausedNow === shouldPause ? null : `its replay is ${shouldPause ? 'not' : 'still'} paused`;
+        },
         script: [],
       },
     ];

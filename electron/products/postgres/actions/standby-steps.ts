@@ -19,7 +19,7 @@ export function stopServersStep(
 }
 
 /**
- * Tests a replication login from a node to its future primary, as its standby and `pg_rewind` will make it.
+ * Tests whether a node can log in to its future primary for replication, as its standby and `pg_rewind` will have to.
  * @throws LabError 'input/invalid' with the message of the server or of libpq
  */
 export async function checkReplicationLogin(

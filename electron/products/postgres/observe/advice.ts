@@ -18,10 +18,9 @@ export function adviseOnPostgresFailover(
     .filter(({ kind, answers }) => kind === 'standby' && answers)
     .map((replica) => {
       const report = facts.find(({ node }) => node.name === replica.node)?.report;
-      const [position, replayed] = [
-        parseWalPosition(report?.received ?? '') ?? 0n,
-        parseWalPosition(replica.log ?? '') ?? 0n,
-      ];
+      // The positions in the write-ahead log (WAL) up to which the standby has received and replayed it.
+      const position = parseWalPosition(report?.received ?? '') ?? 0n;
+      const replayed = parseWalPosition(replica.log ?? '') ?? 0n;
       const isReady = replica.cut !== true && replica.impaired?.cause !== 'blocked' && report?.readOnly !== true;
       return { node: replica.node, timeline: replica.term ?? 0, position, replayed, isReady };
     })
@@ -43,32 +42,33 @@ export function adviseOnPostgresFailover(
   const [lastPrimary, rival] = replicas.filter(
     ({ leads, term }) => leads === true && (term ?? newestTimeline) === newestTimeline,
   );
-  const primary = rival === undefined ? stopped.find((one) => one === lastPrimary) : undefined;
-  const [best] = standbys;
-  if (best === undefined) {
-    const server = primary ?? stopped.find(({ leads }) => leads !== true);
+  const stoppedPrimary = rival === undefined ? stopped.find((one) => one === lastPrimary) : undefined;
+  const [bestStandby] = standbys;
+  if (bestStandby === undefined) {
+    const server = stoppedPrimary ?? stopped.find(({ leads }) => leads !== true);
     return server === undefined ? {} : advise(lab, 'Start a server', actionRemedy('start-server', server.node));
   }
-  const behind = standbys.filter(({ timeline, position }) => timeline < best.timeline || position < best.position);
+  const behind = standbys.filter(
+    ({ timeline, position }) => timeline < bestStandby.timeline || position < bestStandby.position,
+  );
   const lagNotes = behind.map(({ node, timeline, position }) =>
-    timeline < best.timeline
+    timeline < bestStandby.timeline
       ? ` ${node} is on an older timeline.`
-      : ` ${node} lacks ${(best.position - position).toLocaleString('en')} bytes of its write-ahead log.`,
+      : ` ${node} lacks ${(bestStandby.position - position).toLocaleString('en')} bytes of its write-ahead log.`,
   );
   const candidates = standbys.filter((one) => !behind.includes(one) && one.isReady).map(({ node }) => node);
   const mostClause = behind.length === 0 ? '' : `, which ${candidates.length > 1 ? 'have' : 'has'} received most`;
-  const promoteHint = best.isReady
-    ? `Promote ${formatList(candidates, 'or')}${mostClause}: ${quoteRemedy(lab, actionRemedy('promote', best.node))}`
-    : `Repair ${best.node}${mostClause}, and then promote it`;
-  const advice =
-    lagNotes.length === 0 && primary === undefined && best.isReady
-      ? promoteHint
-      : `${promoteHint}.${lagNotes.join('')}`;
-  const remedies = best.isReady ? [actionRemedy('promote', best.node)] : [];
-  if (primary === undefined) return { fix: advice, remedies };
-  const start = actionRemedy('start-server', primary.node);
+  const promoteHint = bestStandby.isReady
+    ? `Promote ${formatList(candidates, 'or')}${mostClause}: ${quoteRemedy(lab, actionRemedy('promote', bestStandby.node))}`
+    : `Repair ${bestStandby.node}${mostClause}, and then promote it`;
+  // A hint that ends with its command gets no full stop, unless more sentences follow.
+  const endsWithCommand = lagNotes.length === 0 && stoppedPrimary === undefined && bestStandby.isReady;
+  const advice = endsWithCommand ? promoteHint : `${promoteHint}.${lagNotes.join('')}`;
+  const remedies = bestStandby.isReady ? [actionRemedy('promote', bestStandby.node)] : [];
+  if (stoppedPrimary === undefined) return { fix: advice, remedies };
+  const start = actionRemedy('start-server', stoppedPrimary.node);
   return {
-    fix: `${advice} Or start the server on ${primary.node} again, which keeps all its writes: ${quoteRemedy(lab, start)}`,
+    fix: `${advice} Or start the server on ${stoppedPrimary.node} again, which keeps all its writes: ${quoteRemedy(lab, start)}`,
     remedies: [start, ...remedies],
   };
 }

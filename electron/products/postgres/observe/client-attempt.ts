@@ -7,6 +7,7 @@ import type { PostgresClientProfile } from './clients.ts';
 import { mayBeTlsMismatch, PostgresClient } from './postgres-client.ts';
 import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
 
+/** Returns a subquery for the name of one permanent user table that meets the SQL condition. */
 const firstTable = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
   WHERE oid >= 16384 AND relkind IN ('r', 'p') AND relpersistence <> 't' AND relname <> 'quorate_canary' AND ${condition} LIMIT 1)`;
 
@@ -24,6 +25,7 @@ const rightsSchema = v.object({
   writable: v.nullable(v.string()),
   /** A table that the role owns, or null. */
   own: v.nullable(v.string()),
+  /** Whether the role may lock rows of `pg_settings`, which `emptyWrite` does. */
   mayLock: v.boolean(),
 });
 
@@ -61,10 +63,10 @@ export function buildProbeStatements({
  */
 export function createClientAttempt(clients: PostgresClientProfile): (attempt: ClientAttempt) => Promise<void> {
   // The routes that need TLS. The choice is remembered, because each wrong one leaves a line in the server's log.
-  const needsTls = new Set<string>();
+  const routesNeedingTls = new Set<string>();
   return async (attempt) => {
     const route = `${attempt.from} ${attempt.address}`;
-    const tls = needsTls.has(route);
+    const tls = routesNeedingTls.has(route);
     try {
       await runSession(clients, attempt, tls);
     } catch (firstError) {
@@ -72,11 +74,14 @@ export function createClientAttempt(clients: PostgresClientProfile): (attempt: C
       try {
         await runSession(clients, attempt, !tls);
       } catch (secondError) {
+        // Both settings were refused. Prefer the first error if it is the server's own response.
         if (secondError instanceof LabError && mayBeTlsMismatch(secondError.message))
           throw firstError.code === 'source/unreadable' ? firstError : secondError;
         throw secondError;
       }
-      needsTls[tls ? 'delete' : 'add'](route);
+      // The opposite setting has worked.
+      if (tls) routesNeedingTls.delete(route);
+      else routesNeedingTls.add(route);
     }
   };
 }
@@ -101,8 +106,10 @@ async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt
   const client = new PostgresClient(stream, login, () => undefined);
   const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
   try {
+    // Without a test write, an empty query only completes the login.
     const { rows } = await query(writes ? rightsQuery : '');
-    for (const statement of writes ? buildProbeStatements(v.parse(rightsSchema, rows[0])) : []) await query(statement);
+    const probeStatements = writes ? buildProbeStatements(v.parse(rightsSchema, rows[0])) : [];
+    for (const statement of probeStatements) await query(statement);
   } catch (error) {
     throw error instanceof LabError ? stripSocketPath(error) : error;
   } finally {
@@ -115,6 +122,7 @@ async function readPassword(
   clients: PostgresClientProfile,
   { sockets, node, from, address, timeout: timeoutMs }: ClientAttempt,
 ): Promise<string> {
+  // With `private:`, the node refuses to read a file to which other users have access.
   const path = `${clients.needsPrivateFile ? 'private' : 'file'}:${clients.passwordFile}`;
   const file = await readNodeFile(sockets, path, timeoutMs).catch((error: unknown) => {
     // oxlint-disable-next-line quorate/own-words -- the words of the C library
@@ -123,6 +131,7 @@ async function readPassword(
       reason: 'open-password-file',
     });
   });
+  // The address is `tcp:HOST:PORT`.
   const password = clients.findPassword(file?.toString() ?? '', [node, address.split(':')[1] ?? '']);
   if (password !== null && password !== '') return password;
   throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has no password for ${clients.name}`, {

@@ -112,9 +112,12 @@ function readOnlyAdvice({ clients: { name }, report, primary }: RefusalContext):
     return report.readOnly
       ? adviseShellCommand(`${setting} is on`, primary, formatSetAndReload(setting, 'off'))
       : unknownCause();
-  const role = override.forRole ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}` : 'ROLE ALL';
-  const target = override.forDatabase && !override.forRole ? `DATABASE ${name}` : role;
-  const scope = override.forRole ? `the role ${name}` : override.forDatabase ? `the database ${name}` : 'all roles';
+  const roleTarget = override.forRole
+    ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}`
+    : 'ROLE ALL';
+  const target = override.forDatabase && !override.forRole ? `DATABASE ${name}` : roleTarget;
+  const scopeWithoutRole = override.forDatabase ? `the database ${name}` : 'all roles';
+  const scope = override.forRole ? `the role ${name}` : scopeWithoutRole;
   // The superuser's own session can be read-only too, so it must first turn the setting off for itself.
   const preamble = report.readOnly || target === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
   return adviseShellCommand(

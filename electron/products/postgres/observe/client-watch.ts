@@ -15,7 +15,7 @@ const databaseCreationMs = 6000;
 type ApplyProbes = (
   database: DatabaseView,
   servers: readonly PostgresServerFacts[],
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ) => ProbedDatabase;
 
 /**
@@ -38,6 +38,7 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
   const applyProbes = probeClients(lab, {
     getAddress: ({ node, address }) => {
       if (!isSetUp || address === null) return null;
+      // If no other node can run the client, it runs on the server's own node.
       return clients.useLoopback === true && isAlone(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
     },
     attempt: createClientAttempt(clients),
@@ -49,17 +50,18 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     },
     canRunOn,
   });
-  return (database, facts, lasts) => {
+  return (database, facts, hasPersisted) => {
     servers = facts;
     primary = getQuorum(database).leader;
-    // Do not probe before the clients' database exists, or every new lab would have an error in its log. Other nodes
-    // are set up after it is created, so they also show that it should exist.
+    // Do not probe before the clients' database exists, or every new lab would have an error in its log. A missing
+    // database only counts once it should exist: when another node is set up, which happens after its creation, or when
+    // a single server has had enough time.
     const databases = findReport(primary)?.databases;
     isSetUp ||=
       databases !== undefined &&
       (databases.some(({ name }) => name === clients.name) ||
         servers.some(({ node }) => node.name !== primary && canRunOn(node.name)) ||
-        (servers.length === 1 && lasts('no database', databaseCreationMs)));
+        (servers.length === 1 && hasPersisted('no database', databaseCreationMs)));
     return deduplicateRefusals(applyProbes(database), primary);
   };
 }

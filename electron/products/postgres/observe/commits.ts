@@ -5,6 +5,7 @@ import { getCommitMode, countRequiredStandbys, waitsForStandbys, type ServerRepo
 
 type CommitStatus = Pick<DatabaseView, 'commitsNeed' | 'needsFollowers' | 'outage'>;
 
+/** Returns the servers that respond and are not in recovery, which a standby always is. */
 const listPrimaries = (servers: readonly PostgresServerFacts[]) =>
   servers.filter(({ node, answers, report }) => node.state === 'running' && answers && report?.recovery === false);
 
@@ -28,13 +29,13 @@ export function listWaitingPrimaries(servers: readonly PostgresServerFacts[], bo
 export function assessCommits(servers: readonly PostgresServerFacts[], book: AddressBook): CommitStatus {
   const primaries = listPrimaries(servers);
   const [primary] = primaries;
-  const hung = servers.find(
+  const hungPrimary = servers.find(
     ({ isStalled, startsAsPrimary, report }) => isStalled === true && (startsAsPrimary ?? report?.recovery === false),
   );
-  if (primary === undefined && hung !== undefined)
+  if (primary === undefined && hungPrimary !== undefined)
     return {
       outage: {
-        why: `${hung.node.name} is the primary, but ${hung.refusal === null ? 'does not respond' : 'accepts no sessions'}`,
+        why: `${hungPrimary.node.name} is the primary, but ${hungPrimary.refusal === null ? 'does not respond' : 'accepts no sessions'}`,
       },
     };
   if (primaries.length !== 1 || primary?.report == null) return {};
@@ -49,6 +50,8 @@ export function assessCommits(servers: readonly PostgresServerFacts[], book: Add
 
 /**
  * Compares the number of standbys that `synchronous_standby_names` requires with those that can confirm a commit now.
+ * Returns an `outage` if commits wait. Otherwise `needsFollowers` says how many of which nodes must confirm, and
+ * `commitsNeed` lists these nodes if none of them can be spared.
  */
 function readConfirmations(
   servers: readonly PostgresServerFacts[],
@@ -66,10 +69,12 @@ function readConfirmations(
     return [{ node, sync, applyBlocker, isAvailable: !isCutOff && isReachable(servers, node) }];
   });
   const confirming = syncStandbys.filter(({ applyBlocker, isAvailable }) => isAvailable && applyBlocker === null);
-  const among = confirming.flatMap(({ node }) => node ?? []);
-  // Standbys outside the lab reduce the number that is needed within it, because they are not lost with a node.
-  const needsFollowers = { count: Math.max(0, needed - (confirming.length - among.length)), among };
-  const waiting = (why: DatabaseOutage['why']): CommitStatus => ({ outage: { why } });
+  const confirmingNodes = confirming.flatMap(({ node }) => node ?? []);
+  const externalStandbyCount = confirming.length - confirmingNodes.length;
+  // A confirming standby outside the lab is not lost with any node, so it reduces the number that is needed within the
+  // lab.
+  const needsFollowers = { count: Math.max(0, needed - externalStandbyCount), among: confirmingNodes };
+  const outageBecause = (why: DatabaseOutage['why']): CommitStatus => ({ outage: { why } });
   // A standby that does not apply commits blocks them even if others could confirm: a `potential` standby only replaces
   // a `sync` one that has lost its connection.
   const blocking = syncStandbys.find(
@@ -77,15 +82,17 @@ function readConfirmations(
       isAvailable && applyBlocker !== null && (sync === 'sync' || confirming.length < needed),
   );
   if (blocking !== undefined)
-    return waiting(`Commits wait until ${blocking.node} has applied them (remote_apply), but ${blocking.applyBlocker}`);
+    return outageBecause(
+      `Commits wait until ${blocking.node} has applied them (remote_apply), but ${blocking.applyBlocker}`,
+    );
   if (confirming.length < needed)
-    return waiting(
+    return outageBecause(
       `Commits wait for ${needed === 1 ? 'a synchronous standby' : `${needed} synchronous standbys`}: ${confirming.length} connected`,
     );
   const unreachable = syncStandbys.find(({ sync, isAvailable }) => sync === 'sync' && !isAvailable);
   if (unreachable !== undefined)
-    return waiting(`Commits wait for ${unreachable.node} until the primary gives up on it (wal_sender_timeout)`);
-  return confirming.length === needed ? { needsFollowers, commitsNeed: among } : { needsFollowers };
+    return outageBecause(`Commits wait for ${unreachable.node} until the primary gives up on it (wal_sender_timeout)`);
+  return confirming.length === needed ? { needsFollowers, commitsNeed: confirmingNodes } : { needsFollowers };
 }
 
 /** An apply delay of this length or more counts as blocking commits. */

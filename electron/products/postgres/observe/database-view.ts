@@ -13,20 +13,24 @@ import { formatSetAndRestart, adviseShellCommand } from './shell-advice.ts';
 /** Everything that is known about the PostgreSQL server of one node. */
 export interface PostgresServerFacts {
   readonly node: WatchedNode;
+  /** Whether the server responds. */
   readonly answers: boolean;
+  /** Whether its initial poll is still pending. */
   readonly asking: boolean;
+  /** Why it does not respond. */
   readonly absence: ServerAbsence;
   /** The role of a server that does not respond, according to its files. */
   readonly startsAsPrimary?: boolean | null;
+  /** The error with which a running server refuses sessions. */
   readonly refusal: string | null;
   readonly report: ServerReport | null;
   readonly lastAnswerAt: Millis | null;
   /** Why the server is stopped. */
   readonly stop?: ServerStop | null;
-  /** See `PostgresServerSource.hasLostData`. */
+  /** Whether the node has no data, although a server has run on it. */
   readonly hasLostData?: boolean;
   readonly lowDisk?: LowDisk | null;
-  /** Whether the server is stalled, see `withStalls`. */
+  /** Whether the server is stalled: a primary that has stopped responding, or a standby that confirms no new writes. */
   readonly isStalled?: boolean;
 }
 
@@ -60,16 +64,18 @@ function buildReplica(
   const { node, report, asking } = facts;
   const kind = classifyReplica(facts);
   const isPrimary = facts.startsAsPrimary ?? (report === null ? null : !report.recovery);
+  const knownRole = isPrimary ? 'primary' : 'standby';
   const impaired = kind === 'standby' ? findImpairment(facts, servers) : null;
-  const source = report?.primary ?? null;
-  const sourceNode = source === null ? null : addressBook.nodeAt(source);
+  const sourceHost = report?.primary ?? null;
+  const sourceNode = sourceHost === null ? null : addressBook.nodeAt(sourceHost);
   const address = addressBook.addressOf(node.name);
   return createReplica({
     node: node.name,
     kind,
-    role: isPrimary === null ? null : isPrimary ? 'primary' : 'standby',
+    role: isPrimary === null ? null : knownRole,
     status: describeStatus(facts),
     leads: isPrimary,
+    // PostgreSQL has no elections, so no known server votes.
     votes: report === null ? null : false,
     term: report?.timeline ?? null,
     leader: isPrimary === true ? node.name : sourceNode,
@@ -81,8 +87,8 @@ function buildReplica(
       ? {}
       : {
           sync: {
-            from: source ?? 'no primary',
-            ...(source === null ? { unset: true as const } : {}),
+            from: sourceHost ?? 'no primary',
+            ...(sourceHost === null ? { unset: true as const } : {}),
             node: sourceNode,
             connected: report.receiver === 'streaming',
             behind: null,

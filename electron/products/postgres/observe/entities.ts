@@ -7,14 +7,17 @@ import type { PostgresServerFacts } from './database-view.ts';
  */
 export function buildPostgresEntities(servers: readonly PostgresServerFacts[]): EntitiesView {
   const withReport = servers.filter(({ report }) => report !== null);
+  // A server that responds ranks highest, and among those a primary (a server that is not in recovery).
   const rank = ({ answers, report }: PostgresServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
-  const [best] = withReport.toSorted((a, b) => rank(b) - rank(a));
-  const report = best?.report ?? null;
-  const otherPrimaries = withReport.filter((one) => one !== best && one.answers && one.report?.recovery === false);
-  const reports = [best, ...otherPrimaries].flatMap((one) => one?.report ?? []);
+  const [bestServer] = withReport.toSorted((a, b) => rank(b) - rank(a));
+  const report = bestServer?.report ?? null;
+  const otherPrimaries = withReport.filter(
+    (one) => one !== bestServer && one.answers && one.report?.recovery === false,
+  );
+  const reports = [bestServer, ...otherPrimaries].flatMap((one) => one?.report ?? []);
   // List only the servers that have the object: a standby that lags, or is on the other side of a split brain, may lack
   // it.
-  const holders = (kind: string, name: string) =>
+  const listServersWithObject = (kind: string, name: string) =>
     withReport
       .filter(({ answers, report: serverReport }) => answers && serverReport?.system === report?.system)
       .filter(({ report: serverReport }) =>
@@ -24,26 +27,31 @@ export function buildPostgresEntities(servers: readonly PostgresServerFacts[]): 
   const entity = (kind: string, name: string, label: string, value: string): EntityView => ({
     kind,
     name,
-    on: holders(kind, name),
+    on: listServersWithObject(kind, name),
     state: null,
     pending: false,
     facts: [{ label, value }],
     command: kind === 'role' ? `psql -c '\\du'` : 'psql -l',
   });
   return {
-    source: best === undefined ? 'PostgreSQL' : `PostgreSQL on ${best.node.name}`,
-    observedAt: best?.lastAnswerAt ?? null,
-    answers: best?.answers === true,
+    source: bestServer === undefined ? 'PostgreSQL' : `PostgreSQL on ${bestServer.node.name}`,
+    observedAt: bestServer?.lastAnswerAt ?? null,
+    answers: bestServer?.answers === true,
     replicated: true,
     entities: [
       ...uniqueByName(reports.flatMap(({ databases }) => databases)).map(({ name, owner }) =>
         entity('database', name, 'Owner', owner),
       ),
-      ...uniqueByName(reports.flatMap(({ roles }) => roles)).map(({ name, replication, superuser }) =>
-        entity('role', name, 'For', superuser ? 'administration' : replication ? 'replication' : 'clients'),
+      ...uniqueByName(reports.flatMap(({ roles }) => roles)).map((role) =>
+        entity('role', role.name, 'For', describePurpose(role)),
       ),
     ],
   };
+}
+
+function describePurpose(role: { readonly superuser: boolean; readonly replication: boolean }): string {
+  if (role.superuser) return 'administration';
+  return role.replication ? 'replication' : 'clients';
 }
 
 const uniqueByName = <T extends { readonly name: string }>(items: readonly T[]) =>

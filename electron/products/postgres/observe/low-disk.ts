@@ -21,10 +21,7 @@ export const noSpaceError = /No space left on device/;
  */
 export function adviseOnNoSpaceError(node: string, error: string): string {
   if (error.includes('shared memory')) return `Make room in /dev/shm on ${node}.`;
-  const folder = /"base\/|init file/.test(error)
-    ? `${postgresDataFolder}/base`
-    : error.includes('pg_wal')
-      ? walFolder
-      : postgresDataFolder;
-  return adviseFreeingSpace(node, { folder });
+  const isAboutTableFile = /"base\/|init file/.test(error);
+  if (isAboutTableFile) return adviseFreeingSpace(node, { folder: `${postgresDataFolder}/base` });
+  return adviseFreeingSpace(node, { folder: error.includes('pg_wal') ? walFolder : postgresDataFolder });
 }

@@ -57,8 +57,8 @@ export function watchPostgres(
   const applyClientProbes = shouldSetUpServers(lab.request) ? watchPostgresClients(lab, clients) : null;
   const stalls = new ProblemDebouncer(lab.changed);
   lab.add({
-    // Limit the wait: a busy standby is always behind, each time at a new position, which must not keep a view waiting
-    // forever.
+    // While `waiting` is true, views wait for the stall detection. That is limited in time, because a busy standby is
+    // always behind, each time at a new position.
     get waiting() {
       return stalls.waiting && lab.settledFor() < initialStallWaitMs;
     },
@@ -72,11 +72,11 @@ export function watchPostgres(
   };
 
   const collectServerFacts = () =>
-    stalls.round(lab.now(), (lasts) => withStalls(readServerFacts(sources), addressBook, lasts));
+    stalls.round(lab.now(), (hasPersisted) => withStalls(readServerFacts(sources), addressBook, hasPersisted));
 
   const buildDatabaseView = (facts: readonly PostgresServerFacts[]): DatabaseView => {
     const { since } = leaderless;
-    const waiting = listWaitingPrimaries(facts, addressBook);
+    const waitingPrimaries = listWaitingPrimaries(facts, addressBook);
     const database = {
       ...subject,
       ...streamingReplication,
@@ -86,7 +86,7 @@ export function watchPostgres(
       ...assessCommits(facts, addressBook),
       ...(since === null ? {} : { leaderlessSince: since }),
       replicas: buildPostgresReplicas(facts, addressBook).map((one): Replica =>
-        waiting.includes(one.node) ? { ...one, commitsWait: true, status: 'commits wait for a standby' } : one,
+        waitingPrimaries.includes(one.node) ? { ...one, commitsWait: true, status: 'commits wait for a standby' } : one,
       ),
     };
     return markLinks(database, lab.links);
@@ -104,16 +104,19 @@ export function watchPostgres(
       // If no server responds, it is unknown whether there is a primary.
       if (state !== 'unknown') leaderless.record(state !== 'no-leader', lab.now());
     },
-    current: (lasts) => {
+    current: (hasPersisted) => {
       const servers = collectServerFacts();
       const database = buildDatabaseView(servers);
-      const probed = applyClientProbes?.(database, servers, lasts) ?? { database, warnings: [] };
+      const probed = applyClientProbes?.(database, servers, hasPersisted) ?? { database, warnings: [] };
       return {
         databases: [probed.database],
         entities: buildPostgresEntities(servers),
         services: new Map(nodes.names.map((node) => [node, sources.of(node)?.answers === true ? ['postgresql'] : []])),
         answers: new Map(servers.map((server) => [server.node.name, getResponseStatus(server)])),
-        warnings: [...probed.warnings, ...buildPostgresWarnings({ lab: lab.request.name, database, servers }, lasts)],
+        warnings: [
+          ...probed.warnings,
+          ...buildPostgresWarnings({ lab: lab.request.name, database, servers }, hasPersisted),
+        ],
       };
     },
   };
@@ -146,25 +149,28 @@ function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly P
 export function withStalls(
   servers: readonly PostgresServerFacts[],
   { nodeAt }: AddressBook,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly PostgresServerFacts[] {
   const standbys = servers.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
   const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: PostgresServerFacts) => {
     // A server that only locks out the superuser may still serve clients.
     if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(refusal ?? '')) return false;
-    if (startsAsPrimary ?? report?.recovery === false)
-      return !answers && absence === 'unknown' && lasts(node.name, stallThresholdMs.primary);
+    const isPrimary = startsAsPrimary ?? report?.recovery === false;
+    if (isPrimary) return !answers && absence === 'unknown' && hasPersisted(node.name, stallThresholdMs.primary);
     if (report === null) return false;
+    // The standby itself reports that it has received nothing for too long.
     if (answers && report.isDeaf) return true;
     // A standby can have several entries: after a restart, the primary lists the old connection beside the new one.
     const connections = standbys.filter(
       ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,
     );
+    // `behindAt` is the last confirmed position of a standby that is behind. It is part of the condition's name, so any
+    // progress restarts the timer.
     const positions = connections.map(({ behindAt }) => behindAt);
     return (
       connections.length > 0 &&
       positions.every((one) => one != null) &&
-      lasts(`${node.name} ${positions.join()}`, stallThresholdMs.standby)
+      hasPersisted(`${node.name} ${positions.join()}`, stallThresholdMs.standby)
     );
   };
   return servers.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));

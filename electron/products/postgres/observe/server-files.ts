@@ -33,7 +33,8 @@ export async function isPrimaryByFiles(sockets: NodeSockets): Promise<boolean | 
     hasDataFile(sockets, 'standby.signal'),
     hasDataFile(sockets, 'backup_label'),
   ]);
-  return hasStandbyFiles.includes(true) ? false : hasStandbyFiles.includes(null) ? null : true;
+  if (hasStandbyFiles.includes(true)) return false;
+  return hasStandbyFiles.includes(null) ? null : true;
 }
 
 /**
@@ -44,8 +45,10 @@ export async function isPrimaryByFiles(sockets: NodeSockets): Promise<boolean | 
 export async function findRunningServer(sockets: NodeSockets): Promise<{ readonly socket: string | null } | null> {
   const [pid = '', , , port = '', folder = ''] =
     (await readText(sockets, `${postgresDataFolder}/postmaster.pid`))?.split('\n') ?? [];
-  if (!/^\d+$/.test(pid) || !/^\d+ \(postgres\) [^Z]/.test((await readText(sockets, `/proc/${pid}/stat`)) ?? ''))
-    return null;
+  if (!/^\d+$/.test(pid)) return null;
+  // The file can be left over from a crash. A live server has e.g. `42 (postgres) S …`, where `Z` would be a zombie.
+  const processStatus = (await readText(sockets, `/proc/${pid}/stat`)) ?? '';
+  if (!/^\d+ \(postgres\) [^Z]/.test(processStatus)) return null;
   return { socket: folder.startsWith('/') ? `${folder}/.s.PGSQL.${port}` : null };
 }
 

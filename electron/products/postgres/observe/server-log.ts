@@ -49,6 +49,7 @@ function parseEntries(lines: readonly LogLine[]): readonly LogEntry[] {
   });
 }
 
+/** Matches the messages after which earlier replication errors no longer apply. */
 const freshStart = /^(entering standby mode|started streaming WAL|parameter "primary_(conninfo|slot_name)" )/;
 const forked = /^new timeline \d+ forked off/;
 
@@ -65,7 +66,10 @@ export function analyseStandbyLog(lines: readonly LogLine[]): StandbyLogFindings
   let neededLimits: Record<string, number> = {};
   for (const { line, isSession, level, message } of parseEntries(lines)) {
     if (isSession) continue;
-    if (message === 'entering standby mode') [neededLimits, limitsQuote] = [{}, null];
+    if (message === 'entering standby mode') {
+      neededLimits = {};
+      limitsQuote = null;
+    }
     if (freshStart.test(message)) error = null;
     // Ignore the termination of the WAL receiver, which happens at every change of its source.
     else if ((level === 'FATAL' && !message.startsWith('terminating walreceiver')) || forked.test(message))
@@ -88,15 +92,19 @@ const startupFailed = /^startup process \(PID \d+\) (exited|was terminated)/;
  * as after SIGKILL.
  */
 export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
+  // The best explanation so far. A new start of the server clears it.
   let reason: LogLine | null = null;
+  // The last error of the server's own processes. It only becomes the reason if the server then exits.
   let lastError: LogLine | null = null;
   let isRunning = true;
   for (const { line, isSession, level, message } of parseEntries(lines)) {
+    // These two also count if a session logs them, because they mean that the whole server goes down.
     if (level === 'PANIC') reason = line;
     else if (message.includes('unexpected postmaster exit')) reason ??= line;
     else if (isSession) continue;
     else if (/^(starting PostgreSQL|database system is ready)/.test(message)) {
-      [reason, lastError] = [null, null];
+      reason = null;
+      lastError = null;
       isRunning = message.includes('is ready');
     } else if (/^received \w+ shutdown request/.test(message)) reason = line;
     else if (startupFailed.test(message)) reason = lastError ?? reason ?? line;
@@ -105,12 +113,13 @@ export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
       isRunning = false;
     } else if ((level === 'FATAL' && !notFatalToServer.test(message)) || settingTooLowError.test(message)) {
       lastError = line;
+      // An error before the server is ready means that its start has failed.
       if (!isRunning) reason = line;
     }
   }
   // Prefer an error at the very end of the log: a start can fail before it logs anything else, and after a kill no line
   // marks the end of the previous run.
-  const last = lines.findLast(({ untimed }) => untimed !== true);
-  const reasonLine = lastError !== null && lastError.at === last?.at ? lastError : reason;
+  const lastLine = lines.findLast(({ untimed }) => untimed !== true);
+  const reasonLine = lastError !== null && lastError.at === lastLine?.at ? lastError : reason;
   return reasonLine === null ? null : quoteLogLine(reasonLine);
 }

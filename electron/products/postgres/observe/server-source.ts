@@ -39,7 +39,7 @@ export class PostgresServerSource extends PolledSource {
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
   #socket = defaultSocket;
-  #stop: StopReasonFinder | null = null;
+  #stopReasonFinder: StopReasonFinder | null = null;
   #hasLostData: boolean | null = null;
   #lowDisk: LowDisk | null = null;
   #disksCheckedAt = Number.NEGATIVE_INFINITY;
@@ -72,7 +72,7 @@ export class PostgresServerSource extends PolledSource {
 
   /** Why the server is stopped. Null if it is not, or while the reason is still being looked for. */
   get stop(): ServerStop | null {
-    return this.#stop?.found ?? null;
+    return this.#stopReasonFinder?.found ?? null;
   }
 
   /** Whether the node has lost its data: it has none, but has the log of a server that ran here. */
@@ -90,7 +90,9 @@ export class PostgresServerSource extends PolledSource {
   }
 
   override get settled(): boolean {
-    return !this.asking && this.#stop?.found !== null && !(this.#absence === 'unknown' && this.mayBeSlow);
+    const isSearchingStopReason = this.#stopReasonFinder?.found === null;
+    const mayStillRespond = this.#absence === 'unknown' && this.mayBeSlow;
+    return !this.asking && !isSearchingStopReason && !mayStillRespond;
   }
 
   override close(): void {
@@ -100,8 +102,9 @@ export class PostgresServerSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     await Promise.all([this.#queryServer(), this.#checkDisks()]);
-    this.#stop = this.#absence === 'stopped' ? (this.#stop ?? new StopReasonFinder(this.options)) : null;
-    void this.#stop?.refresh();
+    this.#stopReasonFinder =
+      this.#absence === 'stopped' ? (this.#stopReasonFinder ?? new StopReasonFinder(this.options)) : null;
+    void this.#stopReasonFinder?.refresh();
     this.#hasLostData = this.#absence === 'none' ? (this.#hasLostData ?? (await this.#hasLog())) : null;
   }
 
@@ -143,6 +146,7 @@ export class PostgresServerSource extends PolledSource {
       this.#closeSession();
       const absence = error.reason === 'no-listener' ? await this.#findAbsence() : 'unknown';
       if (absence === 'moved') return this.#queryServer();
+      // Read the role from the files if the server is stopped, or if it has data but has never responded.
       const needsFiles =
         absence === 'stopped' ||
         (this.#report === null && absence === 'unknown' && (await hasDataFile(sockets, 'PG_VERSION')) === true);

@@ -28,18 +28,19 @@ export interface PostgresWarningFacts {
 
 /**
  * Returns the warnings about individual PostgreSQL servers: stopped, without data, refusing sessions, low on disk
- * space, read-only, or with commits that no standby confirms.
+ * space, read-only, or with commits that no standby confirms. A warning that is marked `unfinished` is left out while
+ * the cluster is being formed. A server whose report has `recovery` is a standby.
  */
-export function buildServerWarnings(facts: PostgresWarningFacts, lasts: HasPersisted): readonly Warning[] {
+export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const running = facts.servers.filter(({ node }) => node.state === 'running');
   return running.flatMap((server) =>
     [
-      stoppedWarning(server, facts, lasts),
-      lostDataWarning(server, facts, lasts),
-      refusalWarning(server, lasts),
+      stoppedWarning(server, facts, hasPersisted),
+      lostDataWarning(server, facts, hasPersisted),
+      refusalWarning(server, hasPersisted),
       lowDiskWarning(server),
       readOnlyStandbyWarning(server, facts),
-      waitingCommitsWarning(server, facts, lasts),
+      waitingCommitsWarning(server, facts, hasPersisted),
     ].flatMap((warning) =>
       warning === null ? [] : [{ ...warning, node: server.node.name, database: facts.database.id }],
     ),
@@ -49,33 +50,38 @@ export function buildServerWarnings(facts: PostgresWarningFacts, lasts: HasPersi
 function stoppedWarning(
   { node: { name }, stop }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): Warning | null {
   const replica = findReplica(database, name);
-  if (replica?.kind !== 'stopped' || !lasts(`${name} stopped`, debounceMs.stopped) || stop == null) return null;
+  if (replica?.kind !== 'stopped' || !hasPersisted(`${name} stopped`, debounceMs.stopped) || stop == null) return null;
   const { leaders, asking } = getQuorum(database);
   // Wait for the initial poll of all servers, because the advice depends on whether there is a primary.
   if (asking) return null;
-  const rivals = database.replicas.filter(({ node, leads }) => node !== name && leads === true).map(({ node }) => node);
+  const otherPrimaries = database.replicas
+    .filter(({ node, leads }) => node !== name && leads === true)
+    .map(({ node }) => node);
   const how = canServerStart(stop) ? 'is stopped' : 'has failed';
   const noReasonNote = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
   return {
     code: 'replica/stopped',
     message: `The server on ${name} ${how}.${noReasonNote}`,
-    ...adviseOnStoppedServer({ lab, replica, stop, primary: leaders[0] ?? null, rivals }),
+    ...adviseOnStoppedServer({ lab, replica, stop, primary: leaders[0] ?? null, rivals: otherPrimaries }),
     // Mark the warning as `unfinished`, because deployments and actions stop servers on purpose.
     ...(stop.neverRan || stop.quote?.text.includes('shutdown request') === true ? { unfinished: true } : {}),
   };
 }
 
-/** Warns of a server that has lost its data. It needs a primary to copy from; a lab without one has its own warning. */
+/**
+ * Warns of a server that has lost its data. The repair copies the primary, so there is no warning unless there is
+ * exactly one.
+ */
 function lostDataWarning(
   { node: { name }, hasLostData }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): Warning | null {
   if (hasLostData !== true || getQuorum(database).leaders.length !== 1) return null;
-  if (!lasts(`${name} emptied`, debounceMs.stopped)) return null;
+  if (!hasPersisted(`${name} emptied`, debounceMs.stopped)) return null;
   return {
     code: 'replica/damaged',
     message: `The server on ${name} has lost its data.`,
@@ -85,8 +91,8 @@ function lostDataWarning(
   };
 }
 
-function refusalWarning({ node: { name }, refusal }: PostgresServerFacts, lasts: HasPersisted): Warning | null {
-  if (refusal === null || !lasts(`${name} refuses`, debounceMs.refusal)) return null;
+function refusalWarning({ node: { name }, refusal }: PostgresServerFacts, hasPersisted: HasPersisted): Warning | null {
+  if (refusal === null || !hasPersisted(`${name} refuses`, debounceMs.refusal)) return null;
   const shuttingDown = {
     pattern: /the database system is shutting down/,
     advice: () =>
@@ -118,8 +124,8 @@ function lowDiskWarning({ node: { name }, answers, report, lowDisk }: PostgresSe
 }
 
 /**
- * Warns of a standby that would be read-only after a promotion. If the primary has that setting too, it has its own
- * warning.
+ * Warns of a standby that would be read-only after a promotion. There is no such warning if the primary is read-only
+ * too, because the primary then has its own.
  */
 function readOnlyStandbyWarning(
   { node: { name }, answers, report }: PostgresServerFacts,
@@ -143,7 +149,7 @@ function readOnlyStandbyWarning(
 function waitingCommitsWarning(
   { node: { name }, answers, report }: PostgresServerFacts,
   { database }: PostgresWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): Warning | null {
   const { replicas } = database;
   if (!answers || report?.recovery !== false || !waitsForStandbys(report)) return null;
@@ -156,7 +162,7 @@ function waitingCommitsWarning(
   if (
     !doAllReplicate ||
     synchronousStandbys.length >= countRequiredStandbys(report.synchronous) ||
-    !lasts('unconfirmed', debounceMs.confirmation)
+    !hasPersisted('unconfirmed', debounceMs.confirmation)
   )
     return null;
   if (streamingStandbys.length === 0)

@@ -24,8 +24,8 @@ export function adviseOnStandby(
   const { leader } = getQuorum(database);
   if (leader === null) return quote;
   if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quote };
-  // A standby whose replay is paused never reconnects. But do not suggest resuming if a setting that is too low has
-  // paused it (an impairment), because the standby would shut down.
+  // A standby whose replay is paused never reconnects, so suggest resuming it. The exception is a standby that has
+  // paused itself because a setting is too low (an impairment): it would shut down.
   if (sync?.paused === true && replica.impaired === undefined)
     return {
       ...adviseShellCommand('Its replay is paused', node, formatPsqlCommand('SELECT pg_wal_replay_resume()')),
@@ -64,8 +64,9 @@ export function adviseOnStandby(
     },
     { pattern: noSpaceError, advice: ({ input }) => ({ fix: adviseOnNoSpaceError(node, input) }) },
   ];
-  const isRecognised = loginCauses.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
-  if (sync?.node !== leader && !isRecognised) return { ...rejoinAdvice, ...quote };
+  const isLoginError = loginCauses.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
+  const followsPrimary = sync?.node === leader;
+  if (!followsPrimary && !isLoginError) return { ...rejoinAdvice, ...quote };
   return explainError(error, [
     ...loginCauses,
     { pattern: /forked off/, advice: () => rejoinAdvice },
@@ -87,6 +88,7 @@ export function adviseOnStandby(
       pattern: /(?:at "([\d.]+)"|\(([\d.]+)\)), port (\d+) failed: Connection refused/,
       advice: ([, address, resolved, port]) => {
         const report = findReport(leader);
+        // The primary has the default port, so the standby's setting is wrong.
         if (report?.port === 5432 && port !== '5432') return rejoinAdvice;
         return (report && listenAdvice(leader, address ?? resolved ?? '', report)) ?? unknownCause();
       },

@@ -36,14 +36,14 @@ export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: S
   const { node } = replica;
   const isReplaced = replica.leads === true && primary !== null;
   const start = actionRemedy(isReplaced ? 'rejoin' : 'start-server', node);
-  const lead = isReplaced ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
+  const startHint = isReplaced ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
   const quote = stop.quote === null ? {} : { quote: stop.quote };
   if (replica.leads === true && primary === null && rivals.length > 0)
     return {
       fix: `${formatList([node, ...rivals].toSorted())} are primaries. Start only the one that was promoted last.`,
       ...quote,
     };
-  if (canServerStart(stop)) return { ...advise(lab, lead, start), ...quote };
+  if (canServerStart(stop)) return { ...advise(lab, startHint, start), ...quote };
   const thenStart = `Then: ${quoteRemedy(lab, start)}`;
   const repairThenStart = (repair: string): Advice => ({ fix: `${repair} ${thenStart}` });
   const runThenStart = (what: string, command: string): Advice => {

@@ -18,8 +18,10 @@ export const replicationLinkCommands = {
 
 /**
  * Returns what the other servers know about a standby's replication: its lag, its synchronous mode, and how far it is
- * behind the other standbys. Only its current source counts, because a former one keeps listing it until a timeout.
- * @param source the node that the standby follows, or null if its setting names no node of the lab
+ * behind the other standbys. Only the standby's current source counts, because a former source keeps listing the
+ * standby until a timeout.
+ * @param source the node that the standby follows. Null if its setting names no node of the lab; then any responding
+ *   server that lists the standby is used
  */
 export function readStreamStatus(
   standby: Server,
@@ -35,15 +37,19 @@ export function readStreamStatus(
   const entry = sender === undefined ? undefined : findEntry(sender);
   const mode = entry?.sync ?? null;
   const isAwaited = (mode === 'sync' || mode === 'quorum') && sender?.report != null && waitsForStandbys(sender.report);
-  const lacks = countMissingBytes(standby, servers);
+  const missingBytes = countMissingBytes(standby, servers);
   return {
     lag: entry === undefined || sender?.answers !== true ? null : computeLag(entry),
     ...(mode === null ? {} : { mode }),
     ...(isAwaited ? { synchronous: true } : {}),
-    ...(lacks === null ? {} : { lacks }),
+    ...(missingBytes === null ? {} : { lacks: missingBytes }),
   };
 }
 
+/**
+ * Returns a standby's lag. `bytes` is its lag in replay. The lag of each earlier stage, such as `Sent`, is smaller by
+ * the distance between that stage and the replay.
+ */
 function computeLag({ bytes, seconds, stages: positions = {} }: StandbyEntry): ReplicationLag | null {
   if (bytes === null) return null;
   const replayed = parseWalPosition(positions['Replayed'] ?? '');

@@ -25,33 +25,40 @@ const debounceMs = { role: 500, connection: 6000 };
  * Returns all warnings about a PostgreSQL database: a split brain, a missing or hanging primary, standbys that do not
  * replicate, and problems of individual servers.
  */
-export function buildPostgresWarnings(facts: PostgresWarningFacts, lasts: HasPersisted): readonly Warning[] {
-  return [...roleWarnings(facts, lasts), ...buildServerWarnings(facts, lasts)];
+export function buildPostgresWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+  return [...roleWarnings(facts, hasPersisted), ...buildServerWarnings(facts, hasPersisted)];
 }
 
-function roleWarnings(facts: PostgresWarningFacts, lasts: HasPersisted): readonly Warning[] {
+function roleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { database } = facts;
   const quorum = getQuorum(database);
-  if (quorum.state === 'split') return splitBrainWarnings(facts, quorum, lasts);
-  const hung = facts.servers.find(
+  if (quorum.state === 'split') return splitBrainWarnings(facts, quorum, hasPersisted);
+  const hungServer = facts.servers.find(
     ({ isStalled, answers, refusal }) => isStalled === true && !answers && refusal === null,
   );
-  if (quorum.state === 'unknown' && hung !== undefined && findReplica(database, hung.node.name)?.leads === true)
-    return [hangingPrimaryWarning(hung.node.name, facts)];
+  if (
+    quorum.state === 'unknown' &&
+    hungServer !== undefined &&
+    findReplica(database, hungServer.node.name)?.leads === true
+  )
+    return [hangingPrimaryWarning(hungServer.node.name, facts)];
   if (quorum.state !== 'no-leader')
-    return database.replicas.flatMap((one) => notReplicatingWarnings(one, facts, lasts));
+    return database.replicas.flatMap((one) => notReplicatingWarnings(one, facts, hasPersisted));
   const blocked = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
-  return [...noPrimaryWarnings(facts, quorum, lasts), ...listImpairmentWarnings({ ...database, replicas: blocked })];
+  return [
+    ...noPrimaryWarnings(facts, quorum, hasPersisted),
+    ...listImpairmentWarnings({ ...database, replicas: blocked }),
+  ];
 }
 
 function splitBrainWarnings(
   { lab, database }: PostgresWarningFacts,
   quorum: Quorum,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { leaders } = quorum;
   const { id, short, replicas } = database;
-  if (!lasts('split', debounceMs.role)) return [];
+  if (!hasPersisted('split', debounceMs.role)) return [];
   const timeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
   const [newest = '', ...older] = leaders.toSorted((a, b) => timeline(b) - timeline(a));
   const rejoin = actionRemedy('rejoin', older[0]);
@@ -92,11 +99,11 @@ function hangingPrimaryWarning(node: string, { lab, database, servers }: Postgre
 function noPrimaryWarnings(
   { lab, database, servers }: PostgresWarningFacts,
   { leaders, voting }: Quorum,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
   const standbys = voting.filter((node) => !leaders.includes(node));
-  if (!lasts('none', debounceMs.role)) return [];
+  if (!hasPersisted('none', debounceMs.role)) return [];
   const [cutOffPrimary] = leaders;
   const [standby] = standbys;
   const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
@@ -111,7 +118,7 @@ function noPrimaryWarnings(
   const advice = adviseOnPostgresFailover(lab, database, servers);
   // Mark the warning as `unfinished` if no stopped server has ever run: `initdb` leaves data without a server for a
   // moment.
-  const isNew =
+  const hasNoServerRun =
     standby === undefined && servers.every(({ absence, stop }) => absence !== 'stopped' || stop?.neverRan !== false);
   return [
     {
@@ -119,7 +126,7 @@ function noPrimaryWarnings(
       message: `${why} ${serversNote}`,
       ...advice,
       database: id,
-      ...(isNew ? { unfinished: true } : {}),
+      ...(hasNoServerRun ? { unfinished: true } : {}),
     },
   ];
 }
@@ -127,27 +134,32 @@ function noPrimaryWarnings(
 function notReplicatingWarnings(
   replica: Replica,
   { lab, database, servers }: PostgresWarningFacts,
-  lasts: HasPersisted,
+  hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const following = getReplicationStatus(replica, database);
+  const replication = getReplicationStatus(replica, database);
   const { node, impaired } = replica;
-  if (replica.answers && replica.sync?.paused === true && impaired === undefined && following?.state !== 'outOfSync') {
+  if (
+    replica.answers &&
+    replica.sync?.paused === true &&
+    impaired === undefined &&
+    replication?.state !== 'outOfSync'
+  ) {
     const message = `The standby on ${node} receives the writes, but its replay is paused.`;
     const advice = adviseShellCommand('Resume it', node, formatPsqlCommand('SELECT pg_wal_replay_resume()'));
     return [{ code: 'replica/paused', message, ...advice, node, database: database.id }];
   }
-  if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync')
+  if (impaired?.cause === 'blocked' || replication?.state !== 'outOfSync')
     return listImpairmentWarnings({ ...database, replicas: [replica] });
   // A source that only refuses new sessions keeps sending WAL, and has its own warning.
   const source = servers.find((one) => one.node.name === replica.sync?.node);
   if (source?.refusal != null && replica.sync?.connected === true) return [];
-  if (!lasts(node, debounceMs.connection)) return [];
+  if (!hasPersisted(node, debounceMs.connection)) return [];
   const advice = adviseOnStandby(lab, replica, database, servers);
   const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
   return [
     {
       code: 'replica/not-in-sync',
-      message: `The standby on ${node} does not replicate: ${following.why}.${advice.quote === undefined ? status : ''}`,
+      message: `The standby on ${node} does not replicate: ${replication.why}.${advice.quote === undefined ? status : ''}`,
       ...advice,
       node,
       database: database.id,

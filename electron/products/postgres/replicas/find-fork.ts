@@ -5,16 +5,21 @@ import { computeFork, type WalState, type WalFork, type WalTimeline } from './hi
 import type { LiveWalState } from './read-wal-state.ts';
 
 /**
- * Finds the point at which the WAL histories of two replicas diverge. Unlike `computeFork`, it also reads WAL records
- * to check that the current timeline of `replica` is really the one that `other` knows by that number. Two promotions
- * at the same position produce the same history file, but the first record of each has the time of its promotion.
+ * Finds the fork: the point at which the write-ahead logs (WAL) of two replicas diverge.
+ * `computeFork` only compares their timeline histories, and can miss twins: two different timelines with the same
+ * number, from two promotions at the same position. So this function also compares the first WAL record of the
+ * timeline, which has the time of the promotion.
  * @throws LabError 'command/timeout'
  */
 export async function findFork(operator: Operator, replica: WalState, other: LiveWalState): Promise<WalFork | null> {
   const fork = computeFork(replica, other);
   const currentTimeline = replica.history.at(-1);
   if (fork === null || currentTimeline === undefined || fork.isTwin === true) return fork;
-  if (fork.index === 0 || fork.index < replica.history.length - 1) return fork;
+  // The first timeline comes from no promotion, so it has no twin. An earlier fork makes the check unnecessary.
+  const isFirstTimeline = fork.index === 0;
+  const forksBeforeCurrentTimeline = fork.index < replica.history.length - 1;
+  if (isFirstTimeline || forksBeforeCurrentTimeline) return fork;
+  // Returns null if either record cannot be read.
   const hasSameRecord = async (begin: bigint) => {
     const location = { number: currentTimeline.number, begin };
     const [record, otherRecord] = [
@@ -23,11 +28,12 @@ export async function findFork(operator: Operator, replica: WalState, other: Liv
     ];
     return record === '' || otherRecord === '' ? null : record === otherRecord;
   };
-  // If the timeline's first record is gone, rely on `computeFork`, which has compared the timeline's length. The length
-  // of a crashed primary's WAL is unknown, so compare the last shared segment instead.
+  // If the timeline's first record is gone, rely on `computeFork`, which has compared the timeline's length. It cannot
+  // do that for a crashed primary, whose WAL has no known end, so compare the last shared segment then.
   const hasCrashed = replica.isPrimary && replica.end === null;
-  const lastSegment = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
-  const isSame = (await hasSameRecord(currentTimeline.begin)) ?? (hasCrashed ? await hasSameRecord(lastSegment) : true);
+  const lastSegmentBegin = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
+  const isSame =
+    (await hasSameRecord(currentTimeline.begin)) ?? (hasCrashed ? await hasSameRecord(lastSegmentBegin) : true);
   if (isSame === null) return { ...fork, mayBeTwin: true };
   return isSame ? fork : { index: fork.index, position: currentTimeline.begin, isTwin: true };
 }

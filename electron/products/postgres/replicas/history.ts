@@ -35,11 +35,11 @@ export function parseTimelineHistory(text: string, current: number): readonly Wa
   let begin = 0n;
   for (const line of text.split('\n').filter((one) => !/^\s*(#|$)/.test(one))) {
     const [number = '', switchPosition = ''] = line.trim().split(/\s+/);
-    const next = parseWalPosition(switchPosition);
-    if (next === null || !/^\d+$/.test(number))
+    const timelineEnd = parseWalPosition(switchPosition);
+    if (timelineEnd === null || !/^\d+$/.test(number))
       throw new LabError('source/unreadable', `The history of timeline ${current} cannot be read.`, { detail: text });
     history.push({ number: Number(number), begin });
-    begin = next;
+    begin = timelineEnd;
   }
   return [...history, { number: current, begin }];
 }
@@ -74,17 +74,20 @@ export function computeFork(replica: WalState, other: WalState & { readonly end:
     ({ number, begin }, at) => other.history[at]?.number !== number || other.history[at].begin !== begin,
   );
   const index = (firstDifference === -1 ? replica.history.length : firstDifference) - 1;
-  const common = replica.history[index];
-  if (common === undefined) return null;
-  const [timelineEnd, otherTimelineEnd] = [replica.history[index + 1]?.begin, other.history[index + 1]?.begin];
+  const lastSharedTimeline = replica.history[index];
+  if (lastSharedTimeline === undefined) return null;
+  // Where each replica has left the shared timeline. Undefined if it is still on it.
+  const timelineEnd = replica.history[index + 1]?.begin;
+  const otherTimelineEnd = other.history[index + 1]?.begin;
   // Two standbys that are promoted at the same position get the same timeline number, and then write different records
-  // to it. A timeline has only one primary, which has all of it. So if `replica` is the primary of the shared timeline,
-  // and `other` is too or has more of it, they are twins.
+  // to it: their timelines are twins. A real timeline has only one primary, which has all of its records. So if
+  // `replica` is the primary of the shared timeline, there are twins if `other` is its primary too, or has more of it.
   const isPrimaryOfTimeline = timelineEnd === undefined && replica.isPrimary;
-  const goesFurther =
+  const hasOtherMoreOfTimeline =
     otherTimelineEnd !== undefined && replica.end !== null && otherTimelineEnd > replica.end + lastRecordBytes;
-  if (isPrimaryOfTimeline && (goesFurther || (otherTimelineEnd === undefined && other.isPrimary)))
-    return { index, position: common.begin, isTwin: true };
+  const isOtherPrimaryOfTimeline = otherTimelineEnd === undefined && other.isPrimary;
+  if (isPrimaryOfTimeline && (hasOtherMoreOfTimeline || isOtherPrimaryOfTimeline))
+    return { index, position: lastSharedTimeline.begin, isTwin: true };
   const otherEnd = otherTimelineEnd ?? other.end;
   return { index, position: timelineEnd !== undefined && timelineEnd < otherEnd ? timelineEnd : otherEnd };
 }
@@ -104,6 +107,7 @@ export interface WalSegment {
  * Parses the segment names among the files in `pg_wal`, e.g. `000000010000000000000003`, and sorts them by position.
  */
 export function parseWalSegments(names: readonly string[], segmentBytes: bigint): readonly WalSegment[] {
+  // A name has three numbers of eight digits: the timeline, the upper 32 bits of the position, and the segment.
   const hex = (name: string, at: number) => BigInt(`0x${name.slice(at, at + 8)}`);
   return names
     .filter((name) => /^[0-9A-F]{24}$/.test(name))

@@ -4,14 +4,14 @@ import { parseWalPosition } from '../observe/wal-position.ts';
 import { asPostgres, postgresDataFolder, postgresBinFolder, psqlQueryCommand, walFolder } from '../commands.ts';
 import { parseTimelineHistory, parseWalSegments, type WalState, type WalSegment, type WalTimeline } from './history.ts';
 
-/** The WAL state of a replica whose server responds, so that its end is known. */
+/** The state of the write-ahead log (WAL) of a replica whose server responds, so that the end of its WAL is known. */
 export interface LiveWalState extends WalState {
   readonly end: bigint;
 }
 
 /**
- * The SQL expression for the end of a server's WAL. A standby counts what it has received, because a promotion applies
- * that. After a restart, it has replayed more than it has received.
+ * The SQL expression for the end of a server's WAL. For a standby, that is what it has received, because a promotion
+ * applies all of it. Right after a restart, the replayed position is the greater one.
  */
 const walEndExpression = `CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_flush_lsn() END`;
 
@@ -77,7 +77,9 @@ async function readCurrentHistory(
   node: string,
   segments: readonly WalSegment[],
 ): Promise<readonly WalTimeline[]> {
-  for (const current of [...new Set(segments.map(({ timeline }) => timeline))].toSorted((a, b) => b - a)) {
+  const timelinesNewestFirst = [...new Set(segments.map(({ timeline }) => timeline))].toSorted((a, b) => b - a);
+  for (const current of timelinesNewestFirst) {
+    // The first timeline has no history file.
     if (current === 1) return parseTimelineHistory('', current);
     const file = `${walFolder}/${current.toString(16).toUpperCase().padStart(8, '0')}.history`;
     // Skip a timeline without a history file: pg_rewind 17 keeps a segment of the timeline that it has discarded, but

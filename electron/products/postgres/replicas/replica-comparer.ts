@@ -17,16 +17,17 @@ import { queryWalState, type LiveWalState } from './read-wal-state.ts';
 export const postgresReplicaComparer = {
   findMissingWrites: async (operator, { database, source, survivor }) => {
     const sourceState = await readWalState(operator, database, source);
-    const isReceiving =
+    const isSurvivorReceiving =
       findReplica(database, source)?.leads === true && findReplica(database, survivor)?.sync?.connected === true;
     return describeCommitLoss(
       operator,
       source,
       sourceState,
-      await awaitWalCatchUp(operator, survivor, isReceiving ? sourceState : null),
+      await awaitWalCatchUp(operator, survivor, isSurvivorReceiving ? sourceState : null),
     );
   },
   compares: 'running nodes',
+  // Whether a node that cannot be compared certainly has no writes of its own. One without `PG_VERSION` has no data.
   hasNoUniqueWrites: async (operator, _database, { node, kind }, primary) => {
     const readDataFile = (name: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${name}`);
     if ((await readDataFile('PG_VERSION')) === null) return true;

@@ -9,8 +9,9 @@ import { listWalSegments, type LiveWalState } from './read-wal-state.ts';
 
 /**
  * Describes the commits that `replica` has and `other` lacks, as a sentence without its full stop, or returns null if
- * there are none. It counts commit records in the write-ahead log after the fork, because positions alone are
- * misleading: an old primary that comes back writes checkpoints, but has lost nothing.
+ * there are none. It counts the commit records in the write-ahead log (WAL) after the fork, the last point that both
+ * have in common. Positions alone would mislead: an old primary that comes back writes checkpoints, but has lost
+ * nothing.
  * @throws LabError 'command/*'
  */
 export async function describeUnreplicatedCommits(
@@ -25,6 +26,7 @@ export async function describeUnreplicatedCommits(
   let commits = 0;
   let isWalIncomplete = fork.mayBeTwin === true;
   for (const [index, { number, begin }] of replica.history.entries()) {
+    // Count the commits in the part of this timeline that lies after the fork, between `from` and `to`.
     const timelineEnd = replica.history[index + 1]?.begin;
     const from = index === fork.index ? fork.position : begin;
     if (index < fork.index || timelineEnd === from) continue;
@@ -34,12 +36,13 @@ export async function describeUnreplicatedCommits(
     if (oldest === undefined || newest === undefined) continue;
     const to = timelineEnd ?? newest.begin + replica.segmentBytes;
     if (to <= from) continue;
-    // Count from the start of a segment and subtract the commits before `from`. The other replica can end within a
-    // commit record, which pg_waldump would skip if it started there.
+    // Count from the start of a segment, and subtract the commits before `from`. That position can be within a commit
+    // record, which pg_waldump would skip if it started there.
     const start = timelineSegments.findLast((segment) => segment.begin < from)?.begin ?? oldest.begin;
-    const count = (end: bigint) => countCommits(operator, { node: replica.node, timeline: number, start, end });
-    const total = start < to ? await count(to) : 0;
-    commits += total === 0 || start >= from ? total : total - (await count(from));
+    const countUpTo = (end: bigint) => countCommits(operator, { node: replica.node, timeline: number, start, end });
+    const total = start < to ? await countUpTo(to) : 0;
+    const commitsBeforeFrom = total > 0 && start < from ? await countUpTo(from) : 0;
+    commits += total - commitsBeforeFrom;
   }
   const lacksClause = `that ${other.node} lacks`;
   if (commits > 0)

@@ -10,7 +10,7 @@ const isolatePrimary = cutLinks('leader', 'followers');
 const expectsSplit = { headline: 'is split', expect: 'split', warnings: ['database/split', 'link/cut'] } as const;
 const expectsNoWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
 const synchronous = { synchronous: true };
-const startTime = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
+const printStartTime = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
 
 const query = (on: NodeSelector, statement: string): FaultStep => ({ on, run: `timeout 5 ${sqlScript(statement)}` });
 const failingQuery = (on: NodeSelector, statement: string): FaultStep => ({
@@ -36,8 +36,10 @@ const proposesOther: TroubleClaim = {
 };
 
 /**
- * The troubles with partitions and slow links in a PostgreSQL lab, each with its expected headline and the expected
- * outcome of further actions.
+ * The troubles with partitions and slow links in a PostgreSQL lab. Nodes are called by their roles before the fault:
+ * `leader` (the primary), `follower` and `other` (the two standbys). `stage` causes the fault, `headline` is a part of
+ * the expected headline, and `claims` are further checks of the view. `sequel` lists further steps with their expected
+ * outcomes.
  */
 export const postgresLinkTroubles: readonly Trouble[] = [
   exactTrouble({
@@ -51,7 +53,7 @@ export const postgresLinkTroubles: readonly Trouble[] = [
     name: 'promoted-beyond-cut',
     title: 'A standby was promoted while the primary is isolated',
     stage: [
-      { on: 'leader', run: startTime, save: 'startedAt' },
+      { on: 'leader', run: printStartTime, save: 'startedAt' },
       isolatePrimary,
       { on: 'follower', do: 'promote', reports: 'is beyond the cut and still a primary' },
     ],
@@ -60,7 +62,7 @@ export const postgresLinkTroubles: readonly Trouble[] = [
       query('leader', 'CREATE TABLE old_side ()'),
       query('follower', 'CREATE TABLE new_side ()'),
       { on: 'leader', do: 'rejoin', with: { force: true }, refused: 'their link is cut' },
-      { on: 'leader', run: `[ "$(${startTime})" = "$startedAt" ]` },
+      { on: 'leader', run: `[ "$(${printStartTime})" = "$startedAt" ]` },
       { on: 'all', remedy: 'heal' },
       { on: 'leader', do: 'rejoin', refused: 'Data would be lost' },
       { on: 'leader', do: 'rejoin', with: { force: true } },

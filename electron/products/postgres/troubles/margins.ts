@@ -19,8 +19,10 @@ const writeOnPrimary: FaultStep = {
 const makeSynchronous: FaultStep = { on: 'leader', run: alterSystemScript("synchronous_standby_names = 'ANY 1 (*)'") };
 
 /**
- * The troubles that test the verdict on a PostgreSQL lab in states where a standby may or may not be able to take over.
- * `margin` is what the lab is expected to survive.
+ * The troubles that test the headline of a PostgreSQL lab in states where a standby may or may not be able to take
+ * over. `stage` causes the fault, `warning` is the expected warning, and `margin` is what the lab is expected to
+ * survive. The arguments of `resumesAfterPromotion` are the script that promotes, the number of standbys that are in
+ * sync, and the state of the follower's node.
  */
 export const postgresMarginTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>

@@ -37,7 +37,11 @@ export function psqlClient(database: string, connect: string): ClientScripts {
 
 /**
  * Returns a builder of troubles that run one script on the primary or on a standby, and expect a warning about that
- * node.
+ * node. In a trouble:
+ * - `stage` causes the fault, and `mend` repairs it by hand;
+ * - `says` is the warning that Quorate must show;
+ * - `expect` says whether clients can still write, and which nodes the lab can lose;
+ * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
  */
 const troubleOn =
   (who: 'leader' | 'follower', expect: ExpectedVerdict) =>
@@ -114,8 +118,8 @@ export const postgresPrimaryTroubles = (role: string): readonly Trouble[] => [
     },
   },
   {
-    // This one does not use `onPrimary`: its advice can be to wait for any standby, which does not restore the previous
-    // state.
+    // This trouble does not use `onPrimary`: its advice can be to wait for any standby, which does not restore the
+    // previous state.
     ...troubleOn('leader', 'no-writes')(
       'synchronous-typo',
       'Commits wait for a standby that does not exist',

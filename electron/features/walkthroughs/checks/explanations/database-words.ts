@@ -17,6 +17,9 @@ import {
  */
 export type FieldDescriber = (observed: ViewValue, still: string) => string;
 
+/**
+ * Returns the replica that a field belongs to. `owners` are the list items along its path: a database, then a replica.
+ */
 const getReplica = ({ owners }: ViewValue) => owners[1] as unknown as Replica;
 
 /**
@@ -85,14 +88,17 @@ function standbyDescriber(describePredicate: FieldDescriber): FieldDescriber {
 }
 
 function lagDescriber(unit: string): FieldDescriber {
-  return ({ value }) =>
-    value === null ? 'has no known lag' : value === 0 ? 'is not behind' : `is ${formatCountOrNone(value, unit)} behind`;
+  return ({ value }) => {
+    if (value === null) return 'has no known lag';
+    return value === 0 ? 'is not behind' : `is ${formatCountOrNone(value, unit)} behind`;
+  };
 }
 
 function describeLeader(node: string, database: DatabaseInFacts, still: string): string {
   const name = describeDatabaseName(database);
   if (hasVotes(database)) return `${node} ${still}leads ${name}`;
   const { leader, leaders } = database.traits.words;
+  // A role with a plural is a noun, such as `primary`. Others are adjectives, such as `active`.
   if (leaders !== undefined) return `${node} is ${still}the ${leader}`;
   return `${node} ${still}has the ${getRoleNouns(database).first} of ${name}`;
 }
@@ -106,7 +112,7 @@ function describeResponding(database: DatabaseInFacts): string {
 function describeQuorumState(database: DatabaseInFacts, still: string): string {
   const { state, votes, leader, leaders, answering, voters, needed } = database.quorum;
   const name = describeDatabaseName(database);
-  const { first, firsts } = getRoleNouns(database);
+  const { first: leaderNoun, firsts: leadersNoun } = getRoleNouns(database);
   const count = `${answering} of ${formatCountOrNone(voters, 'voter')} ${plural(answering, 'responds', 'respond')}`;
   switch (state) {
     case 'quorum':
@@ -114,9 +120,9 @@ function describeQuorumState(database: DatabaseInFacts, still: string): string {
     case 'lost':
       return `${name} ${still}has no quorum: ${count}, ${needed} ${plural(needed, 'is', 'are')} needed`;
     case 'no-leader':
-      return `${name} ${still}has no ${first}`;
+      return `${name} ${still}has no ${leaderNoun}`;
     case 'split':
-      return `${name} ${still}has ${leaders.length} ${firsts}: ${formatList(leaders)}`;
+      return `${name} ${still}has ${leaders.length} ${leadersNoun}: ${formatList(leaders)}`;
     case 'unknown':
       return `the state of ${name} is not known`;
   }

@@ -22,11 +22,14 @@ const booleanPhrases: Readonly<Record<string, readonly [yes: string, no: string]
  * Returns the predicate that describes a boolean field, e.g. `still votes` or `are down`. Returns null if the field has
  * no phrases, or its value is not a boolean.
  * @param count the number of subjects, for singular or plural
+ * @param still `still ` to say that the value has not changed yet, otherwise empty
  */
 export function describeBooleanField(field: string, value: unknown, count: number, still = ''): string | null {
   const singular = typeof value === 'boolean' ? booleanPhrases[field]?.[value ? 0 : 1] : undefined;
   if (singular === undefined) return null;
+  // Changes the first verb: `is` to `are`, `does` to `do`, and e.g. `votes` to `vote`.
   const pluralForm = singular.replace(/^\w+/, (verb) => ({ is: 'are', does: 'do' })[verb] ?? verb.slice(0, -1));
+  // `still` goes after `is` or `are`, and before any other verb.
   return plural(count, singular, pluralForm).replace(/^(?:is |are )?/, (be) => `${be}${still}`);
 }
 
@@ -41,12 +44,9 @@ const nounKinds = ['leader', 'voter', 'candidate', 'standby', 'spare'];
 export function describeFilters(list: string, where: PathSegment['where'], count: number): string {
   return formatList(
     where.map(({ key, value }) => {
-      const flag = describeBooleanField(
-        `${list}.${key}`,
-        value === 'true' ? true : value === 'false' ? false : null,
-        count,
-      );
-      if (flag !== null) return flag;
+      const booleanValue = value === 'true' || value === 'false' ? value === 'true' : null;
+      const booleanPhrase = describeBooleanField(`${list}.${key}`, booleanValue, count);
+      if (booleanPhrase !== null) return booleanPhrase;
       if (list === 'members' && key === 'role' && value === 'voter') return plural(count, 'votes', 'vote');
       if (key === 'state' || key === 'status') return `${plural(count, 'is', 'are')} ${value}`;
       if (list === 'databases.replicas' && key === 'kind' && nounKinds.includes(value))

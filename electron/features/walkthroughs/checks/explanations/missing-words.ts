@@ -18,23 +18,28 @@ import {
  */
 export function describeMissingItem(missing: MissingViewItem, view: LabFacts): string {
   const { field, name, all, where } = missing;
-  if (all.some((item) => listItemNames(item).includes(name)))
-    return toCheckSentence(
-      `${name} is not among the ${getListNouns(field)[1]} that ${describeFilters(field, where, 2)}`,
-    );
+  const isOnlyFilteredOut = all.some((item) => listItemNames(item).includes(name));
+  if (isOnlyFilteredOut) {
+    const [, pluralNoun] = getListNouns(field);
+    return toCheckSentence(`${name} is not among the ${pluralNoun} that ${describeFilters(field, where, pluralCount)}`);
+  }
   // Do not suggest typos for warnings, because users do not choose their codes.
   const similarName =
     field === 'warnings' ? undefined : all.map(getItemDisplayName).find((other) => isNearMiss(name, other));
   return `${toCheckSentence(describeAbsence(missing, view))}${similarName === undefined ? '' : ` Is ${similarName} a typo?`}`;
 }
 
+/** A count that makes `describeFilters` use plural verbs. */
+const pluralCount = 2;
+
 function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string {
   const { field, name, all, where } = missing;
   const [singular, pluralNoun] = getListNouns(field);
   if (name === '*')
-    return `there are no ${pluralNoun}${where.length === 0 ? '' : ` that ${describeFilters(field, where, 2)}`}`;
+    return `there are no ${pluralNoun}${where.length === 0 ? '' : ` that ${describeFilters(field, where, pluralCount)}`}`;
   if (field === 'members') {
     if (all.length === 0) return 'there is no cluster yet';
+    // Auxiliary nodes (`aside`) are not meant to be members.
     const total = nodes.filter(({ aside }) => aside === undefined).length;
     return `${name} is not a member; ${all.length} of ${total} nodes ${plural(all.length, 'is', 'are')}`;
   }

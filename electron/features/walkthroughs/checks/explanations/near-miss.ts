@@ -9,7 +9,9 @@ export function isNearMiss(expected: string, actual: string): boolean {
   const digits = (name: string) => name.replaceAll(/\D/g, '');
   if (digits(expected) !== '' && digits(actual) !== '' && digits(expected) !== digits(actual)) return false;
   const [a, b] = [expected.toLowerCase(), actual.toLowerCase()];
-  const isShuffled = [...a].toSorted().join('') === [...b].toSorted().join('');
+  const hasSameLetters = [...a].toSorted().join('') === [...b].toSorted().join('');
   const edits = distance(a, b);
-  return edits <= Math.min(2, Math.floor(a.length / 3)) || (isShuffled && edits <= 2);
+  // One edit for every three characters, and at most two. Two swapped letters count as two edits.
+  const maxEdits = Math.min(2, Math.floor(a.length / 3));
+  return edits <= maxEdits || (hasSameLetters && edits <= 2);
 }

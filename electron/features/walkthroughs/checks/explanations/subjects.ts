@@ -24,6 +24,7 @@ export function describeDatabaseName({ title, short }: DatabaseInFacts): string 
 export function getRoleNouns(database: DatabaseInFacts) {
   const { leader, leaders, follower } = database.traits.words;
   const other = hasVotes(database) ? 'stand-by' : follower;
+  // A role with a plural is a noun, such as `primary`. Others are adjectives, such as `active`, and need `server`.
   if (leaders !== undefined) return { first: leader, firsts: leaders, other };
   const first = `${database.promotedBy === undefined ? leader : 'promoted'} server`;
   return { first, firsts: `${first}s`, other };
@@ -67,34 +68,35 @@ export function getListNouns(list: string): readonly [one: string, many: string]
 
 /**
  * Describes the item that owns a field, as the subject of a sentence in a check's message, e.g. `the logical port vm1`.
+ * `owners` are the list items along the field's path, e.g. a database and then one of its replicas.
  */
 export function describeFieldOwner(location: ViewLocation): string {
   const { field, owners } = location;
-  const [first, second] = owners;
+  const [outerItem, innerItem] = owners;
   const [rootField, list] = field.split('.');
-  if (first === undefined) return 'the lab';
+  if (outerItem === undefined) return 'the lab';
   if (rootField === 'databases') {
     const name = describeDatabaseName(getOwningDatabase(location));
-    if (second === undefined || list !== 'replicas') return name;
+    if (innerItem === undefined || list !== 'replicas') return name;
     return name.startsWith('the ')
-      ? `the server on ${getItemDisplayName(second)}`
-      : `${name} on ${getItemDisplayName(second)}`;
+      ? `the server on ${getItemDisplayName(innerItem)}`
+      : `${name} on ${getItemDisplayName(innerItem)}`;
   }
   if (rootField === 'tunnels' || rootField === 'links')
-    return `the ${rootField.slice(0, -1)} from ${String(first['from'])} to ${String(first['to'])}`;
-  if (rootField === 'logical') return `the ${getListNouns(`logical.${list}`)[0]} ${getItemDisplayName(first)}`;
-  if (rootField === 'networks') return `the network ${String(first['role'])}`;
-  if (rootField === 'connections') return `the connection to ${String(first['title'])}`;
-  if (rootField === 'entities') return `the ${String(first['kind'])} ${getItemDisplayName(first)}`;
-  return rootField === 'warnings' ? `the warning ${String(first['code'])}` : getItemDisplayName(first);
+    return `the ${rootField.slice(0, -1)} from ${String(outerItem['from'])} to ${String(outerItem['to'])}`;
+  if (rootField === 'logical') return `the ${getListNouns(`logical.${list}`)[0]} ${getItemDisplayName(outerItem)}`;
+  if (rootField === 'networks') return `the network ${String(outerItem['role'])}`;
+  if (rootField === 'connections') return `the connection to ${String(outerItem['title'])}`;
+  if (rootField === 'entities') return `the ${String(outerItem['kind'])} ${getItemDisplayName(outerItem)}`;
+  return rootField === 'warnings' ? `the warning ${String(outerItem['code'])}` : getItemDisplayName(outerItem);
 }
 
 /**
  * Turns a phrase into a sentence with a full stop. It only capitalises common first words, so that names such as
  * `node-1` stay in lower case.
  */
-export const toCheckSentence = (words: string): string =>
-  `${words.replace(/^(?:the|there|no|none)(?= )/, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)}.`;
+export const toCheckSentence = (phrase: string): string =>
+  `${phrase.replace(/^(?:the|there|no|none)(?= )/, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)}.`;
 
 /** Formats a count with its noun, e.g. `1 port` or `no ports`. */
 export const formatCountOrNone = (number: unknown, one: string, many = `${one}s`): string =>

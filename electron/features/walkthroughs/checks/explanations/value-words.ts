@@ -86,8 +86,9 @@ function describePlainField(observed: ViewValue, still: string): string {
   const { field, value } = observed;
   const setting = /^(?:config|request\.settings)\.(.+)$/s.exec(field)?.[1];
   if (setting !== undefined) return `${setting} is ${value === null ? 'not set' : `${still}${String(value)}`}`;
-  const flag = describeBooleanField(field, value, 1, still);
-  if (flag !== null) return `${describeFieldOwner(observed)} ${flag}`;
+  const booleanPhrase = describeBooleanField(field, value, 1, still);
+  if (booleanPhrase !== null) return `${describeFieldOwner(observed)} ${booleanPhrase}`;
+  // Remove the path of the owning list, e.g. `nodes.` or `databases.replicas.`, because the owner is named separately.
   const key = observed.owners.length === 0 ? field : field.replace(/^(?:databases\.replicas|logical\.\w+|\w+)\./, '');
   const shown = value === null || value === '' ? null : `${still}${String(value)}`;
   const label = labels[key];
@@ -104,8 +105,8 @@ function describeList(observed: ViewValue, { all, kept, where }: NonNullable<Vie
     if (observed.field === 'entities.on') return `${owner} is on ${number}`;
     return owner === null ? `there ${plural(all.length, 'is', 'are')} ${number}` : `${owner} has ${number}`;
   }
-  const whole = `${formatCountOrNone(all.length, one, many)}${owner === null ? '' : ` of ${owner}`}`;
-  return `${kept.length} of ${whole} ${describeFilters(observed.field, where, kept.length)}`;
+  const totalPhrase = `${formatCountOrNone(all.length, one, many)}${owner === null ? '' : ` of ${owner}`}`;
+  return `${kept.length} of ${totalPhrase} ${describeFilters(observed.field, where, kept.length)}`;
 }
 
 /** Describes an item that exists although it should not. */

@@ -15,11 +15,17 @@ export function lintShellCommand(
   add: ReportProblem,
   warn: ReportProblem,
 ): void {
+  // `bare` is the command with quoted and escaped text replaced by `_`. `missing` is e.g. a closing quote, and
+  // `expanded` has the variables that the shell would expand.
   const { bare, missing, expanded } = scanShell(text);
   if (context.removed.has(node)) warn(`An earlier command removes ${node}.`);
   if (missing !== null) warn(`This command lacks ${missing}.`);
-  if ([...text.matchAll(/\\[ \t]+$/gm)].some(({ index }) => bare[index] === '_' && /\s/.test(bare[index - 1] ?? '')))
+  const hasSpaceAfterContinuation = [...text.matchAll(/\\[ \t]+$/gm)].some(
+    ({ index }) => bare[index] === '_' && /\s/.test(bare[index - 1] ?? ''),
+  );
+  if (hasSpaceAfterContinuation)
     warn('A space after `\\` keeps this command from continuing in the next line.', 'Remove the space.');
+  // `> ls` and `$ls` are probably meant as a prompt and a command.
   const [, sign, rest = ''] = /^(> |\$(?=[a-z]))(.*)/.exec(text) ?? [];
   if (sign !== undefined && !rest.startsWith('.') && looksLikeCommand(rest, context))
     warn(`\`${sign.trim()}\` is not read as a prompt here.`, 'If it is one, write `$` and a space.');
@@ -43,14 +49,9 @@ function checkVariables(
   const { saved, assigned, nodes } = context;
   const assignedHere = listAssignedVariables(text);
   for (const name of listShellVariables(text)) {
-    if (
-      saved.has(name) ||
-      assignedHere.has(name) ||
-      nodes.includes(`$${name}`) ||
-      name === 'lab' ||
-      shellVariables.test(name)
-    )
-      continue;
+    const isFindVariable = nodes.includes(`$${name}`);
+    const isPredefined = name === 'lab' || shellVariables.test(name);
+    if (saved.has(name) || assignedHere.has(name) || isFindVariable || isPredefined) continue;
     // Do not suggest a typo for short names, because any two of them are similar.
     const suggestion = name.length > 2 && !assigned.has(name) ? didYouMean(name, [...saved]) : null;
     const message = `No earlier command saves $${name}.`;
@@ -60,6 +61,7 @@ function checkVariables(
         `$${name} is set by another command, which can run in another shell.`,
         `Put both in one fence, or print the value in one with \`save=${name}\`.`,
       );
+    // `$PASSWORD` is the placeholder that a recorded draft has in place of a password.
     else if (expanded.has(name) && (/[a-z]/.test(name) || name === 'PASSWORD'))
       warn(message, `Write a value, or add \`save=${name}\` to the command that prints it.`);
   }

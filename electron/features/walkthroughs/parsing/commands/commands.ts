@@ -26,7 +26,8 @@ export interface CommandSource extends FenceInfo {
 }
 
 /**
- * Converts a code block of a walkthrough to command blocks, and to samples of the output between them. The options
+ * Converts a code block of a walkthrough to command blocks, and to samples of the output between them. The block is
+ * first split into passages, each of which is a command or output, and the commands are then validated. The options
  * `save` and `fails` apply to the last command.
  */
 export function parseCommandBlocks(source: CommandSource, context: ParseContext): readonly WalkthroughBlock[] {
@@ -37,20 +38,22 @@ export function parseCommandBlocks(source: CommandSource, context: ParseContext)
   const isQuorateCommand = on === 'quorate';
   if (!isQuorateCommand) reportUnknownNode(on, context, add);
   if (isQuorateCommand && source.save !== null) add('Only the output of a command on a node can be saved.');
-  const isQuery = !isQuorateCommand && isSql(text, language, context);
-  const parts = isQuery
+  const isSqlBlock = !isQuorateCommand && isSql(text, language, context);
+  const parts = isSqlBlock
     ? toSqlPassages(text, source.save !== null, context)
     : splitTranscript(text, isTranscriptLanguage(language), context, (line, why) =>
         problems.warn(getLinePosition(line), ...why),
       );
   const passages = isQuorateCommand ? parts.flatMap(splitIntoSingleCommands) : parts;
   const commands = passages.filter(({ is }) => is === 'command');
-  const blockError = validateBlock(source, commands, isQuery, context);
+  const blockError = validateBlock(source, commands, isSqlBlock, context);
   const faults = [
     ...(blockError === null ? [] : [{ place: at, why: blockError }]),
     ...commands
-      .flatMap((one) => validatePassage(one, source, context).map(({ line, why }) => ({ line: one.line + line, why })))
-      .map(({ line, why }) => ({ place: isQuery ? at : getLinePosition(line), why })),
+      .flatMap((command) =>
+        validatePassage(command, source, context).map(({ line, why }) => ({ line: command.line + line, why })),
+      )
+      .map(({ line, why }) => ({ place: isSqlBlock ? at : getLinePosition(line), why })),
   ];
   for (const { place, why } of faults)
     if (isGuess) problems.warn(place, `${why[0]} The block is only shown.`, why[1]);
@@ -60,6 +63,7 @@ export function parseCommandBlocks(source: CommandSource, context: ParseContext)
     if (passage.is === 'output') return { type: 'sample', text: passage.text.trimEnd() };
     const isLast = passage === commands.at(-1);
     const line = passage === commands[0] ? at.line : firstLine + passage.line;
+    // If the fence names no node, the host name in a prompt takes precedence over the default node.
     const node = isGuess && context.nodes.includes(passage.host ?? '') ? (passage.host ?? on) : on;
     const options = { save: isLast ? source.save : null, fails: isLast && source.fails, volatile: source.volatile };
     return buildCommandBlock(
@@ -88,6 +92,7 @@ function buildCommandBlock(
 /** Splits a passage of Quorate's own commands into one passage per command, because no shell runs them. */
 function splitIntoSingleCommands(passage: TranscriptPassage): readonly TranscriptPassage[] {
   if (passage.is === 'output') return [passage];
+  // Each match is a line with its continuation lines. Those with only a comment are dropped.
   return [...passage.text.matchAll(/(?:\\\n|.)+/g)]
     .filter(([text]) => scanShell(text).bare.trim() !== '')
     .map(({ index, 0: text }) => ({
@@ -104,20 +109,21 @@ function splitIntoSingleCommands(passage: TranscriptPassage): readonly Transcrip
 function validateBlock(
   { text, language }: CommandSource,
   commands: readonly TranscriptPassage[],
-  isQuery: boolean,
+  isSqlBlock: boolean,
   context: ParseContext,
 ): ProblemText | null {
   const { recipe } = context;
   if (text.trim() === '') return ['This command is empty.'];
   if (commands.every((command) => scanShell(command.text).bare.trim() === ''))
     return ['This command has only comments, so it does nothing.', 'If `#` is the prompt of root, remove it.'];
-  if (isQuery && recipe !== null && findSqlClient(context) === null)
+  if (isSqlBlock && recipe !== null && findSqlClient(context) === null)
     return [`This is SQL, but ${recipe.title} has no SQL client.`, 'Write the command that passes it to a database.'];
+  // Matches the beginning of YAML, JSON, an INI file, XML or Python.
   const isData =
     /^\s*(?:[\w.-]+:(?:\s|$)|\{\s*"|\[\s*["{\n]|\[[\w.-]+\]\s*\n|---|<[?\w]|[\w.]+ = |(?:import|def) |print\()/.test(
       text,
     );
-  if (isData && !isShellLanguage(language) && !isQuery && !looksLikeCommand(text, context))
+  if (isData && !isShellLanguage(language) && !isSqlBlock && !looksLikeCommand(text, context))
     return [
       `This is ${language === '' ? 'the text of a file' : language}, but a shell would run it.`,
       "To write a file, put it between `cat > FILE <<'EOF'` and `EOF`. To only show it, leave out the node.",
@@ -131,6 +137,7 @@ function validatePassage(
   { on, isGuess }: CommandSource,
   { nodes }: ParseContext,
 ): ReturnType<typeof findUntypableText> {
+  // Remove the word `quorate` from Quorate's own commands, or it would be reported as a program that nodes lack.
   const faults = findUntypableText(on === 'quorate' ? text.replace('quorate', '') : text);
   if (host === undefined || host === on || isGuess || !nodes.includes(host)) return faults;
   return [

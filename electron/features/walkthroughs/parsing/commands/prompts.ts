@@ -49,16 +49,17 @@ export const hasPrompt = (text: string): boolean =>
 /**
  * Splits a code block into commands without their prompts, and the output between them. A block without prompts is one
  * command.
- * @param isSession whether the block's language marks it as a terminal transcript, e.g. `console`
+ * @param isTranscript whether the block's language marks it as a terminal transcript, e.g. `console`
  * @param warn called for lines that are ambiguous
  */
 export function splitTranscript(
   text: string,
-  isSession: boolean,
+  isTranscript: boolean,
   context: Pick<ParseContext, 'recipe' | 'recipes'>,
   warn: (line: number, why: ProblemText) => void,
 ): readonly TranscriptPassage[] {
   const lines = text.split('\n');
+  // A line such as `# ls` is ambiguous: it is a comment, or a command after root's prompt.
   const afterHash = (line: string) => /^\s*# +(\S.*)$/.exec(line)?.[1];
   const nonEmptyLines = lines.filter((line) => line.trim() !== '');
   const hasOnlyHashes = nonEmptyLines.every((line) => afterHash(line) !== undefined);
@@ -66,24 +67,27 @@ export function splitTranscript(
     const afterPrompt = afterHash(line);
     return (
       afterPrompt !== undefined &&
-      (looksLikeCommand(afterPrompt, context) || (isSession && hasOnlyHashes && /^[a-z]/.test(afterPrompt)))
+      (looksLikeCommand(afterPrompt, context) || (isTranscript && hasOnlyHashes && /^[a-z]/.test(afterPrompt)))
     );
   };
-  const comment: ProblemText = [
+  const commentWarning: ProblemText = [
     'This line is a comment, so it does not run.',
     'If `#` is the prompt of root, write `$`.',
   ];
-  if (!hasPrompt(text) && !((isSession || hasOnlyHashes) && nonEmptyLines.some(isRootCommand) && /^\s*#/.test(text))) {
+  const usesRootPrompts = (isTranscript || hasOnlyHashes) && nonEmptyLines.some(isRootCommand) && /^\s*#/.test(text);
+  if (!hasPrompt(text) && !usesRootPrompts) {
+    // The whole block is one command. Warn of comments in it that look like commands.
     const bare = scanShell(text).bare.split('\n');
     for (const [index, line] of lines.entries())
-      if (bare[index]?.trim() === '' && (isRootCommand(line) || (isSession && /^# [a-z]/.test(line))))
-        warn(index, comment);
+      if (bare[index]?.trim() === '' && (isRootCommand(line) || (isTranscript && /^# [a-z]/.test(line))))
+        warn(index, commentWarning);
     return [{ is: 'command', text, line: 0 }];
   }
   // `#` only counts as root's prompt if the block has no other prompts. Otherwise such a line may be a comment in a
   // printed file, which must not run.
   const isHashPrompt = !lines.some((line) => prompt.test(line));
   const passages: TranscriptPassage[] = [];
+  // Merges a passage into the previous one if both are of the same kind and host.
   const append = (passage: TranscriptPassage) => {
     const last = passages.at(-1);
     if (last?.is !== passage.is || last.host !== passage.host) passages.push(passage);
@@ -92,19 +96,16 @@ export function splitTranscript(
   for (let index = 0; index < lines.length; index += 1) {
     const line = lines[index] ?? '';
     const promptMatch = prompt.exec(line);
-    const first =
-      promptMatch === null
-        ? isHashPrompt && isRootCommand(line)
-          ? afterHash(line)
-          : undefined
-        : line.slice(promptMatch[0].length);
-    if (first === undefined) {
-      if (isRootCommand(line) || (isHashPrompt && isSession && /^# [a-z]/.test(line))) warn(index, comment);
+    let textAfterPrompt: string | undefined;
+    if (promptMatch !== null) textAfterPrompt = line.slice(promptMatch[0].length);
+    else if (isHashPrompt && isRootCommand(line)) textAfterPrompt = afterHash(line);
+    if (textAfterPrompt === undefined) {
+      if (isRootCommand(line) || (isHashPrompt && isTranscript && /^# [a-z]/.test(line))) warn(index, commentWarning);
       else if (looksLikeCommand(line, context) && /^\S+ [a-z-]/.test(line) && passages.at(-1)?.is === 'command')
         warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
       if (line.trim() !== '' || passages.at(-1)?.is === 'output') append({ is: 'output', text: line, line: index });
-    } else if (first.trim() !== '') {
-      const command = withContinuationLines(first, lines.slice(index + 1, index + maxCommandLines));
+    } else if (textAfterPrompt.trim() !== '') {
+      const command = withContinuationLines(textAfterPrompt, lines.slice(index + 1, index + maxCommandLines));
       append({ is: 'command', text: command.join('\n'), line: index, host: promptMatch?.[1] ?? promptMatch?.[2] });
       index += command.length - 1;
     }
@@ -119,10 +120,11 @@ const maxCommandLines = 400;
  * Returns a command's first line with its continuation lines. A command continues after `\`, and in quotes,
  * here-documents and loops, where a terminal shows `> `.
  */
-function withContinuationLines(first: string, next: readonly string[]): readonly string[] {
+function withContinuationLines(first: string, followingLines: readonly string[]): readonly string[] {
   const command = [first];
   let { open, missing } = scanShell(first);
-  for (const line of next) {
+  for (const line of followingLines) {
+    // `missing` is null once the command is complete, and `open` is its unclosed quote or here-document, if any.
     if (missing === null || (open === null && prompt.test(line))) break;
     command.push(line.replace(/^>(?: |$)/, ''));
     if (open === null || line.includes(open)) ({ open, missing } = scanShell(command.join('\n')));

@@ -56,10 +56,12 @@ export function parseQuorateAction(line: string): ParsedLabAction | string {
       : `There is no command "${verb}". Did you mean "${suggestion}"?`;
   }
   if (verb === 'deploy') return catchErrors(() => parseDeploy(rest));
-  const [sub, words] = verb === 'member' ? [rest[0] ?? '', rest.slice(1)] : ['', rest];
-  if (words[0] !== labPlaceholder)
+  // Only `member` has a subcommand, e.g. `add`.
+  const subcommand = verb === 'member' ? (rest[0] ?? '') : '';
+  const labAndArgs = verb === 'member' ? rest.slice(1) : rest;
+  if (labAndArgs[0] !== labPlaceholder)
     return `The lab must be written as \`${labPlaceholder}\`, e.g. \`quorate kill ${labPlaceholder} node-1\`.`;
-  return catchErrors(() => parseArguments(verb, sub, words.slice(1)));
+  return catchErrors(() => parseArguments(verb, subcommand, labAndArgs.slice(1)));
 }
 
 /** Runs a parser, and turns the errors that it throws into messages. */
@@ -74,17 +76,19 @@ function catchErrors(read: () => ParsedLabAction | string): ParsedLabAction | st
   }
 }
 
-function parseArguments(verb: string, sub: string, args: string[]): ParsedLabAction | string {
+function parseArguments(verb: string, subcommand: string, args: string[]): ParsedLabAction | string {
+  // `restore` is another name for `reconnect`.
   const action = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
   if (action !== undefined) {
     const { values, positionals } = parseActionOptions(args, action === 'kill' ? { power: { type: 'boolean' } } : {});
     const [node = null, ...extraArgs] = positionals;
     if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
+    // `kill --power` is a disk fault.
     return 'power' in values
       ? { verb: 'disk', node, fault: { is: 'power' }, force: false }
       : { verb: 'node', action, node };
   }
-  if (verb === 'member') return parseMember(sub, args);
+  if (verb === 'member') return parseMember(subcommand, args);
   if (verb === 'disk') return parseDisk(args);
   if (verb === 'capture') return parseCapture(args);
   if (verb === 'link') return parseLinkArguments(args);
@@ -92,6 +96,10 @@ function parseArguments(verb: string, sub: string, args: string[]): ParsedLabAct
   if (verb === 'heal') return args.length > 0 ? describeSurplusArguments(args) : { verb };
   if (verb === 'experiment') return parseExperimentArguments(args);
   if (verb === 'do') return parseRecipeAction(args);
+  return parseDrill(args);
+}
+
+function parseDrill(args: string[]): ParsedLabAction | string {
   const { values, positionals } = parseActionOptions(args, {
     fault: { type: 'string' },
     target: { type: 'string' },
@@ -105,13 +113,13 @@ function parseArguments(verb: string, sub: string, args: string[]): ParsedLabAct
     return `${describeSurplusArguments(positionals)} Did you mean \`${options.join(' ')}\`?`;
   }
   const { limit, ...drillOptions } = values;
-  const read = v.safeParse(v.object(drillInput), {
+  const parsed = v.safeParse(v.object(drillInput), {
     fault: 'kill',
     ...drillOptions,
     ...(limit === undefined ? {} : { limit: parseOptionAmount('limit', String(limit), drillTimeoutSeconds) }),
   });
-  if (read.success) return { verb: 'drill', asked: read.output };
-  const option = v.getDotPath(read.issues[0]) ?? '';
+  if (parsed.success) return { verb: 'drill', asked: parsed.output };
+  const option = v.getDotPath(parsed.issues[0]) ?? '';
   if (option === 'fault')
     return `There is no fault "${String(drillOptions['fault'])}". Available: ${drillFaults.join(', ')}.`;
   return `\`--${option}\` is too long.`;
@@ -161,24 +169,24 @@ function parseCapture(args: string[]): ParsedLabAction | string {
   };
 }
 
-function parseMember(sub: string, args: string[]): ParsedLabAction | string {
-  if (sub === 'add') {
+function parseMember(subcommand: string, args: string[]): ParsedLabAction | string {
+  if (subcommand === 'add') {
     const { positionals: names } = parseActionOptions(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
     return names.length > 0
       ? `${describeSurplusArguments(names)} The new node gets the first free name.`
       : { verb: 'add-member' };
   }
-  if (sub !== 'remove' && sub !== 'replace')
+  if (subcommand !== 'remove' && subcommand !== 'replace')
     return 'Use `quorate member add $lab`, or `remove` or `replace` with `$lab NODE`.';
   const { values, positionals } = parseActionOptions(args, {
     force: { type: 'boolean' },
     yes: { type: 'boolean', short: 'y' },
   });
   const [node, ...extraArgs] = positionals;
-  if (node === undefined) return `Which node is to be ${sub}d?`;
+  if (node === undefined) return `Which node is to be ${subcommand}d?`;
   return extraArgs.length > 0
     ? describeSurplusArguments(extraArgs)
-    : { verb: `${sub}-member`, node, force: values['force'] === true };
+    : { verb: `${subcommand}-member`, node, force: values['force'] === true };
 }
 
 function parseRecipeAction(args: string[]): ParsedLabAction | string {

@@ -34,7 +34,11 @@ export function parseQuorateCommand(
     add(`Nodes cannot be added to or removed from ${recipe.title}.`);
   if (action.verb === 'add-member') {
     const added = listNumberedNodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
-    if (added !== undefined && !removed.delete(added)) nodes.push(added);
+    if (added !== undefined) {
+      // A removed node is still in `nodes`, so it only has to lose its mark.
+      const wasRemoved = removed.delete(added);
+      if (!wasRemoved) nodes.push(added);
+    }
   } else if (action.verb === 'replace-member' && removed.has(action.node)) {
     removed.delete(action.node);
   } else if (action.verb === 'do') {

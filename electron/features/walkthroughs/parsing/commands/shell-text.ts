@@ -18,35 +18,43 @@ const hereDocument = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][\w.-]*)
 
 /**
  * Scans a shell command by bash's rules for quoting and here-documents (Bash Reference Manual 5.2, sections 3.1.2 and
- * 3.6.6).
+ * 3.6.6). It builds `bare` from left to right, so the length of `bare` is also the position in the text.
  */
 export function scanShell(text: string): ShellScan {
   let bare = '';
   /** The stack of open quotes and `$(`. */
   const open: string[] = [];
+  /** The delimiters of the here-documents that have been announced, e.g. by `<<EOF`, but have not ended. */
   const pendingDelimiters: string[] = [];
   const expanded = new Set<string>();
-  const maskUntil = (end: number, mask = '_') => (bare += text.slice(bare.length, end).replaceAll(/[^\n]/g, mask));
+  const maskUntil = (end: number, mask = '_') => {
+    bare += text.slice(bare.length, end).replaceAll(/[^\n]/g, mask);
+  };
   const lineEnd = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
   while (bare.length < text.length) {
     const at = bare.length;
     const [character, innermost] = [text.charAt(at), open.at(-1)];
     variable.lastIndex = at;
-    const name = character === '$' && innermost?.endsWith("'") !== true ? variable.exec(text) : null;
-    if (name !== null) expanded.add(name[1] ?? name[2] ?? '');
-    if (character === '\\' && innermost !== "'") maskUntil(at + 2);
-    else if (innermost === "'" || innermost === "$'" || innermost === '"') {
+    const variableMatch = character === '$' && innermost?.endsWith("'") !== true ? variable.exec(text) : null;
+    if (variableMatch !== null) expanded.add(variableMatch[1] ?? variableMatch[2] ?? '');
+    const isEscape = character === '\\' && innermost !== "'";
+    const isInQuotes = innermost === "'" || innermost === "$'" || innermost === '"';
+    const beginsComment = character === '#' && /^[\s;]?$/.test(text.charAt(at - 1));
+    if (isEscape) maskUntil(at + 2);
+    else if (isInQuotes) {
       if (character === innermost.at(-1)) open.pop();
       else if (innermost === '"' && character === '(' && text[at - 1] === '$') open.push('(');
       maskUntil(at + 1);
-    } else if (character === '#' && /^[\s;]?$/.test(text.charAt(at - 1))) maskUntil(lineEnd(at), ' ');
+    } else if (beginsComment) maskUntil(lineEnd(at), ' ');
     else if (character === '\n' && pendingDelimiters.length > 0) {
+      // The next line belongs to a here-document.
       bare += character;
       const end = lineEnd(at + 1);
       // The delimiter only ends the here-document if no space precedes or follows it.
       if (text.slice(at + 1, end).replace(/^\t+/, '') === pendingDelimiters[0]) pendingDelimiters.shift();
       maskUntil(end);
     } else {
+      // Ordinary syntax, which can open a here-document or a quote, or nest within `$(`.
       hereDocument.lastIndex = at;
       const document =
         character === '<' && text[at - 1] !== '<' && !isInArithmetic(bare) ? hereDocument.exec(text) : null;
@@ -60,8 +68,11 @@ export function scanShell(text: string): ShellScan {
   }
   const quote = pendingDelimiters[0] ?? open.findLast((one) => one !== '(')?.at(-1) ?? null;
   const closing = quote ?? findMissingKeyword(bare);
+  // The command ends in `|`, `&&` or a backslash.
   const isContinued = /(?:\||&&)\s*$/.test(bare) || (/(?<!\\)\\$/.test(text) && bare.endsWith('_'));
-  const missing = closing === null ? (isContinued ? 'its next line' : null) : `its closing ${closing}`;
+  let missing: string | null = null;
+  if (closing !== null) missing = `its closing ${closing}`;
+  else if (isContinued) missing = 'its next line';
   return { bare, open: quote, missing, expanded };
 }
 
@@ -96,6 +107,8 @@ export function splitShellArguments(line: string): readonly string[] | string {
   if (open !== null) return `The closing ${open} is missing.`;
   const operator = /[;&|<>`]+|\$\(/.exec(bare)?.[0];
   if (operator !== undefined) return `No shell runs this command, so it cannot have "${operator}".`;
+  // The words of `bare` give the positions of the arguments. Their single quotes, double quotes and escapes are then
+  // removed.
   return [...bare.matchAll(/\S+/g)].map(({ index, 0: word }) =>
     line
       .slice(index, index + word.length)

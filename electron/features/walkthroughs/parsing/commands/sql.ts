@@ -26,10 +26,13 @@ export const isSqlLanguage = (language: string, context: Recipes): boolean =>
  * and `truncate`, so they must be in capitals unless the fence's language is SQL.
  */
 export function isSql(text: string, language: string, context: Recipes): boolean {
+  // Skip leading SQL comments.
   const start = text.replace(/^(?:\s*--.*\n)*\s*/, '');
   const hasSqlLanguage = isSqlLanguage(language, context);
-  if (/^\w+=[#>] /.test(start) || new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, hasSqlLanguage ? 'i' : '').test(start))
-    return true;
+  const hasSqlPrompt = /^\w+=[#>] /.test(start);
+  const beginsWithKeyword = new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, hasSqlLanguage ? 'i' : '').test(start);
+  if (hasSqlPrompt || beginsWithKeyword) return true;
+  // An SQL fence can also have a client's command such as `\dt`, or another statement, unless it calls the client itself.
   const callsClient = allClients(context).some(({ program }) => start.split(/\W/).includes(program));
   return hasSqlLanguage && (start.startsWith('\\') || (start.trimEnd().endsWith(';') && !callsClient));
 }
