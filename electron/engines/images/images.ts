@@ -21,6 +21,7 @@ export interface ImagesOptions {
   readonly engine: Engine;
   /** The folder with one build context per image: `resources/images`. */
   readonly resources: string;
+  /** The images that have no folder in `resources`, such as those of recipe folders. */
   readonly others?: ExternalImageSources;
   readonly platform?: NodeJS.Platform;
   readonly isRoot?: boolean;
@@ -34,10 +35,10 @@ export interface ImagesOptions {
 export class Images {
   private readonly engine: Engine;
   private readonly resources: string;
-  private readonly others: ExternalImageSources | undefined;
-  private readonly host: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
-  private readonly order = new BuildScheduler();
-  private readonly work = new Map<Engine, SharedWork<string>>();
+  private readonly externalSources: ExternalImageSources | undefined;
+  private readonly bootstrapOptions: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
+  private readonly scheduler = new BuildScheduler();
+  private readonly sharedBuildsByEngine = new Map<Engine, SharedWork<string>>();
   /** The images being built. A name appears once for each caller that builds it. */
   private readonly building: string[] = [];
   /**
@@ -46,15 +47,18 @@ export class Images {
    */
   private readonly failures = new Map<string, WireError>();
   /** The latest log line of each image that a caller of `ensure` waits for. */
-  private readonly lines = new Map<string, string>();
+  private readonly latestLines = new Map<string, string>();
   private readonly lineListeners = new Set<() => void>();
   private readonly listeners = new Set<() => void>();
 
   constructor(options: ImagesOptions) {
     this.engine = options.engine;
     this.resources = options.resources;
-    this.others = options.others;
-    this.host = { canBootstrap: (options.platform ?? process.platform) === 'linux', isRoot: options.isRoot };
+    this.externalSources = options.others;
+    this.bootstrapOptions = {
+      canBootstrap: (options.platform ?? process.platform) === 'linux',
+      isRoot: options.isRoot,
+    };
   }
 
   /**
@@ -63,24 +67,24 @@ export class Images {
    * @throws LabError 'input/unknown'
    */
   async tag(name: string): Promise<string> {
-    const base = parseBaseSuite(name);
-    if (base !== null) return `quorate/base:${base}`;
-    const source = await this.source(name);
+    const baseSuite = parseBaseSuite(name);
+    if (baseSuite !== null) return `quorate/base:${baseSuite}`;
+    const source = await this.readSource(name);
     return source.tag(await this.tag(source.parent));
   }
 
   /**
-   * Returns the state of an image: `ready`, `to-build`, `building` while this process builds it or its ancestors for
-   * it, or `unknown` if the engine is unreachable.
+   * Returns the state of an image: `ready`, `to-build`, `building` while this process builds the image or an ancestor
+   * on its behalf, or `unknown` if the engine is unreachable.
    * @throws LabError 'input/unknown'
    */
   async state(name: string): Promise<ImageState> {
     const tag = await this.tag(name);
     if (this.building.includes(name)) return 'building';
-    const base = parseBaseSuite(name);
+    const baseSuite = parseBaseSuite(name);
     try {
-      const lookup = base === null ? this.engine.images.has(tag) : findBaseImage(this.engine, base);
-      const isPresent = ((await lookup) ?? false) !== false;
+      const isPresent =
+        baseSuite === null ? await this.engine.images.has(tag) : (await findBaseImage(this.engine, baseSuite)) !== null;
       return isPresent ? 'ready' : 'to-build';
     } catch (error) {
       if (error instanceof LabError) return 'unknown';
@@ -111,8 +115,9 @@ export class Images {
 
   /**
    * Builds the image if it does not exist, and returns its tag. Concurrent calls share one build, which is cancelled
-   * once all of them have aborted. Unrelated builds started by {@link prebuild} are suspended until it has finished.
-   * @param engine by default the one whose images `state` describes
+   * once all of them have aborted. Unrelated builds started by {@link prebuild} are suspended until this build has
+   * finished.
+   * @param engine the engine that needs the image; by default the one passed to the constructor
    * @throws LabError 'image/unavailable' | 'image/build-failed' | 'cancelled' | 'engine/*'
    */
   async ensure(
@@ -124,14 +129,14 @@ export class Images {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const tag = await this.tag(name);
     if (await engine.images.has(tag)) return tag;
-    const show = (line: string) => {
+    const reportLine = (line: string) => {
       onLine(line);
       this.showLine(name, line);
     };
     try {
       this.showLine(name, `Build ${tag}`);
-      return await this.order.runInForeground(await this.lineage(name), () =>
-        this.joinBuild(name, engine, show, signal),
+      return await this.scheduler.runInForeground(await this.lineage(name), () =>
+        this.joinBuild(name, engine, reportLine, signal),
       );
     } finally {
       this.showLine(name, null);
@@ -143,9 +148,9 @@ export class Images {
    * build. The listener is called immediately and on each change. Returns a function that unsubscribes.
    */
   watchLine(name: string, onLine: (line: string | null) => void): () => void {
-    let last = this.lines.get(name) ?? null;
+    let last = this.latestLines.get(name) ?? null;
     const listener = () => {
-      const line = this.lines.get(name) ?? null;
+      const line = this.latestLines.get(name) ?? null;
       if (line !== last) onLine(line);
       last = line;
     };
@@ -166,7 +171,7 @@ export class Images {
       if (failure !== null) throw fromWireError(failure);
       const build = (abort: AbortSignal) =>
         this.whileBuilding(name, () => this.joinBuild(ancestor, this.engine, onLine, abort));
-      await this.order.runInBackground(ancestor, build, signal);
+      await this.scheduler.runInBackground(ancestor, build, signal);
     }
   }
 
@@ -178,7 +183,7 @@ export class Images {
   async listOutdated(): Promise<readonly FoundImage[]> {
     const folders = await readdir(this.resources, { withFileTypes: true });
     const names = folders.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
-    const currentNames = [...names, ...(this.others?.listCurrentNames() ?? [])];
+    const currentNames = [...names, ...(this.externalSources?.listCurrentNames() ?? [])];
     const currentTags = new Set(await Promise.all(currentNames.map((name) => this.tag(name))));
     return (await this.engine.images.list()).filter(({ tag }) => builtTagPattern.test(tag) && !currentTags.has(tag));
   }
@@ -209,7 +214,7 @@ export class Images {
   /** Lists the image and its ancestors, starting with the base image. */
   private async lineage(name: string): Promise<readonly string[]> {
     if (parseBaseSuite(name) !== null) return [name];
-    return [...(await this.lineage((await this.source(name)).parent)), name];
+    return [...(await this.lineage((await this.readSource(name)).parent)), name];
   }
 
   /** Starts the build of an image on an engine, or joins the build that is already running there. */
@@ -219,10 +224,15 @@ export class Images {
     onLine: (line: string) => void,
     signal: AbortSignal,
   ): Promise<string> {
-    const work = this.work.get(engine) ?? new SharedWork<string>();
-    this.work.set(engine, work);
+    const sharedBuilds = this.sharedBuildsByEngine.get(engine) ?? new SharedWork<string>();
+    this.sharedBuildsByEngine.set(engine, sharedBuilds);
     try {
-      return await work.join(name, (line, abort) => this.buildIfMissing(name, engine, line, abort), onLine, signal);
+      return await sharedBuilds.join(
+        name,
+        (line, abort) => this.buildIfMissing(name, engine, line, abort),
+        onLine,
+        signal,
+      );
     } catch (error) {
       if (signal.aborted) throw new LabError('cancelled', 'Cancelled.', { cause: error });
       throw error;
@@ -236,10 +246,10 @@ export class Images {
     onLine: (line: string) => void,
     signal: AbortSignal,
   ): Promise<string> {
-    const base = parseBaseSuite(name);
-    if (base !== null) {
-      const options = { ...this.host, engine, suite: base };
-      const existingTag = await findBaseImage(engine, base);
+    const baseSuite = parseBaseSuite(name);
+    if (baseSuite !== null) {
+      const options = { ...this.bootstrapOptions, engine, suite: baseSuite };
+      const existingTag = await findBaseImage(engine, baseSuite);
       return (
         existingTag ?? this.buildRecordingFailure(name, engine, signal, () => ensureBaseImage(options, onLine, signal))
       );
@@ -247,7 +257,7 @@ export class Images {
     const tag = await this.tag(name);
     if (await engine.images.has(tag)) return tag;
     const build = async () => {
-      const source = await this.source(name);
+      const source = await this.readSource(name);
       const parent = await this.joinBuild(source.parent, engine, onLine, signal);
       const tar = Readable.from([await source.pack(parent)]);
       onLine(`Build ${tag}`);
@@ -287,8 +297,8 @@ export class Images {
   }
 
   private showLine(name: string, line: string | null): void {
-    if (line === null) this.lines.delete(name);
-    else this.lines.set(name, line);
+    if (line === null) this.latestLines.delete(name);
+    else this.latestLines.set(name, line);
     for (const listener of this.lineListeners) listener();
   }
 
@@ -296,8 +306,8 @@ export class Images {
     for (const listener of this.listeners) listener();
   }
 
-  private async source(name: string): Promise<BuildSource> {
-    return this.others?.find(name) ?? readImageFolder(this.resources, name);
+  private async readSource(name: string): Promise<BuildSource> {
+    return this.externalSources?.find(name) ?? readImageFolder(this.resources, name);
   }
 }
 

@@ -49,11 +49,13 @@ export async function mmdebstrap(
   });
   // The tar (about 130 MB) is buffered until it is complete, because an engine would import a truncated one as an
   // image.
-  const tar: Buffer[] = [];
-  child.stdout.on('data', (bytes: Buffer) => tar.push(bytes));
+  const tarChunks: Buffer[] = [];
+  child.stdout.on('data', (bytes: Buffer) => tarChunks.push(bytes));
   // Signal the whole process group: mmdebstrap's first process ignores signals, and cleans up once the others have
   // exited.
-  const stop = () => void (child.pid !== undefined && child.exitCode === null && process.kill(-child.pid, 'SIGTERM'));
+  const stop = () => {
+    if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGTERM');
+  };
   try {
     await waitForBootstrapProcess(child, { name: 'mmdebstrap', output: [child.stderr], onLine, signal, stop });
   } catch (error) {
@@ -62,9 +64,10 @@ export async function mmdebstrap(
       'It needs user namespaces: `sudo apt-get install uidmap`, and a range for your user in /etc/subuid and /etc/subgid';
     throw new LabError(error.code, error.message, { cause: error, detail: error.detail ?? '', fix });
   }
-  await use(await slimBaseTar(Readable.from(tar)));
+  await use(await slimBaseTar(Readable.from(tarChunks)));
 }
 
+/** Returns mmdebstrap's errors and warnings: the lines that start with `E: ` or `W: `. */
 const extractErrorLines = ({ detail = '' }: LabError) => (detail.match(/^[EW]: .*/gm) ?? []).join('\n');
 
 /**
@@ -78,6 +81,7 @@ export async function slimBaseTar(tar: Readable): Promise<Readable> {
     const { name, type } = entry.header;
     const content = await buffer(entry);
     const isReplaced = name.slice('./'.length) in slimConfigFiles;
+    // Everything in /usr/share/doc except the copyright files.
     const isDocumentation =
       /^\.\/usr\/share\/doc\/(?!.*\/copyright$)/.test(name) && (type === 'file' || type === 'link');
     if (!isReplaced && !isDocumentation && !excludedPattern.test(name)) image.entry(entry.header, content);

@@ -43,6 +43,8 @@ export interface IncusOperation {
   readonly err: string;
 }
 
+const operationStatus = { running: 103, succeeded: 200 } as const;
+
 const defaultTimeoutMs = 30_000;
 /** The time within which a healthy server responds to a ping. */
 const pingTimeoutMs = 2000;
@@ -65,8 +67,8 @@ export class IncusApi {
   constructor(remote: IncusRemote) {
     this.project = remote.project;
     this.#addresses = remote.addresses;
-    this.#agent = new PinnedAgent(remote.fingerprint, remote, true);
-    this.#socketAgent = new PinnedAgent(remote.fingerprint, remote, false);
+    this.#agent = new PinnedAgent(remote.fingerprint, remote, /* keepAlive */ true);
+    this.#socketAgent = new PinnedAgent(remote.fingerprint, remote, /* keepAlive */ false);
   }
 
   get addresses(): readonly string[] {
@@ -89,11 +91,10 @@ export class IncusApi {
     const { timeout = defaultTimeoutMs } = call;
     const started = await this.json<IncusOperation | null>(call);
     // Some calls return an operation only if they take long.
-    if (started?.id === undefined) return { id: '', status_code: 200, metadata: null, err: '' };
-    return this.wait(started.id, {
-      ...call,
-      timeout: Math.max(1000, timeout - (Date.now() - startedAt) / this.timeoutFactor),
-    });
+    if (started?.id === undefined) return { id: '', status_code: operationStatus.succeeded, metadata: null, err: '' };
+    // `wait` multiplies its timeout by the factor, so the elapsed time is divided by it first.
+    const remainingMs = timeout - (Date.now() - startedAt) / this.timeoutFactor;
+    return this.wait(started.id, { ...call, timeout: Math.max(1000, remainingMs) });
   }
 
   /** Waits until an operation has finished, and throws if it failed or timed out. */
@@ -109,14 +110,15 @@ export class IncusApi {
       timeout: timeout + 5000,
       ...(signal === undefined ? {} : { signal }),
     });
-    if (result.status_code === 200) return result;
-    if (result.status_code === 103) throw createTimeoutError(timeout * this.timeoutFactor, what);
+    if (result.status_code === operationStatus.succeeded) return result;
+    if (result.status_code === operationStatus.running) throw createTimeoutError(timeout * this.timeoutFactor, what);
     throw toIncusError(result.status_code, result.err, what, this.project);
   }
 
   /** Downloads the last `maxBytes` of a file. Returns null if the path is not a regular file. */
   file(call: IncusApiRequest, maxBytes: number): Promise<FileEnd | null> {
     return this.#request(call, async (response) => {
+      // An error arrives as JSON, for which `readResponse` throws.
       if (response.statusCode !== 200) await readResponse(response, call, this.project);
       const content = await readStreamTail(response, maxBytes);
       return response.headers['x-incus-type'] === 'file' ? content : null;
@@ -136,7 +138,7 @@ export class IncusApi {
   /** Opens a websocket. @throws LabError 'engine/*' */
   socket(path: string, query: Readonly<Record<string, string>>, what: string): Promise<WebSocket> {
     return this.#withFailover('GET', undefined, async (address) => {
-      const socket = new WebSocket(`wss://${address}/1.0${path}?${this.#query(query)}`, {
+      const socket = new WebSocket(`wss://${address}/1.0${path}?${this.#formatQuery(query)}`, {
         agent: this.#socketAgent,
         handshakeTimeout: 10_000 * this.timeoutFactor,
         perMessageDeflate: false,
@@ -162,7 +164,7 @@ export class IncusApi {
     for (const socket of this.#sockets) socket.terminate();
   }
 
-  #query(query: IncusApiRequest['query'] = {}): string {
+  #formatQuery(query: IncusApiRequest['query'] = {}): string {
     const entries = Object.entries({ project: this.project, ...query });
     return new URLSearchParams(entries.map(([key, value]) => [key, String(value)])).toString();
   }
@@ -178,8 +180,8 @@ export class IncusApi {
   }
 
   /**
-   * Runs `attempt` against one address after another. A request is retried only if it never reached a server, or if
-   * that server is down and the request is read-only.
+   * Runs `attempt` against one address after another. The next address is tried in two cases: the request never reached
+   * a server, or the request is a GET and its server turns out to be down.
    */
   async #withFailover<T>(
     method: IncusApiRequest['method'],
@@ -194,8 +196,8 @@ export class IncusApi {
       } catch (error) {
         lastError = error;
         // After a timeout, ping the server: it may be healthy, and only waiting for another member that is down.
-        const isDead = isConnectFailure(error) || (isResponseLost(error) && !(await this.#isResponsive(address)));
-        if (!isDead) throw error;
+        const isServerDown = isConnectFailure(error) || (isResponseLost(error) && !(await this.#isResponsive(address)));
+        if (!isServerDown) throw error;
         this.#addresses = [...this.#addresses.filter((other) => other !== address), address];
         if (method !== 'GET' && !isConnectFailure(error)) throw error;
       }
@@ -215,7 +217,7 @@ export class IncusApi {
     const { signal, upload } = call;
     const timeoutMs = (call.timeout ?? defaultTimeoutMs) * this.timeoutFactor;
     const json = call.body === undefined ? null : Buffer.from(JSON.stringify(call.body));
-    const httpRequest = request(`https://${address}/1.0${call.path}?${this.#query(call.query)}`, {
+    const httpRequest = request(`https://${address}/1.0${call.path}?${this.#formatQuery(call.query)}`, {
       method: call.method,
       agent: this.#agent,
       headers: {
@@ -225,12 +227,12 @@ export class IncusApi {
     });
     // After `destroy(error)` the response can fail with a different error, so the real reason is recorded here.
     let abortReason: LabError | null = null;
-    const stop = (error: LabError) => {
+    const abortWith = (error: LabError) => {
       abortReason = error;
       httpRequest.destroy(error);
     };
-    const cancel = () => stop(new LabError('cancelled', 'Cancelled.'));
-    const timer = setTimeout(() => stop(createTimeoutError(timeoutMs, call.what)), timeoutMs);
+    const cancel = () => abortWith(new LabError('cancelled', 'Cancelled.'));
+    const timer = setTimeout(() => abortWith(createTimeoutError(timeoutMs, call.what)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       const response = new Promise<IncomingMessage>((resolve, reject) => {
@@ -268,6 +270,10 @@ async function readResponse(
   return parsed;
 }
 
+/**
+ * Creates the error for a request that timed out. The code `LATE` is Quorate's own, and lets `isResponseLost` recognise
+ * it.
+ */
 const createTimeoutError = (timeoutMs: number, what: string) =>
   new LabError('engine/unreachable', `The Incus cluster did not respond within ${timeoutMs / 1000} s (${what}).`, {
     cause: Object.assign(new Error('timeout'), { code: 'LATE' }),

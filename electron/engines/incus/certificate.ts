@@ -21,17 +21,17 @@ export function createClientCertificate(name: string, now = new Date()): ClientC
   // 2.5.4.3 is the object identifier of commonName.
   const subject = derSequence(der(derTag.set, derSequence(derOid('2.5.4.3'), der(derTag.utf8, Buffer.from(name)))));
   const inDays = (days: number) => derTime(new Date(now.getTime() + days * dayMs));
-  const forClients = der(derTag.octetString, derSequence(derOid('1.3.6.1.5.5.7.3.2'))); // clientAuth
+  const clientAuthUsage = der(derTag.octetString, derSequence(derOid('1.3.6.1.5.5.7.3.2'))); // clientAuth
   const body = derSequence(
     der(derTag.explicit(0), derUnsigned(Buffer.from([2]))), // version 3
     derUnsigned(randomBytes(16)), // serial number
     algorithm,
-    subject,
+    subject, // issuer
     // Validity starts a day early, since the server's clock may be behind.
     derSequence(inDays(-1), inDays(validityYears * 365)),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(derTag.explicit(3), derSequence(derSequence(derOid('2.5.29.37'), forClients))), // extKeyUsage
+    der(derTag.explicit(3), derSequence(derSequence(derOid('2.5.29.37'), clientAuthUsage))), // extKeyUsage
   );
   const lines = Buffer.from(derSequence(body, algorithm, derBitString(sign('sha256', body, privateKey))))
     .toString('base64')

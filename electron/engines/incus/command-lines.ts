@@ -37,7 +37,7 @@ export const incusCommandLines: EngineCommandLines = {
   },
   findImage: (tag, vm) => line('image', 'info', getImageAlias(tag, vm)),
   createNetwork: ({ name }) => line('profile', 'create', name),
-  createNode: createLines,
+  createNode: createNodeLines,
   copyFile: (from, to, path) => `${line('file', 'pull', from + path, '-')} | ${line('file', 'push', '-', to + path)}`,
   removeNode: (node) => line('delete', '--force', node),
   removeNetwork: (network) => line('profile', 'delete', network),
@@ -48,7 +48,7 @@ export const incusCommandLines: EngineCommandLines = {
   record: (change, name) => line('profile', change === 'create' ? 'create' : 'delete', name),
 };
 
-function createLines({ name, image, memoryMiB, pids, networks, volumes = [], vm }: NodeSpec): readonly string[] {
+function createNodeLines({ name, image, memoryMiB, pids, networks, volumes = [], vm }: NodeSpec): readonly string[] {
   const options = vm
     ? [
         '--vm',

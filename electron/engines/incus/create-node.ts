@@ -30,7 +30,7 @@ const createTimeoutMs = 300_000;
  */
 export class IncusNodeCreator {
   /** The placements of nodes that are being created and may not have a record yet. */
-  readonly #placing = new Set<NodePlacement>();
+  readonly #pendingPlacements = new Set<NodePlacement>();
 
   constructor(
     private readonly api: IncusApi,
@@ -56,8 +56,9 @@ export class IncusNodeCreator {
     ]);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const networks = await this.#buildAttachments(spec, records);
-    const saved = spec.snapshot === undefined ? null : getSavedNodeRecord(records, spec, spec.snapshot);
-    const pinnedHost = saved?.facts['host'] ?? (await this.#findVolumeHost(spec));
+    const savedRecord = spec.snapshot === undefined ? null : getSavedNodeRecord(records, spec, spec.snapshot);
+    // A node must run where its data is: on the host of its saved disk, or of the volumes that it takes over.
+    const pinnedHost = savedRecord?.facts['host'] ?? (await this.#findVolumeHost(spec));
     const role = spec.labels[labelKeys.role] ?? 'node';
     const eligibleHosts = spec.vm
       ? await listMachineCapableHosts(api, hosts)
@@ -65,10 +66,11 @@ export class IncusNodeCreator {
     // There must be no await between choosing the host and reserving it, so that concurrent calls see each other's
     // choices.
     const host =
-      pinnedHost ?? chooseHost(eligibleHosts, [...listPlacements(records), ...this.#placing], { lab: spec.lab, role });
+      pinnedHost ??
+      chooseHost(eligibleHosts, [...listPlacements(records), ...this.#pendingPlacements], { lab: spec.lab, role });
     if (host === null) throw new LabError('engine/unreachable', 'No host of the Incus cluster responds.');
     const placement = { lab: spec.lab, role, host };
-    this.#placing.add(placement);
+    this.#pendingPlacements.add(placement);
     let createdVolumes: readonly string[] = [];
     let hasRecord = false;
     try {
@@ -86,9 +88,9 @@ export class IncusNodeCreator {
         body: {
           ...buildInstanceBody(spec, networks, pool, image?.environment ?? {}),
           source:
-            saved === null
+            savedRecord === null
               ? { type: 'image', alias: getImageAlias(spec.image, spec.vm) }
-              : { type: 'copy', source: getSavedInstanceName(saved.name), instance_only: true },
+              : { type: 'copy', source: getSavedInstanceName(savedRecord.name), instance_only: true },
         },
         timeout: createTimeoutMs,
         signal,
@@ -99,7 +101,7 @@ export class IncusNodeCreator {
       for (const name of createdVolumes) await volumes.remove(name).catch(() => undefined);
       throw error;
     } finally {
-      this.#placing.delete(placement);
+      this.#pendingPlacements.delete(placement);
     }
   }
 
@@ -128,10 +130,10 @@ export class IncusNodeCreator {
     return existingVolumes.find(({ name }) => volumes.some((volume) => volume.name === name))?.location ?? null;
   }
 
-  async #restoreVolumes(spec: NodeSpec, name: string, host: string, signal: AbortSignal): Promise<void> {
+  async #restoreVolumes(spec: NodeSpec, snapshotName: string, host: string, signal: AbortSignal): Promise<void> {
     const labels = { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node };
     for (const volume of spec.volumes ?? []) {
-      const from = getSavedVolumeName(volume.name, { lab: spec.lab, name });
+      const from = getSavedVolumeName(volume.name, { lab: spec.lab, name: snapshotName });
       await this.volumes.copy({ from, to: volume.name, host, isDisk: spec.vm === true }, labels, signal);
     }
   }
@@ -139,7 +141,7 @@ export class IncusNodeCreator {
   async #createNodeRecord(
     spec: NodeSpec,
     { id, host }: { readonly id: string; readonly host: string },
-    inherited: Readonly<Record<string, string>>,
+    inheritedLabels: Readonly<Record<string, string>>,
     records: readonly IncusRecord[],
   ): Promise<void> {
     const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
@@ -154,7 +156,7 @@ export class IncusNodeCreator {
         [labelKeys.addresses]: JSON.stringify(addresses),
         ...(volumes === undefined ? {} : { [labelKeys.volumes]: JSON.stringify(volumes.map(({ name }) => name)) }),
         ...spec.labels,
-        ...inherited,
+        ...inheritedLabels,
       },
     };
     const isLeftover = records.some(({ name, kind, isUsed }) => name === spec.name && kind === 'node' && !isUsed);
@@ -189,16 +191,20 @@ export function getNetworkFromRecords(
  * Returns the record of a node's saved copy in a snapshot.
  * @throws LabError 'engine/not-found' if the snapshot does not have this node
  */
-function getSavedNodeRecord(records: readonly IncusRecord[], { lab, node }: NodeSpec, name: string): IncusRecord {
+function getSavedNodeRecord(
+  records: readonly IncusRecord[],
+  { lab, node }: NodeSpec,
+  snapshotName: string,
+): IncusRecord {
   const saved = records.find(
     ({ kind, labels }) =>
       kind === 'saved' &&
       labels[labelKeys.snapshotOf] === lab &&
-      labels[labelKeys.snapshot] === name &&
+      labels[labelKeys.snapshot] === snapshotName &&
       labels[labelKeys.node] === node,
   );
   if (saved !== undefined) return saved;
-  throw new LabError('engine/not-found', `The snapshot ${name} of ${lab} does not have ${node}.`);
+  throw new LabError('engine/not-found', `The snapshot ${snapshotName} of ${lab} does not have ${node}.`);
 }
 
 function listPlacements(records: readonly IncusRecord[]): readonly NodePlacement[] {

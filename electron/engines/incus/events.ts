@@ -25,7 +25,7 @@ interface LifecycleEvent {
  * Maps Incus lifecycle actions to the actions of `EngineEvent`, which are modelled on Docker's. A kill yields `kill`
  * and `die`, and a shutdown yields `die` and `stop`.
  */
-const actions: Readonly<Record<string, readonly string[]>> = {
+const engineActionsByIncusAction: Readonly<Record<string, readonly string[]>> = {
   'instance-created': ['create'],
   'instance-started': ['start'],
   'instance-restarted': ['die', 'start'],
@@ -58,10 +58,10 @@ export async function followIncusEvents(
   const socket = await api.socket('/events', { type: 'lifecycle' }, 'follow events');
   const records = new Map<string, IncusRecord>();
   for (const record of await listRecords(api)) records.set(record.name, record);
-  const reader = new IncusEventTranslator(api, records, inspectNode);
+  const translator = new IncusEventTranslator(api, records, inspectNode);
   // Events are processed sequentially, so that they stay in order although some need a request.
   let queue = Promise.resolve();
-  const send = (read: () => Promise<readonly EngineEvent[]>) => {
+  const enqueue = (read: () => Promise<readonly EngineEvent[]>) => {
     queue = queue.then(async () => {
       try {
         const events = await read();
@@ -73,9 +73,9 @@ export async function followIncusEvents(
       }
     });
   };
-  socket.on('message', (data: Buffer) => send(() => reader.read(JSON.parse(data.toString()) as LifecycleEvent)));
+  socket.on('message', (data: Buffer) => enqueue(() => translator.read(JSON.parse(data.toString()) as LifecycleEvent)));
   const unsubscribeHosts = hosts.follow((host, isOnline) =>
-    send(() => Promise.resolve(reader.readHost(host, isOnline))),
+    enqueue(() => Promise.resolve(translator.readHost(host, isOnline))),
   );
   const stop = () => socket.terminate();
   signal.addEventListener('abort', stop, { once: true });
@@ -97,11 +97,14 @@ export class IncusEventTranslator {
   /** The networks that each node was last seen attached to, by node name. */
   readonly #attached = new Map<string, readonly string[]>();
 
-  /** @param records the known records of lab objects (see `records.ts`), by name */
+  /**
+   * @param records the known records by name. A record is an Incus profile in which Quorate stores the labels and facts
+   *   of a node, a network or a node's link faults
+   */
   constructor(
     private readonly api: IncusApi,
     private readonly records: Map<string, IncusRecord>,
-    private readonly look: (id: string) => Promise<FoundNode | null>,
+    private readonly inspectNode: (id: string) => Promise<FoundNode | null>,
   ) {}
 
   async read({ type, timestamp, metadata }: LifecycleEvent): Promise<readonly EngineEvent[]> {
@@ -109,20 +112,22 @@ export class IncusEventTranslator {
     if (type !== 'lifecycle' || kind === undefined) return [];
     const { action, requestor } = metadata;
     const at = Date.parse(timestamp);
-    if (kind === 'profiles') return this.#readNetwork(name, action, at);
+    if (kind === 'profiles') return this.#readProfileEvent(name, action, at);
     const isCreated = action === 'instance-created';
-    const record = (isCreated ? null : this.records.get(name)) ?? (await this.#find(name));
+    // A new instance may reuse a name, so its cached record could be outdated.
+    const record = (isCreated ? null : this.records.get(name)) ?? (await this.#fetchRecord(name));
     if (record?.kind !== 'node') return [];
     if (action === 'instance-updated') return this.#readUpdate(record, at);
-    const mapped = actions[action] ?? [];
+    const engineActions = engineActionsByIncusAction[action] ?? [];
     // Omit `stop` for a node that exited by itself.
-    const reported = mapped.filter((one) => one !== 'stop' || (requestor !== undefined && requestor !== null));
+    const wasRequested = requestor !== undefined && requestor !== null;
+    const reported = engineActions.filter((engineAction) => engineAction !== 'stop' || wasRequested);
     if (isCreated) this.#attached.delete(name);
     if (action === 'instance-deleted') {
       this.records.delete(name);
       this.#attached.delete(name);
     }
-    return reported.map((one) => nodeEvent(record, one, at));
+    return reported.map((engineAction) => nodeEvent(record, engineAction, at));
   }
 
   /** Returns the events for the nodes of a host that was lost or is back. */
@@ -137,19 +142,24 @@ export class IncusEventTranslator {
    * say what changed.
    */
   async #readUpdate(record: IncusRecord, at: number): Promise<readonly EngineEvent[]> {
-    const current = (await this.look(record.facts['id'] ?? ''))?.attached.map(({ network }) => network);
-    if (current === undefined) return [];
-    const before = this.#attached.get(record.name) ?? Object.keys(readAddresses(record.labels));
-    this.#attached.set(record.name, current);
+    const currentNetworks = (await this.inspectNode(record.facts['id'] ?? ''))?.attached.map(({ network }) => network);
+    if (currentNetworks === undefined) return [];
+    const previousNetworks = this.#attached.get(record.name) ?? Object.keys(readAddresses(record.labels));
+    this.#attached.set(record.name, currentNetworks);
     return [
-      ...before.filter((one) => !current.includes(one)).map(() => nodeEvent(record, 'disconnect', at)),
-      ...current.filter((one) => !before.includes(one)).map(() => nodeEvent(record, 'connect', at)),
+      ...previousNetworks
+        .filter((network) => !currentNetworks.includes(network))
+        .map(() => nodeEvent(record, 'disconnect', at)),
+      ...currentNetworks
+        .filter((network) => !previousNetworks.includes(network))
+        .map(() => nodeEvent(record, 'connect', at)),
     ];
   }
 
-  async #readNetwork(name: string, action: string, at: number): Promise<readonly EngineEvent[]> {
+  /** Translates an event of a profile. Only the records of networks and of link faults yield events. */
+  async #readProfileEvent(name: string, action: string, at: number): Promise<readonly EngineEvent[]> {
     const isGone = action === 'profile-deleted';
-    const record = this.records.get(name) ?? (isGone ? null : await this.#find(name));
+    const record = this.records.get(name) ?? (isGone ? null : await this.#fetchRecord(name));
     if (isGone && record?.kind !== 'node') this.records.delete(name);
     const lab = record?.labels[labelKeys.lab] ?? '';
     if (record?.kind === 'links')
@@ -158,7 +168,7 @@ export class IncusEventTranslator {
     return [{ at, kind: 'network', action: isGone ? 'destroy' : 'create', lab, name, id: name, exitCode: null }];
   }
 
-  async #find(name: string): Promise<IncusRecord | null> {
+  async #fetchRecord(name: string): Promise<IncusRecord | null> {
     const record = await findRecord(this.api, name);
     if (record !== null) this.records.set(name, record);
     return record;

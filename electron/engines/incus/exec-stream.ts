@@ -32,9 +32,9 @@ export class ExecStream extends Duplex {
     control.once('close', () => {
       this.#hasExited = true;
       this.emit('over');
-      this.#finish();
+      this.#destroyIfDone();
     });
-    this.once('end', () => this.#finish());
+    this.once('end', () => this.#destroyIfDone());
   }
 
   override _read(): void {
@@ -74,14 +74,15 @@ export class ExecStream extends Duplex {
     };
     socket.on('message', (data: Buffer) => {
       // Incus marks the end of the output with an empty message, and then waits until the client closes the socket.
-      if (data.length === 0) end();
-      else if (!this.destroyed && !this.push(this.#hasTerminal ? data : encodeFrame(stream, data)))
-        for (const output of this.#outputs) output.pause();
+      if (data.length === 0) return end();
+      if (this.destroyed) return;
+      const readerWantsMore = this.push(this.#hasTerminal ? data : encodeFrame(stream, data));
+      if (!readerWantsMore) for (const output of this.#outputs) output.pause();
     });
     socket.on('close', end);
   }
 
-  #finish(): void {
+  #destroyIfDone(): void {
     if (this.#hasExited && this.readableEnded) this.destroy();
   }
 }

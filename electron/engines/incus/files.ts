@@ -74,7 +74,8 @@ export class IncusNodeFiles {
   }
 
   async #listNames(instance: string, path: string): Promise<readonly string[] | null> {
-    const names = await this.#get(instance, path, (call) => this.api.folder(call));
+    // null means that the path is not a folder, and undefined that it does not exist.
+    const names = await this.#requestPath(instance, path, (call) => this.api.folder(call));
     if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
     return names ?? null;
   }
@@ -105,6 +106,7 @@ export class IncusNodeFiles {
       await send();
     } catch (error) {
       if (!(error instanceof LabError) || isErrorWithCode(error, 'engine/unreachable')) throw error;
+      // The folder may be missing, so create it and try again.
       await this.#makeFolder(id, dirname(path));
       await send();
     }
@@ -154,11 +156,15 @@ export class IncusNodeFiles {
   }
 
   async #readEnd(instance: string, path: string, maxBytes: number): Promise<FileEnd | null> {
-    return (await this.#get(instance, path, (call) => this.api.file(call, maxBytes))) ?? null;
+    return (await this.#requestPath(instance, path, (call) => this.api.file(call, maxBytes))) ?? null;
   }
 
   /** Requests a path from the file API. Returns undefined if the path does not exist. */
-  async #get<T>(instance: string, path: string, send: (call: IncusApiRequest) => Promise<T>): Promise<T | undefined> {
+  async #requestPath<T>(
+    instance: string,
+    path: string,
+    send: (call: IncusApiRequest) => Promise<T>,
+  ): Promise<T | undefined> {
     const call = {
       method: 'GET',
       path: `${instance}/files`,
@@ -179,12 +185,12 @@ export class IncusNodeFiles {
    */
   async #readInVolume<T>(
     instance: InstanceResponse,
-    isVirtual: boolean,
+    isMachine: boolean,
     read: (instance: string) => Promise<T>,
   ): Promise<T> {
     const { api } = this;
     const tag = readInstanceRecord(instance)?.facts['image'] ?? '';
-    await this.images.find(tag, isVirtual);
+    await this.images.find(tag, isMachine);
     const name = `reader-${randomBytes(6).toString('hex')}`;
     const readerPath = `/instances/${name}`;
     const what = 'read a volume of the node';
@@ -197,14 +203,14 @@ export class IncusNodeFiles {
       timeout: 120_000,
       body: {
         name,
-        type: getInstanceType(isVirtual),
+        type: getInstanceType(isMachine),
         profiles: [],
         ephemeral: true,
         devices: Object.fromEntries(disks),
-        config: isVirtual
+        config: isMachine
           ? buildMachineConfig(128, { QUORATE_IDLE: 'yes' }, getMachineVolumePaths(instance))
           : { 'environment.QUORATE_IDLE': 'yes', 'limits.memory': '64MiB', 'limits.processes': '20' },
-        source: { type: 'image', alias: getImageAlias(tag, isVirtual) },
+        source: { type: 'image', alias: getImageAlias(tag, isMachine) },
       },
     });
     try {

@@ -46,7 +46,8 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
       what: 'read the project',
     }),
   ]);
-  api.timeoutFactor = Math.min(Math.max(Number(project.config['user.time-factor']) || 1, 1), 20);
+  const configuredFactor = Number(project.config['user.time-factor']) || 1;
+  api.timeoutFactor = Math.min(Math.max(configuredFactor, 1), 20);
   const online = hosts.filter(({ isOnline }) => isOnline);
   const version = server.environment?.server_version ?? null;
   const lacks = [...checkHosts(hosts), ...checkProject(api.project, project.config)];
@@ -74,10 +75,13 @@ function checkHosts(hosts: readonly ClusterHost[]): readonly UnsupportedFeature[
   return [{ abilities, message, why: offline.map((host) => `${host.name}: ${host.message}`).join('\n'), fix: '' }];
 }
 
-/** Reports settings that the project's configuration lacks. */
+/**
+ * Reports two problems of the project's configuration: it has no networks for labs, or Quorate may not choose the hosts
+ * of nodes.
+ */
 function checkProject(project: string, config: Readonly<Record<string, string>>): readonly UnsupportedFeature[] {
   const bridges = (config['restricted.networks.access'] ?? '').split(',').filter((name) => name.trim() !== '');
-  const isRestricted = config['restricted'] === 'true';
+  const canChooseHosts = config['restricted'] !== 'true' || config['restricted.cluster.target'] === 'allow';
   const formatSetCommand = (key: string, value: string) => `incus project set ${project} ${key}=${value}`;
   return [
     ...(bridges.length > 0
@@ -90,7 +94,7 @@ function checkProject(project: string, config: Readonly<Record<string, string>>)
             fix: formatSetCommand('restricted.networks.access', 'NETWORK,NETWORK'),
           },
         ]),
-    ...(!isRestricted || config['restricted.cluster.target'] === 'allow'
+    ...(canChooseHosts
       ? []
       : [
           {

@@ -39,7 +39,8 @@ export class HostWatch {
   }
 
   #schedule(): NodeJS.Timeout {
-    return setTimeout(() => void this.#poll(), this.#online === null ? 0 : this.interval).unref();
+    const isInitialPoll = this.#online === null;
+    return setTimeout(() => void this.#poll(), isInitialPoll ? 0 : this.interval).unref();
   }
 
   async #poll(): Promise<void> {
@@ -54,6 +55,7 @@ export class HostWatch {
       // A failed poll is ignored: if no host responds, the event stream closes, which reports the outage.
       if (!(error instanceof LabError)) throw error;
     }
+    // The timer is null if the last subscriber has left during the poll.
     if (this.#timer !== null) this.#timer = this.#schedule();
   }
 

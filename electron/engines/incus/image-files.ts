@@ -21,7 +21,10 @@ interface ImageConfig {
  * Returns the environment variables of an image, except PATH: Incus sets the same default PATH as container engines.
  */
 function getImageEnvironment({ Env: variables }: ImageConfig): Readonly<Record<string, string>> {
-  const entries = (variables ?? []).map((one) => [one.slice(0, one.indexOf('=')), one.slice(one.indexOf('=') + 1)]);
+  const entries = (variables ?? []).map((variable) => [
+    variable.slice(0, variable.indexOf('=')),
+    variable.slice(variable.indexOf('=') + 1),
+  ]);
   return Object.fromEntries(entries.filter(([name]) => name !== 'PATH')) as Record<string, string>;
 }
 
@@ -80,6 +83,7 @@ export interface ImageUpload {
  */
 export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): Promise<ImageUpload> {
   const write = async (target: NodeJS.WritableStream) => {
+    // Without its trailer, the first archive continues into the second.
     target.write((await packInitFiles(files.config)).subarray(0, -tarTrailerBytes));
     await files.writeTo(target, signal);
   };
@@ -120,10 +124,14 @@ export async function packUpload(image: UploadedImage): Promise<ImageUpload> {
   const file = (path: string, text: string) => ({ path, content: Buffer.from(text), mode: 0o644 });
   const templates = template === undefined ? [] : [file(`templates/${template.name}`, template.text)];
   const boundary = 'quorate-image';
-  const part = (name: string) =>
+  const formatPartHeader = (name: string) =>
     `--${boundary}\r\nContent-Disposition: form-data; name="${name}"; filename="${name}"\r\n` +
     'Content-Type: application/octet-stream\r\n\r\n';
-  const head = [part('metadata'), await packTar([file('metadata.yaml', metadata), ...templates]), `\r\n${part(field)}`];
+  const head = [
+    formatPartHeader('metadata'),
+    await packTar([file('metadata.yaml', metadata), ...templates]),
+    `\r\n${formatPartHeader(field)}`,
+  ];
   const content = new PassThrough();
   for (const piece of head) content.write(piece);
   const exported = new PassThrough();

@@ -48,7 +48,7 @@ const isLocalOnly = (tag: string) => /^(quorate\/(base|net)|debian):/.test(tag);
 export class ClusterImages {
   /** A cache of the images found in the cluster, by alias. */
   readonly #cache = new Map<string, ClusterImage>();
-  readonly #disks = new SharedWork<void>();
+  readonly #diskBuilds = new SharedWork<void>();
 
   /** @param containers the engine that builds images. Its calls fail while there is none */
   constructor(
@@ -90,8 +90,8 @@ export class ClusterImages {
    * Builds a virtual machine image from a local container image and uploads it, unless the cluster has a current one.
    */
   prepareDisk(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
-    const alias = getImageAlias(tag, true);
-    const make = async (report: (line: string) => void, abort: AbortSignal) => {
+    const alias = getImageAlias(tag, /* isMachine */ true);
+    const buildDisk = async (report: (line: string) => void, abort: AbortSignal) => {
       if ((await this.#fetchByAlias(alias))?.disk === (await getDiskVersion())) return;
       await assertArchitectureSupported(
         this.api,
@@ -105,7 +105,7 @@ export class ClusterImages {
       };
       await withMachineImage({ containers: this.containers, tag }, upload, report, abort);
     };
-    return this.#disks.join(tag, make, onLine, signal);
+    return this.#diskBuilds.join(tag, buildDisk, onLine, signal);
   }
 
   /** Lists the images with the nodes and saved nodes that use them, including nodes on unresponsive hosts. */
@@ -127,7 +127,7 @@ export class ClusterImages {
    * @throws LabError 'engine/conflict' while a node uses it
    */
   async remove(tag: string): Promise<void> {
-    const users = (await this.list()).find((one) => one.tag === tag)?.usedBy ?? [];
+    const users = (await this.list()).find((image) => image.tag === tag)?.usedBy ?? [];
     if (users.length > 0) throw new LabError('engine/conflict', `The image ${tag} is used by ${users.join(', ')}.`);
     for (const isMachine of [false, true]) await this.#remove(getImageAlias(tag, isMachine));
   }

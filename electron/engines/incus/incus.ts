@@ -166,9 +166,9 @@ async function checkHealth(api: IncusApi, targetName: string): Promise<ClusterFa
     return await readClusterHealth(api);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    const unknown = { engine: 'incus', version: null, apiVersion: null, cores: null, memoryMiB: null };
+    const unknownFacts = { engine: 'incus', version: null, apiVersion: null, cores: null, memoryMiB: null };
     const health: EngineHealth = {
-      ...unknown,
+      ...unknownFacts,
       state: error.code === 'engine/denied' ? 'denied' : 'stopped',
       tried: [`${targetName}: ${error.detail ?? error.message}`],
       message: error.message,

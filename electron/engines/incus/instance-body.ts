@@ -32,17 +32,18 @@ export function buildNicDevice(
 
 /**
  * Builds the request body that creates a node's instance (`InstancesPost`, shared/api/instance.go), without its
- * `source`. The node's labels are not in it: they are in its record, which is the instance's only profile.
- * @param variables the environment variables of the node's image
+ * `source`. The node's labels are not part of the body. They are in the instance's only profile, which has the node's
+ * name.
+ * @param imageEnvironment the environment variables of the node's image
  */
 export function buildInstanceBody(
   spec: NodeSpec,
   networks: readonly NetworkAttachment[],
   pool: string,
-  variables: StringMap,
+  imageEnvironment: StringMap,
 ): object {
   const { name, volumes = [], vm: isMachine = false } = spec;
-  const environment = { ...variables, ...spec.environment, ...buildInitVariables(spec, networks) };
+  const environment = { ...imageEnvironment, ...spec.environment, ...buildInitVariables(spec, networks) };
   const disks = volumes.map(({ name: source, path }, index) =>
     isMachine
       ? [getVolumeDeviceName(index), { type: 'disk', pool, source }]
@@ -85,13 +86,13 @@ function buildContainerConfig({ memoryMiB, pids, needs }: NodeSpec): StringMap {
  * up the node's host name and network.
  */
 function buildInitVariables(spec: NodeSpec, networks: readonly NetworkAttachment[]): StringMap {
-  const cards = networks.map(({ address, mtu }, index) => `eth${index},${deriveMacAddress(address)},${mtu}`);
+  const networkCards = networks.map(({ address, mtu }, index) => `eth${index},${deriveMacAddress(address)},${mtu}`);
   return {
     QUORATE_NODE: spec.hostname ?? spec.node,
     QUORATE_ADDRESSES: networks.map(({ address, prefix }, index) => `eth${index}=${address}/${prefix}`).join(' '),
     QUORATE_HOSTS: Object.entries(buildStaticHosts(spec))
       .map(([name, address]) => `${name}=${address}`)
       .join(' '),
-    ...(spec.vm === true ? { QUORATE_CARDS: cards.join(' ') } : {}),
+    ...(spec.vm === true ? { QUORATE_CARDS: networkCards.join(' ') } : {}),
   };
 }

@@ -60,17 +60,22 @@ export function findInstance(api: IncusApi, id: string): Promise<InstanceRespons
 }
 
 /**
- * Combines a node's record and its Incus instance into a `FoundNode`.
+ * Combines a node's record (the Incus profile that holds its labels and facts) and its Incus instance into a
+ * `FoundNode`.
  * @param instance null while its host is unresponsive
  */
 export function toFoundNode(record: IncusRecord, instance: InstanceResponse | null, timeoutFactor: number): FoundNode {
   const { name, facts, labels } = record;
-  const isKnown = instance !== null && instance.status !== 'Error';
+  const isReachable = instance !== null && instance.status !== 'Error';
   const startedAt = Date.parse(instance?.last_used_at ?? '');
   const hasRun = startedAt > 0;
-  const instanceState = isKnown ? toNodeState(instance.status, hasRun) : 'unreachable';
+  const instanceState = isReachable ? toNodeState(instance.status, hasRun) : 'unreachable';
   const addresses = readAddresses(labels);
-  const devices = isKnown ? instance.expanded_devices : undefined;
+  // If the devices are unknown, the node counts as attached to all its networks.
+  const devices = isReachable ? instance.expanded_devices : undefined;
+  let since: number | null = null;
+  if (instanceState === 'running') since = startedAt;
+  else if (instanceState === 'created') since = Number(facts['createdAt']);
   return {
     id: facts['id'] ?? name,
     name,
@@ -79,7 +84,7 @@ export function toFoundNode(record: IncusRecord, instance: InstanceResponse | nu
     // A node that was stopped when its snapshot was taken is reported as stopped after a restore, although its new
     // instance has never run.
     state: instanceState === 'created' && labels[labelKeys.idle] !== undefined ? 'stopped' : instanceState,
-    since: instanceState === 'running' ? startedAt : instanceState === 'created' ? Number(facts['createdAt']) : null,
+    since,
     ...(instanceState === 'stopped' && { lastStartedAt: startedAt }),
     // Incus does not record the exit code of the init process.
     exitCode: null,

@@ -17,8 +17,9 @@ import { listRecords } from './records.ts';
 const endTimeoutMs = 60_000;
 
 /**
- * A shell script that starts a program detached, so that it outlives the command. It relays the program's output up to
- * the `ready` line, and the time that `waitForLinkProgram` sends in reply.
+ * A shell script that starts a program detached, so that it outlives the command. The script talks to the program
+ * through two named pipes. It relays the program's output up to the `ready` line, and then passes on the current time,
+ * which `waitForLinkProgram` sends in reply.
  */
 const detachScript = `
 pipes=$(mktemp -d) && mkfifo "$pipes/in" "$pipes/out" || exit
@@ -49,26 +50,31 @@ interface NodeChange {
 const neverAborted = new AbortController().signal;
 
 /**
- * Implements link faults for an Incus cluster. Incus has no sidecar containers, so a node with faults runs
- * `quorate-links` itself, and its faults are stored in a record (an Incus profile).
+ * Implements link faults for an Incus cluster. Incus has no sidecar containers, so a node with faults runs the program
+ * `quorate-links` itself. That program is among the "tools", the files of the sidecar image, which are copied into the
+ * node. The node's faults are stored in a record (an Incus profile).
  */
 export class ClusterLinks implements EngineLinks {
-  constructor(private readonly parts: ClusterLinksDependencies) {}
+  constructor(private readonly deps: ClusterLinksDependencies) {}
 
-  change(lab: string, edit: LinkEdit, work: LinkChangeOptions): Promise<readonly LabLink[]> {
-    return withLinksLock(lab, work.signal, async () => {
+  change(lab: string, edit: LinkEdit, options: LinkChangeOptions): Promise<readonly LabLink[]> {
+    return withLinksLock(lab, options.signal, async () => {
       // Plan twice: copying the tools into the nodes takes seconds, which must not be deducted from a fault that has a
       // duration.
       const preliminary = await this.#plan(lab, edit);
-      const isNew = preliminary.changes.some(({ before, links }) => before === null && links.length > 0);
-      const newImage = (isNew ? await work.image?.() : undefined) ?? preliminary.image;
+      const hasNewlyFaultedNode = preliminary.changes.some(({ before, links }) => before === null && links.length > 0);
+      const newImage = (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminary.image;
       const getImage = ({ before }: NodeChange) => before?.image ?? newImage;
-      const running = preliminary.changes.filter(({ node }) => node.state === 'running');
-      await waitForAll(running.map((one) => this.parts.tools.ensure(one.node, getImage(one), work.signal)));
-      const { found, wanted, changes } = await this.#plan(lab, edit);
+      const changesOfRunningNodes = preliminary.changes.filter(({ node }) => node.state === 'running');
+      await waitForAll(
+        changesOfRunningNodes.map((change) => this.deps.tools.ensure(change.node, getImage(change), options.signal)),
+      );
+      const { resources, desiredLinks, changes } = await this.#plan(lab, edit);
       const applyAll = (getLinks: (change: NodeChange) => readonly LabLink[]) =>
         waitForAll(
-          changes.map((one) => this.#setFaults(found, one.node, { links: getLinks(one), image: getImage(one) }, work)),
+          changes.map((change) =>
+            this.#setFaults(resources, change.node, { links: getLinks(change), image: getImage(change) }, options),
+          ),
         );
       try {
         await applyAll(({ links }) => links);
@@ -77,31 +83,31 @@ export class ClusterLinks implements EngineLinks {
         await Promise.allSettled([applyAll(({ before }) => filterUnexpiredLinks(before?.links ?? []))]);
         throw error;
       }
-      return wanted;
+      return desiredLinks;
     });
   }
 
   async previewCommands(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]> {
-    const { found, changes } = await this.#plan(lab, edit);
+    const { resources, changes } = await this.#plan(lab, edit);
     return changes.flatMap(({ node, before, links }) =>
-      node.state === 'running' ? [formatCommand(found, node, { links, image: before?.image ?? image })] : [],
+      node.state === 'running' ? [formatCommand(resources, node, { links, image: before?.image ?? image })] : [],
     );
   }
 
   /** Starts or resumes a node by calling `wake`, then reapplies the faults in its record. */
   async wakeNode(id: string, wake: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
-    const { api, inspectNode, list } = this.parts;
+    const { api, inspectNode, list } = this.deps;
     const [node, records] = await Promise.all([inspectNode(id), listRecords(api)]);
     if (node === null || node.state === 'running' || readRecordedFaults(node, records) === null) return wake();
     await withLinksLock(node.lab, null, async () => {
       const faults = readRecordedFaults(node, await listRecords(api));
       await wake();
-      const found = await list(node.lab);
-      const wokenNode = found.nodes.find((one) => one.id === id);
+      const resources = await list(node.lab);
+      const wokenNode = resources.nodes.find((candidate) => candidate.id === id);
       if (faults === null || wokenNode?.state !== 'running') return;
-      const links = filterUnexpiredLinks(faults.links).filter((link) => hasBothEnds(found, link));
-      await this.parts.tools.ensure(wokenNode, faults.image, neverAborted);
-      await this.#setFaults(found, wokenNode, { ...faults, links }, onCommand === undefined ? {} : { onCommand });
+      const links = filterUnexpiredLinks(faults.links).filter((link) => hasBothEnds(resources, link));
+      await this.deps.tools.ensure(wokenNode, faults.image, neverAborted);
+      await this.#setFaults(resources, wokenNode, { ...faults, links }, onCommand === undefined ? {} : { onCommand });
     });
   }
 
@@ -110,23 +116,25 @@ export class ClusterLinks implements EngineLinks {
    * @throws LabError 'engine/unreachable'
    */
   async #plan(lab: string, edit: LinkEdit) {
-    const [found, records] = await Promise.all([this.parts.list(lab), listRecords(this.parts.api)]);
-    if (found.missing.length > 0) throw new LabError('engine/unreachable', found.missing.join(' '));
-    const wanted = normaliseLinks(edit(normaliseLinks(listFoundLinks(found)))).filter((link) =>
-      hasBothEnds(found, link),
+    const [resources, records] = await Promise.all([this.deps.list(lab), listRecords(this.deps.api)]);
+    if (resources.missing.length > 0) throw new LabError('engine/unreachable', resources.missing.join(' '));
+    const desiredLinks = normaliseLinks(edit(normaliseLinks(listFoundLinks(resources)))).filter((link) =>
+      hasBothEnds(resources, link),
     );
-    const perNode = found.nodes.map((node) => ({
+    const perNode: readonly NodeChange[] = resources.nodes.map((node) => ({
       node,
       before: readRecordedFaults(node, records),
-      links: wanted.filter((link) => getFaultHolder(link) === node.node),
+      links: desiredLinks.filter((link) => getFaultHolder(link) === node.node),
     }));
-    const changes: readonly NodeChange[] = perNode.filter(
+    const changes = perNode.filter(
       ({ before, links }) =>
         JSON.stringify(normaliseLinks(filterUnexpiredLinks(before?.links ?? []))) !== JSON.stringify(links),
     );
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
-    return { found, wanted, changes, image: perNode.find(({ before }) => before !== null)?.before?.image ?? '' };
+    // The sidecar image that another node with faults already uses, if any.
+    const image = perNode.find(({ before }) => before !== null)?.before?.image ?? '';
+    return { resources, desiredLinks, changes, image };
   }
 
   /**
@@ -134,30 +142,30 @@ export class ClusterLinks implements EngineLinks {
    * `heal` finds it even if Quorate is killed in between.
    */
   async #setFaults(
-    found: FoundResources,
+    resources: FoundResources,
     node: FoundNode,
     faults: RecordedFaults,
     { onCommand }: Pick<LinkChangeOptions, 'onCommand'>,
   ): Promise<void> {
-    const { api } = this.parts;
+    const { api } = this.deps;
     if (node.state !== 'running') return storeRecordedFaults(api, node, faults);
     const done =
       faults.links.length === 0
         ? this.#stopProgram(node, faults).then(() => storeRecordedFaults(api, node, faults))
-        : storeRecordedFaults(api, node, faults).then(() => this.#startProgram(found, node, faults));
-    onCommand?.(formatCommand(found, node, faults), done);
+        : storeRecordedFaults(api, node, faults).then(() => this.#startProgram(resources, node, faults));
+    onCommand?.(formatCommand(resources, node, faults), done);
     await done;
   }
 
-  async #startProgram(found: FoundResources, node: FoundNode, { links, image }: RecordedFaults): Promise<void> {
+  async #startProgram(resources: FoundResources, node: FoundNode, { links, image }: RecordedFaults): Promise<void> {
     const command = [
       'sh',
       '-c',
       detachScript,
       'sh',
-      ...wrapWithNodeTools(image, buildLinkProgram(links, found).command),
+      ...wrapWithNodeTools(image, buildLinkProgram(links, resources).command),
     ];
-    const starter = await this.parts.nodes.attach(node.id, command, { tty: false, direct: true });
+    const starter = await this.deps.nodes.attach(node.id, command, { tty: false, direct: true });
     try {
       await waitForLinkProgram(starter, node.node, links);
     } finally {
@@ -167,7 +175,7 @@ export class ClusterLinks implements EngineLinks {
 
   async #stopProgram(node: FoundNode, { image }: RecordedFaults): Promise<void> {
     const command = wrapWithNodeTools(image, ['quorate-links', '--end']);
-    const { exitCode, stderr } = await this.parts.nodes.exec(node.id, command, { timeout: endTimeoutMs });
+    const { exitCode, stderr } = await this.deps.nodes.exec(node.id, command, { timeout: endTimeoutMs });
     if (exitCode !== 0)
       throw new LabError('engine/refused', `The faults of ${node.node} could not be ended.`, { detail: stderr });
   }
@@ -177,8 +185,8 @@ export class ClusterLinks implements EngineLinks {
 const hasBothEnds = ({ nodes }: FoundResources, { from, to }: LabLink): boolean =>
   [from, to].every((name) => nodes.some(({ node }) => node === name));
 
-function formatCommand(found: FoundResources, node: FoundNode, { links, image }: RecordedFaults): string {
-  const program = links.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(links, found).command;
+function formatCommand(resources: FoundResources, node: FoundNode, { links, image }: RecordedFaults): string {
+  const program = links.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(links, resources).command;
   const detach = links.length === 0 ? [] : ['setsid', '-f'];
   return formatShellLine(['incus', 'exec', node.name, '--', ...detach, ...wrapWithNodeTools(image, program)]);
 }

@@ -33,8 +33,8 @@ export async function listIncusResources(api: IncusApi, targetName: string, lab?
 }
 
 /**
- * Lists the nodes in `records`. Those on an unresponsive host are reported as unreachable: they exist, and may be
- * running.
+ * Lists the nodes in `records`, the Incus profiles in which Quorate stores its metadata. Nodes on an unresponsive host
+ * are reported as unreachable: they exist, and may be running.
  */
 async function listNodes(api: IncusApi, records: readonly IncusRecord[]): Promise<readonly FoundNode[]> {
   const nodeRecords = records.filter(({ kind, isUsed }) => kind === 'node' && isUsed);
@@ -58,7 +58,7 @@ async function fetchInstances(
   try {
     // No filter is used, because with one Incus omits the instances of offline hosts.
     const responses = await api.json<readonly InstanceResponse[]>({ ...call, timeout: listTimeoutMs });
-    return new Map(responses.map((one) => [one.name, one]));
+    return new Map(responses.map((instance) => [instance.name, instance]));
   } catch (error) {
     if (!isErrorWithCode(error, 'engine/unreachable')) throw error;
     // Incus may be waiting for one lost host. Fetch each instance separately, so that those on the other hosts are
@@ -66,10 +66,10 @@ async function fetchInstances(
     const instances = new Map<string, InstanceResponse | null>();
     const fetchOne = async ({ name }: IncusRecord) => {
       const instance = await findInstance(api, name).catch((error: unknown) => {
-        if (isErrorWithCode(error, 'engine/unreachable')) return 'away' as const;
+        if (isErrorWithCode(error, 'engine/unreachable')) return 'host-offline' as const;
         throw error;
       });
-      if (instance !== null) instances.set(name, instance === 'away' ? null : instance);
+      if (instance !== null) instances.set(name, instance === 'host-offline' ? null : instance);
     };
     await Promise.all(records.map(fetchOne));
     return instances;

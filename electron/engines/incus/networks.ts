@@ -27,9 +27,9 @@ async function listProjectBridges(api: IncusApi): Promise<readonly string[]> {
 }
 
 /**
- * Creates a lab network by claiming a free bridge of the project. Claims and networks are stored as Incus profiles,
- * whose names are unique, so two processes can neither claim the same bridge nor create two networks with the same
- * name.
+ * Creates a lab network by claiming a free bridge of the project. Claims and networks are stored as records, which are
+ * Incus profiles. Profile names are unique, so two processes can neither claim the same bridge nor create two networks
+ * with the same name.
  * @throws LabError 'engine/subnet-taken' | 'engine/conflict' | 'engine/refused' if no bridge is free
  */
 export async function createIncusNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
@@ -66,8 +66,8 @@ async function claimBridge(
   for (const bridge of bridges) {
     const claim = records.find(({ name }) => name === getClaimName(bridge));
     if (claim !== undefined) {
-      const isNeeded = records.some(({ kind, name }) => kind === 'network' && name === claim.facts['network']);
-      if (isNeeded || Date.now() - Number(claim.facts['createdAt']) < staleClaimMs) continue;
+      const isClaimInUse = records.some(({ kind, name }) => kind === 'network' && name === claim.facts['network']);
+      if (isClaimInUse || Date.now() - Number(claim.facts['createdAt']) < staleClaimMs) continue;
       await removeRecord(api, claim.name);
     }
     const facts = { network, createdAt: String(Date.now()) };
@@ -75,6 +75,7 @@ async function claimBridge(
       await createRecord(api, { name: getClaimName(bridge), kind: 'claim', facts, labels: {} }, signal);
       return bridge;
     } catch (error) {
+      // A conflict means that another process has just claimed this bridge, so try the next.
       if (!isErrorWithCode(error, 'engine/conflict')) throw error;
     }
   }
@@ -94,13 +95,15 @@ async function claimBridge(
 export async function removeIncusNetwork(
   api: IncusApi,
   name: string,
-  runningNodes: (lab: string) => Promise<readonly { readonly network: string; readonly node: string }[]>,
+  listRunningAttachments: (lab: string) => Promise<readonly { readonly network: string; readonly node: string }[]>,
 ): Promise<void> {
   const records = await listRecords(api);
   const network = records.find((record) => record.kind === 'network' && record.name === name);
   if (network === undefined) return;
   const lab = network.labels[labelKeys.lab] ?? '';
-  const users = (await runningNodes(lab)).filter((one) => one.network === name).map(({ node }) => node);
+  const users = (await listRunningAttachments(lab))
+    .filter((attachment) => attachment.network === name)
+    .map(({ node }) => node);
   if (users.length > 0)
     throw new LabError('engine/conflict', `Nodes are still attached to the network ${name}: ${users.join(', ')}.`);
   await removeRecord(api, name);

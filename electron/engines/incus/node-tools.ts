@@ -7,7 +7,10 @@ import type { AttachedProcess, NodeAccess } from '../node-access.ts';
 import type { SidecarSpec } from '../specs.ts';
 import { getContainerImageFiles } from './image-files.ts';
 
-/** The timeouts for checking whether a node has the tools, and for copying them there. */
+/**
+ * The timeouts for checking whether a node has the tools (the files of the sidecar image `net`), and for copying them
+ * there.
+ */
 const checkTimeoutMs = 60_000;
 const copyTimeoutMs = 600_000;
 
@@ -66,12 +69,12 @@ export class NodeTools implements EngineSidecars {
    * @throws LabError 'node/not-running' | 'engine/refused' | 'image/unavailable'
    */
   ensure(node: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
-    const work = async (_onLine: unknown, abort: AbortSignal) => {
+    const copyIfMissing = async (_onLine: unknown, abort: AbortSignal) => {
       const checkCommand = ['test', '-d', getToolsFolder(image)];
       if ((await this.nodes.exec(node.id, checkCommand, { timeout: checkTimeoutMs, signal: abort })).exitCode !== 0)
         await this.#copy(node, image, AbortSignal.any([abort, AbortSignal.timeout(copyTimeoutMs)]));
     };
-    return this.#copies.join(`${node.id} ${image}`, work, () => undefined, signal);
+    return this.#copies.join(`${node.id} ${image}`, copyIfMissing, () => undefined, signal);
   }
 
   async #copy({ id, node }: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
@@ -81,13 +84,14 @@ export class NodeTools implements EngineSidecars {
       direct: true,
       signal,
     });
-    let detail = '';
-    const read = (bytes: Uint8Array) => (detail += Buffer.from(bytes).toString());
-    tar.onData(read);
-    tar.onError(read);
+    let output = '';
+    const collectOutput = (bytes: Uint8Array) => (output += Buffer.from(bytes).toString());
+    tar.onData(collectOutput);
+    tar.onError(collectOutput);
     const exited = new Promise<number | null>((resolve) => tar.onEnd(resolve));
     const input = new Writable({ write: (bytes: Uint8Array, _encoding, sent) => tar.write(bytes, () => sent()) });
     const stopExport = new AbortController();
+    // Resolves to the export's error message, or to '' on success.
     const exportError = files.writeTo(input, AbortSignal.any([signal, stopExport.signal])).then(
       () => '',
       (error: unknown) => String(error),
@@ -98,7 +102,7 @@ export class NodeTools implements EngineSidecars {
     input.destroy();
     if (exitCode === 0) return;
     throw new LabError('engine/refused', `The programs for links and captures could not be copied to ${node}.`, {
-      detail: `${detail}\n${await exportError}`.trim(),
+      detail: `${output}\n${await exportError}`.trim(),
     });
   }
 }

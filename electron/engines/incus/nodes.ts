@@ -41,7 +41,10 @@ const configureHotplugScript = 'until grep -qsx "$1" /sys/class/net/*/address; d
 /** Runs a command in a node. */
 export type NodeCommandRunner = (id: string, command: readonly string[]) => Promise<ExecResult>;
 
-/** Lifecycle operations on existing Incus nodes: inspect, start, stop, pause, connect and remove. */
+/**
+ * Lifecycle operations on existing Incus nodes: inspect, start, stop, pause, connect and remove. A node is an instance
+ * plus a record, the Incus profile that holds its labels and facts.
+ */
 export class ClusterNodes {
   constructor(
     private readonly api: IncusApi,
@@ -55,9 +58,10 @@ export class ClusterNodes {
    */
   async inspectNode(id: string): Promise<FoundNode | null> {
     const instance = await this.#fetchInstance(id);
-    const embeddedRecord = instance === null || instance === 'away' ? null : readInstanceRecord(instance);
-    const record = embeddedRecord ?? (instance === null ? null : await findRecord(this.api, getInstanceName(id)));
-    if (record === null || instance === null || record.kind !== 'node') return null;
+    if (instance === null) return null;
+    const embeddedRecord = instance === 'away' ? null : readInstanceRecord(instance);
+    const record = embeddedRecord ?? (await findRecord(this.api, getInstanceName(id)));
+    if (record === null || record.kind !== 'node') return null;
     // The id belongs to an earlier node whose name has been reused.
     if (record.facts['id'] !== id) return null;
     return toFoundNode(record, instance === 'away' ? null : instance, this.api.timeoutFactor);
@@ -136,7 +140,7 @@ export class ClusterNodes {
   async connect(id: string, network: string, address: string): Promise<void> {
     const node = await this.inspectNode(id);
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
-    if (node.attached.some((one) => one.network === network)) return;
+    if (node.attached.some((attachment) => attachment.network === network)) return;
     const { bridge } = getNetworkFromRecords(await listRecords(this.api), network);
     const index = Object.keys(readAddresses(node.labels)).indexOf(network);
     // A node configures its own addresses, which are fixed at creation.
@@ -164,6 +168,7 @@ export class ClusterNodes {
     await this.#withHostInError(id, this.api.json(call));
   }
 
+  /** Returns the node's instance, null if there is none, or `away` if its host is unresponsive. */
   async #fetchInstance(id: string): Promise<InstanceResponse | 'away' | null> {
     try {
       return await findInstance(this.api, id);

@@ -14,14 +14,18 @@ export class PinnedAgent extends Agent {
   readonly #fingerprint: string;
 
   /**
-   * @param server the SHA-256 of the server's certificate, as 64 hexadecimal digits
+   * @param serverFingerprint the SHA-256 of the server's certificate, as 64 hexadecimal digits
    * @param client the client's certificate and key, in PEM format
    */
-  constructor(server: string, client: { readonly certificate: string; readonly key: string }, keepAlive: boolean) {
+  constructor(
+    serverFingerprint: string,
+    client: { readonly certificate: string; readonly key: string },
+    keepAlive: boolean,
+  ) {
     // Share one secure context: each command opens four connections, which would otherwise each load the key again.
     const secureContext = createSecureContext({ cert: client.certificate, key: client.key, ca: [] });
     super({ secureContext, keepAlive, maxFreeSockets: 8, scheduling: 'lifo' });
-    this.#fingerprint = server;
+    this.#fingerprint = serverFingerprint;
   }
 
   override createConnection(

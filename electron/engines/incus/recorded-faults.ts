@@ -18,8 +18,8 @@ export interface RecordedFaults {
 type FaultedNode = Pick<FoundNode, 'id' | 'name' | 'lab' | 'state' | 'since'>;
 
 /**
- * Returns the name of the record (an Incus profile) that stores a node's faults. It is separate from the node's own
- * record, because Incus propagates changes of that one to the node's host, which may be offline.
+ * Returns the name of the record (an Incus profile) that stores a node's faults. The node's own record is not used for
+ * this, because Incus sends each change of it to the node's host, which may be offline.
  */
 const getRecordName = ({ name }: Pick<FaultedNode, 'name'>): string => `${name}-links`;
 

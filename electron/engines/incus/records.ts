@@ -9,6 +9,10 @@ import type { IncusApi } from './api.ts';
 export interface IncusRecord {
   /** The name of the profile, which is also that of the object. */
   readonly name: string;
+  /**
+   * What the record describes. `claim`: a bridge that a lab network has reserved. `saved`: a node in a snapshot.
+   * `note`: a snapshot operation in progress. `links`: the link faults of a node.
+   */
   readonly kind: 'node' | 'network' | 'claim' | 'snapshot' | 'saved' | 'note' | 'links';
   /** String properties, e.g. `host`. Which ones exist depends on `kind`. */
   readonly facts: Readonly<Record<string, string>>;

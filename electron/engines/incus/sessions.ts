@@ -11,8 +11,8 @@ import { retryWhileBooting } from './machines.ts';
 /**
  * A shell wrapper that runs a command in its own process session and returns its exit code. When the client
  * disconnects, Incus kills the process that it started. That is only this waiting shell, so the command can finish, as
- * it does on a container engine. The exec marker is set through `env`, so that it identifies the command and not the
- * shell.
+ * it does on a container engine. The exec marker (an environment variable by which the command can be found and killed)
+ * is set through `env`, so that it identifies the command and not the shell.
  */
 const newSessionScript = `exec 3<&0; setsid env "$@" <&3 3<&- & exec 3<&- </dev/null; wait $!`;
 
@@ -33,11 +33,11 @@ export class IncusSessions implements NodeSessions {
 
   constructor(
     private readonly api: IncusApi,
-    private readonly ask: (id: string) => Promise<FoundNode | null>,
+    private readonly fetchNode: (id: string) => Promise<FoundNode | null>,
   ) {}
 
   async inspectNode(id: string): Promise<FoundNode | null> {
-    const node = await this.ask(id);
+    const node = await this.fetchNode(id);
     if (node !== null) this.rememberHost(node);
     return node;
   }
@@ -61,7 +61,7 @@ export class IncusSessions implements NodeSessions {
 
   async start(id: string, command: readonly string[], options: SessionOptions): Promise<ExecSession> {
     await this.waitForBoot(id, options.signal);
-    const session = await start(this.api, id, command, options);
+    const session = await startExec(this.api, id, command, options);
     this.#running.set(session.stream, id);
     session.stream.once('close', () => this.#running.delete(session.stream));
     return session;
@@ -73,7 +73,7 @@ export class IncusSessions implements NodeSessions {
   }
 }
 
-async function start(
+async function startExec(
   api: IncusApi,
   id: string,
   command: readonly string[],
@@ -123,8 +123,8 @@ async function openSockets(
   const control = await open(secrets['control'] ?? '');
   const others = Object.entries(secrets).filter(([name]) => name !== 'control');
   const opened = await Promise.allSettled(others.map(async ([name, secret]) => [name, await open(secret)] as const));
-  const sockets = opened.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-  const failed = opened.find((one) => one.status === 'rejected');
+  const sockets = opened.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const failed = opened.find((result) => result.status === 'rejected');
   if (failed === undefined) return { ...Object.fromEntries(sockets), control } as unknown as ExecSockets;
   for (const socket of [control, ...sockets.map(([, socket]) => socket)]) socket.terminate();
   throw failed.reason;

@@ -23,9 +23,10 @@ const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
 });
 
 /**
- * Implements snapshots on Incus. A snapshot consists of one record (an Incus profile) and, for each node, a copy of its
- * instance that never runs, a copy of each of its volumes, and a record. The copies stay on the node's host. Incus's
- * own snapshots are not used, because they are removed with the node.
+ * Implements snapshots on Incus. A snapshot has one record (an Incus profile that holds metadata) of kind `snapshot`.
+ * For each node, it has a copy of the instance that never runs, a copy of each volume, and a record of kind `saved`.
+ * The copies stay on the node's host. A record of kind `note` marks an operation in progress. Incus's own snapshots are
+ * not used, because they are removed with the node.
  */
 export class ClusterSnapshots {
   constructor(
@@ -63,9 +64,10 @@ export class ClusterSnapshots {
         signal,
       );
     }
-    const name = getSavedVolumeName(node.name, snapshot);
+    const savedName = getSavedVolumeName(node.name, snapshot);
     const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.node]: nodeName };
-    await createRecord(this.api, { name, kind: 'saved', facts: { host, image, of: id }, labels });
+    await createRecord(this.api, { name: savedName, kind: 'saved', facts: { host, image, of: id }, labels });
+    // The copy gets neither the node's networks nor its volumes.
     const disks = isMachineId(id) ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
     const disabledDevices = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [
       device,
@@ -77,9 +79,9 @@ export class ClusterSnapshots {
       query: { target: host },
       what: `save the disk of ${nodeName}`,
       body: {
-        name: getSavedInstanceName(name),
+        name: getSavedInstanceName(savedName),
         type: getInstanceType(isMachineId(id)),
-        profiles: [name],
+        profiles: [savedName],
         devices: Object.fromEntries(disabledDevices),
         // Use minimal limits, because project quotas also count instances that never run.
         config: { 'limits.memory': '1MiB', ...(isMachineId(id) ? {} : { 'limits.processes': '1' }) },
@@ -95,14 +97,15 @@ export class ClusterSnapshots {
       ({ labels }) =>
         labels[labelKeys.snapshotOf] !== undefined && (lab === undefined || labels[labelKeys.snapshotOf] === lab),
     );
+    // The distinct snapshots. The key only serves to remove duplicates.
     const ids = new Map(
       snapshotRecords.map((record) => [JSON.stringify(readSnapshotId(record)), readSnapshotId(record)]),
     );
     return Promise.all(
       [...ids.values()].map(async (id): Promise<FoundSnapshot> => {
-        const parts = snapshotRecords.filter((record) => isPart(record, id));
+        const parts = snapshotRecords.filter((record) => belongsToSnapshot(record, id));
         const saved = parts.filter(({ kind, isUsed }) => kind === 'saved' && isUsed);
-        const note = parts.find(({ kind }) => kind === 'note')?.facts['work'];
+        const operation = parts.find(({ kind }) => kind === 'note')?.facts['work'];
         return {
           ...id,
           record: parts.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null,
@@ -112,7 +115,7 @@ export class ClusterSnapshots {
               bytes: await this.#measureBytes(record),
             })),
           ),
-          underWay: note === 'take' || note === 'restore' ? note : null,
+          underWay: operation === 'take' || operation === 'restore' ? operation : null,
         };
       }),
     );
@@ -120,7 +123,7 @@ export class ClusterSnapshots {
 
   /** Removes a snapshot. Its own record goes last, so that an interrupted removal can be repeated. */
   async remove(snapshot: SnapshotId): Promise<void> {
-    const parts = (await listRecords(this.api)).filter((record) => isPart(record, snapshot));
+    const parts = (await listRecords(this.api)).filter((record) => belongsToSnapshot(record, snapshot));
     for (const record of parts.filter(({ kind }) => kind === 'saved')) await this.#removeSaved(record);
     const volumes = (await this.volumes.list()).filter(
       ({ labels }) => labels[labelKeys.snapshotOf] === snapshot.lab && labels[labelKeys.snapshot] === snapshot.name,
@@ -129,12 +132,12 @@ export class ClusterSnapshots {
     for (const { name } of parts.filter(({ kind }) => kind !== 'saved')) await removeRecord(this.api, name);
   }
 
-  async markOperation(snapshot: SnapshotId, work: SnapshotOperation | null): Promise<void> {
+  async markOperation(snapshot: SnapshotId, operation: SnapshotOperation | null): Promise<void> {
     const name = getSnapshotMarkerName(snapshot.lab);
     await removeRecord(this.api, name);
-    if (work === null) return;
+    if (operation === null) return;
     const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.lab]: snapshot.lab };
-    await createRecord(this.api, { name, kind: 'note', facts: { work }, labels });
+    await createRecord(this.api, { name, kind: 'note', facts: { work: operation }, labels });
   }
 
   async #removeSaved({ name, facts, labels, isUsed }: IncusRecord): Promise<void> {
@@ -150,8 +153,8 @@ export class ClusterSnapshots {
   }
 
   /**
-   * Returns the disk usage of a saved node in bytes. Some storage pools do not report it. They hold a full copy, so the
-   * image's size is returned as a lower bound.
+   * Returns the disk usage of a saved node in bytes. Some storage pools do not report it. Such pools hold a full copy,
+   * so the image's size is returned as a lower bound.
    */
   async #measureBytes({ name, facts }: IncusRecord): Promise<number> {
     const path = `/instances/${getSavedInstanceName(name)}/state`;
@@ -165,7 +168,9 @@ export class ClusterSnapshots {
       .catch(() => null);
     const usage = state?.disk?.['root']?.usage ?? 0;
     if (usage > 0) return usage;
-    return (await this.images.find(facts['image'] ?? '', isMachineId(facts['of'] ?? '')).catch(() => null))?.size ?? 0;
+    const originalNodeId = facts['of'] ?? '';
+    const image = await this.images.find(facts['image'] ?? '', isMachineId(originalNodeId)).catch(() => null);
+    return image?.size ?? 0;
   }
 }
 
@@ -174,7 +179,7 @@ const readSnapshotId = ({ labels }: IncusRecord): SnapshotId => ({
   name: labels[labelKeys.snapshot] ?? '',
 });
 
-function isPart(record: IncusRecord, { lab, name }: SnapshotId): boolean {
+function belongsToSnapshot(record: IncusRecord, { lab, name }: SnapshotId): boolean {
   const owner = readSnapshotId(record);
   return owner.lab === lab && owner.name === name;
 }

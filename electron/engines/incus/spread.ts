@@ -14,16 +14,14 @@ export interface NodePlacement {
  */
 export function chooseHost(
   hosts: readonly string[],
-  others: readonly NodePlacement[],
+  placements: readonly NodePlacement[],
   { lab, role }: Omit<NodePlacement, 'host'>,
 ): string | null {
-  const count = (host: string, isCounted: (one: NodePlacement) => boolean) =>
-    others.filter((one) => one.host === host && isCounted(one)).length;
-  const load = (host: string): readonly [number, number] => [
-    count(host, (one) => one.lab === lab && one.role === role),
-    count(host, () => true),
-  ];
-  const loads = hosts.map((host) => ({ host, load: load(host) }));
-  const [best] = loads.toSorted((a, b) => a.load[0] - b.load[0] || a.load[1] - b.load[1]);
+  const loads = hosts.map((host) => {
+    const onHost = placements.filter((placement) => placement.host === host);
+    const peers = onHost.filter((placement) => placement.lab === lab && placement.role === role);
+    return { host, peerCount: peers.length, totalCount: onHost.length };
+  });
+  const [best] = loads.toSorted((a, b) => a.peerCount - b.peerCount || a.totalCount - b.totalCount);
   return best?.host ?? null;
 }

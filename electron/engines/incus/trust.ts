@@ -30,30 +30,32 @@ export async function addRemote(
   request: { readonly name: string; readonly token: string; readonly project?: string },
 ): Promise<{ readonly remote: IncusRemote; readonly health: EngineHealth }> {
   const { name } = request;
-  const why = describeInvalidName(name);
-  if (why !== null)
-    throw new LabError('input/invalid', `"${name}" is not a valid name for a remote: ${why}.`, { field: 'name' });
+  const nameProblem = describeInvalidName(name);
+  if (nameProblem !== null)
+    throw new LabError('input/invalid', `"${name}" is not a valid name for a remote: ${nameProblem}.`, {
+      field: 'name',
+    });
   if ((await remotes.list()).some((one) => one.name === name))
     throw new LabError('input/taken', `There is already a remote named ${name}.`, {
       field: 'name',
       fix: `Choose another name, or remove it first: \`quorate remote remove ${name}\``,
     });
   const { text, addresses, fingerprint } = parseTrustToken(request.token);
-  const draft = { name, project: 'default', addresses, fingerprint, ...createClientCertificate('quorate') };
-  const api = new IncusApi(draft);
+  const provisionalRemote = { name, project: 'default', addresses, fingerprint, ...createClientCertificate('quorate') };
+  const api = new IncusApi(provisionalRemote);
   try {
     await sendToken(api, text);
-    const { restricted, projects } = await fetchOwnCertificate(api, draft);
+    const { restricted, projects } = await fetchOwnCertificate(api, provisionalRemote);
     const project = chooseProject(restricted, projects ?? [], request.project);
     const hosts = await listHosts(api);
     const allAddresses = [...addresses, ...hosts.map(({ address }) => address)];
-    const remote = { ...draft, project, addresses: [...new Set(allAddresses)] };
+    const remote = { ...provisionalRemote, project, addresses: [...new Set(allAddresses)] };
     const { health } = await withApi(remote, readClusterHealth);
     await remotes.write(remote);
     return { remote, health };
   } catch (error) {
     // Revoke the certificate, which is useless without the stored key. This fails harmlessly if it was never added.
-    await revokeCertificate(api, draft).catch(() => undefined);
+    await revokeCertificate(api, provisionalRemote).catch(() => undefined);
     throw error;
   } finally {
     api.close();
@@ -95,11 +97,10 @@ async function sendToken(api: IncusApi, token: string): Promise<void> {
     await api.json({ method: 'POST', path: '/certificates', body, what: 'add the certificate of this computer' });
   } catch (error) {
     const detail = error instanceof LabError ? (error.detail ?? '') : '';
-    const message = /token has expired/i.test(detail)
-      ? 'This token has expired.'
-      : /no matching certificate add operation/i.test(detail)
-        ? 'The cluster does not know this token. It was already used, or was revoked.'
-        : null;
+    let message: string | null = null;
+    if (/token has expired/i.test(detail)) message = 'This token has expired.';
+    else if (/no matching certificate add operation/i.test(detail))
+      message = 'The cluster does not know this token. It was already used, or was revoked.';
     if (message === null) throw error;
     throw new LabError('input/invalid', message, { field: 'token', cause: error, fix: newTokenHint });
   }
@@ -126,12 +127,12 @@ function chooseProject(
       'This token is not restricted to a project, so it would give control over the whole cluster. It was not used.',
       { field: 'token', fix: newTokenHint },
     );
-  const [only] = projects;
+  const [firstProject] = projects;
   const options = { field: 'project', fix: `It is valid for: ${projects.join(', ') || 'none'}.` };
   if (requestedProject !== undefined && !projects.includes(requestedProject))
     throw new LabError('input/unknown', `This token is not valid for the project ${requestedProject}.`, options);
   if (requestedProject !== undefined) return requestedProject;
-  if (only !== undefined && projects.length === 1) return only;
+  if (firstProject !== undefined && projects.length === 1) return firstProject;
   throw new LabError(
     'input/invalid',
     'This token is not valid for exactly one project. Choose one with --project.',

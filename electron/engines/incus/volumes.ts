@@ -49,7 +49,7 @@ export class ClusterVolumes {
 
   /** Lists the volumes that Quorate created, with their labels. */
   async list(): Promise<readonly (VolumeResponse & { readonly labels: Readonly<Record<string, string>> })[]> {
-    const path = `${await this.#path()}`;
+    const path = `${await this.#getVolumesPath()}`;
     const volumes = await this.api.json<readonly VolumeResponse[]>({
       method: 'GET',
       path,
@@ -68,7 +68,7 @@ export class ClusterVolumes {
   async create(name: string, host: string, labels: Readonly<Record<string, string>>, isDisk: boolean): Promise<void> {
     await this.api.operation({
       method: 'POST',
-      path: await this.#path(),
+      path: await this.#getVolumesPath(),
       query: { target: host },
       what: `create the volume ${name}`,
       body: volumeBody(name, labels, isDisk),
@@ -85,7 +85,7 @@ export class ClusterVolumes {
     const source = { type: 'copy', name: from, pool: await this.pool(), volume_only: true, location: host };
     await this.api.operation({
       method: 'POST',
-      path: await this.#path(),
+      path: await this.#getVolumesPath(),
       query: { target: host },
       what: `copy the volume ${from}`,
       body: { ...volumeBody(to, labels, isDisk), source },
@@ -98,7 +98,7 @@ export class ClusterVolumes {
   async remove(name: string): Promise<void> {
     const existing = (await this.list()).find((volume) => volume.name === name);
     if (existing === undefined) return;
-    const path = `${await this.#path()}/${encodeURIComponent(name)}`;
+    const path = `${await this.#getVolumesPath()}/${encodeURIComponent(name)}`;
     await ignoreMissing(
       this.api.operation({
         method: 'DELETE',
@@ -120,21 +120,25 @@ export class ClusterVolumes {
   ): Promise<{ readonly made: readonly string[]; readonly labels: Readonly<Record<string, string>> }> {
     const volumeSpecs = spec.volumes ?? [];
     const existing = volumeSpecs.length === 0 ? [] : await this.list();
-    const made: string[] = [];
-    let inherited = {};
+    const createdNames: string[] = [];
+    let inheritedLabels = {};
     for (const { name } of volumeSpecs) {
-      const old = existing.find((volume) => volume.name === name);
-      if (old !== undefined && (old.labels[labelKeys.lab] !== spec.lab || old.labels[labelKeys.node] !== spec.node))
+      const existingVolume = existing.find((volume) => volume.name === name);
+      if (
+        existingVolume !== undefined &&
+        (existingVolume.labels[labelKeys.lab] !== spec.lab || existingVolume.labels[labelKeys.node] !== spec.node)
+      )
         throw new LabError(
           'engine/conflict',
           `A volume named ${name} already exists and does not belong to ${spec.name}.`,
         );
-      if (old !== undefined && spec.takesOver === true) {
-        const added = old.labels[labelKeys.added];
-        if (added !== undefined) inherited = { [labelKeys.added]: added };
+      if (existingVolume !== undefined && spec.takesOver === true) {
+        // This label marks a node that joined after the deploy.
+        const added = existingVolume.labels[labelKeys.added];
+        if (added !== undefined) inheritedLabels = { [labelKeys.added]: added };
         continue;
       }
-      if (old !== undefined) await this.remove(name);
+      if (existingVolume !== undefined) await this.remove(name);
       // When restoring a snapshot, the caller creates the volume as a copy of the saved one.
       if (spec.snapshot === undefined)
         await this.create(
@@ -143,20 +147,20 @@ export class ClusterVolumes {
           { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node },
           spec.vm === true,
         );
-      made.push(name);
+      createdNames.push(name);
     }
-    return { made, labels: inherited };
+    return { made: createdNames, labels: inheritedLabels };
   }
 
-  async #path(): Promise<string> {
+  async #getVolumesPath(): Promise<string> {
     return `/storage-pools/${encodeURIComponent(await this.pool())}/volumes/custom`;
   }
 }
 
 /**
  * Builds the request body for a volume.
- * @param isDisk whether it is a block volume for a virtual machine. That is shared, so that a second machine can read
- *   it while the first is stopped (see `files.ts`)
+ * @param isDisk whether it is a block volume for a virtual machine. Such a volume is marked as shared, so that a second
+ *   machine can read it while the first is stopped
  */
 function volumeBody(name: string, labels: Readonly<Record<string, string>>, isDisk: boolean): object {
   const config = Object.fromEntries(Object.entries(labels).map(([key, value]) => [labelPrefix + key, value]));

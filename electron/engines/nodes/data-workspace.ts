@@ -26,7 +26,11 @@ export interface WorkspaceSetup {
 /** Opening and closing can each include dropping a large scratch database. */
 const timeoutMs = 180_000;
 
-/** A shell script that unpacks the programs from the start of stdin. The workspace then exists until stdin closes. */
+/**
+ * A shell script that unpacks the programs from the start of stdin. `$0` is the workspace folder, and `$1` the size of
+ * the tar. The script then becomes the "holder" process, which prints the free space and keeps the workspace until
+ * stdin closes.
+ */
 const bootstrapScript =
   'umask 022; mkdir -p "$0/bin" && head -c "$1" | tar -xm -C "$0/bin" && exec "$0/bin/data-workspace" hold; rm -rf "$0"; exit 1';
 
@@ -63,8 +67,8 @@ export class DataWorkspace {
   }
 
   /**
-   * Builds the command that runs a script of the recipe. With `complete`, the script continues even if this process is
-   * killed.
+   * Builds the command that runs a script of the recipe. In the mode `complete`, the script continues even if this
+   * process is killed.
    */
   scriptCommand(mode: 'run' | 'complete', script: string): readonly string[] {
     return [`${this.folder}/bin/data-workspace`, mode, script.trim()];
@@ -86,35 +90,37 @@ export class DataWorkspace {
   }
 
   /**
-   * Stops the workspace's scripts and removes it. A paused or stopped node does that later.
+   * Stops the workspace's scripts and removes the workspace. If the node is not running, this does not wait, and the
+   * node cleans up later.
    * @throws LabError 'command/*'
    */
   async close(): Promise<void> {
     const { engine, node } = this.place;
     this.#holder.endInput();
     if ((await engine.inspectNode(node.id))?.state !== 'running') return;
-    const exitCode = await withTimeout(this.#exited, timeoutMs, () => this.#failure('command/timeout', 'removed'));
-    if (exitCode !== 0 && exitCode !== null) throw this.#failure('command/failed', 'removed');
+    const exitCode = await withTimeout(this.#exited, timeoutMs, () => this.#createError('command/timeout', 'removed'));
+    if (exitCode !== 0 && exitCode !== null) throw this.#createError('command/failed', 'removed');
   }
 
   async #start(programs: Buffer): Promise<void> {
     const { engine, node } = this.place;
     const command = ['sh', '-c', bootstrapScript, this.folder, String(programs.length)];
-    const holder = (this.#holder = await engine.attach(node.id, command, { tty: false }));
-    const ready = new Promise<Uint8Array>((resolve) => holder.onData(resolve));
+    const holder = await engine.attach(node.id, command, { tty: false });
+    this.#holder = holder;
+    const firstOutput = new Promise<Uint8Array>((resolve) => holder.onData(resolve));
     holder.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
     this.#exited = new Promise((resolve) => holder.onEnd(resolve));
     holder.write(programs);
-    const outputOrExitCode = await withTimeout(Promise.race([ready, this.#exited]), timeoutMs, () => {
+    const outputOrExitCode = await withTimeout(Promise.race([firstOutput, this.#exited]), timeoutMs, () => {
       holder.endInput();
-      return this.#failure('command/timeout', 'created');
+      return this.#createError('command/timeout', 'created');
     });
     if (outputOrExitCode === null || typeof outputOrExitCode === 'number')
-      throw this.#failure('command/failed', 'created');
+      throw this.#createError('command/failed', 'created');
     this.freeBytes = Number(Buffer.from(outputOrExitCode).toString());
   }
 
-  #failure(code: 'command/failed' | 'command/timeout', what: 'created' | 'removed'): LabError {
+  #createError(code: 'command/failed' | 'command/timeout', what: 'created' | 'removed'): LabError {
     const timeoutSuffix = code === 'command/timeout' ? ` within ${timeoutMs / 1000} s` : '';
     const message = `The temporary data in ${this.folder} on ${this.node} could not be ${what}${timeoutSuffix}.`;
     return new LabError(code, message, { detail: this.#stderr });

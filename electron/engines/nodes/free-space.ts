@@ -12,6 +12,7 @@ const timeoutMs = 3000;
  */
 export async function readFreeBytes(sockets: NodeSockets, path: string, user?: string): Promise<number | null> {
   try {
+    // The relay in the node treats `space:PATH` as a pseudo-file that contains the number of free bytes.
     const kind = user === undefined ? 'space' : `space-as:${user}`;
     const response = await readNodeFile(sockets, `${kind}:${path}`, timeoutMs * sockets.timeoutFactor);
     return response === null ? null : Number(response.toString());

@@ -14,20 +14,22 @@ export interface CopyTarget {
 
 /**
  * How a large file is split for upload through the engine. Docker responds to no other request about a node while it
- * writes a file into it, so each part has `least` to `most` bytes and is sized to take about `time` milliseconds. All
- * parts but the `first` have to be copied again inside the node, so that one is larger where the engine shares this
- * kernel.
+ * writes a file into it, so each part is sized to take about `targetMs`. The node must copy every part after the first
+ * once more, to append it. The first part is therefore larger on Linux, where the engine
+ * shares this kernel.
  */
 const partSizing = {
-  time: 1000,
-  least: 32 * 2 ** 20,
-  most: 256 * 2 ** 20,
-  first: (process.platform === 'linux' ? 1024 : 128) * 2 ** 20,
+  targetMs: 1000,
+  minBytes: 32 * 2 ** 20,
+  maxBytes: 256 * 2 ** 20,
+  firstBytes: (process.platform === 'linux' ? 1024 : 128) * 2 ** 20,
 };
 
 /**
  * A transfer of files into a node, where `resources/node-programs/receive-files.pl` receives them. The destination is
  * not changed until {@link end}.
+ * This class sends the frames `W` (request a location for uploaded parts), `A` (append an uploaded part) and `E` (end).
+ * The node sends `W` with the location, and `X` when it accepts no more input.
  */
 export class InboundCopy {
   #state: 'starting' | 'reading' | 'over' = 'starting';
@@ -39,12 +41,12 @@ export class InboundCopy {
   /** The node's response to the last `W` frame: the owner, mode and folder for uploaded parts. */
   #uploadLocation: string | null = null;
 
-  private constructor(private readonly place: CopyEndpoint) {}
+  private constructor(private readonly endpoint: CopyEndpoint) {}
 
   /** Starts the receiving program in the node. @throws LabError 'node/not-running' | 'engine/*' */
-  static async start(place: CopyEndpoint, { path, name, fresh = [] }: CopyTarget): Promise<InboundCopy> {
-    const copy = new InboundCopy(place);
-    copy.#program = await startCopyProgram(place, 'receive-files', [path, name, ...fresh], (attached) => {
+  static async start(endpoint: CopyEndpoint, { path, name, fresh = [] }: CopyTarget): Promise<InboundCopy> {
+    const copy = new InboundCopy(endpoint);
+    copy.#program = await startCopyProgram(endpoint, 'receive-files', [path, name, ...fresh], (attached) => {
       const reader = new FrameReader((type, _id, content) => {
         if (type === 'X') attached.endInput();
         if (type === 'W') copy.#uploadLocation = content.toString();
@@ -73,13 +75,17 @@ export class InboundCopy {
    * @throws LabError
    */
   async sendLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
-    const [, uid, gid, mode, folder] =
-      (size >= partSizing.least && /^(\d+) (\d+) (\d+) (.+)$/s.exec(await this.#requestUploadLocation())) || [];
+    if (size < partSizing.minBytes) return 0;
+    // E.g. `0 0 384 /path/to/folder`.
+    const location = await this.#requestUploadLocation();
+    const [, uid, gid, mode, folder] = /^(\d+) (\d+) (\d+) (.+)$/s.exec(location) ?? [];
     if (folder === undefined) return 0;
-    const { engine, node } = this.place;
+    const { engine, node } = this.endpoint;
     let offset = 0;
-    for (let partBytes = partSizing.first; offset < size;) {
-      const [length, startedAt, path] = [Math.min(partBytes, size - offset), Date.now(), `${folder}/part-${offset}`];
+    for (let partBytes = partSizing.firstBytes; offset < size;) {
+      const length = Math.min(partBytes, size - offset);
+      const startedAt = Date.now();
+      const path = `${folder}/part-${offset}`;
       const file = {
         path,
         mode: Number(mode),
@@ -91,10 +97,8 @@ export class InboundCopy {
       // Errors are ignored here: if the disk is full or the node is gone, sending frames will fail too, with a better
       // message.
       const wasUploaded = await engine.copyLargeInto(node.id, file, this.#cancelling.signal).catch(() => false);
-      partBytes = Math.min(
-        partSizing.most,
-        Math.max(partSizing.least, Math.floor((length * partSizing.time) / (Date.now() - startedAt + 1))),
-      );
+      const bytesInTargetTime = Math.floor((length * partSizing.targetMs) / (Date.now() - startedAt + 1));
+      partBytes = Math.min(partSizing.maxBytes, Math.max(partSizing.minBytes, bytesInTargetTime));
       // The node appends one part while the next is uploaded. This round trip waits until it has appended the previous
       // one.
       await this.#requestUploadLocation();

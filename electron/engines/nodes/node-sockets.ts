@@ -22,7 +22,8 @@ export interface NodeSocket extends TextStream {
 }
 
 /**
- * A request that the relay in a node sends by itself if this process dies. None of its strings may contain a newline.
+ * A request that the relay in a node sends by itself if this process dies, so that the node is not left in a temporary
+ * state. None of its strings may contain a newline.
  */
 export interface RequestOnDisconnect {
   readonly text: string;
@@ -39,8 +40,9 @@ const helloTimeoutMs = 15_000;
 
 /**
  * Gives access to the sockets in one node. All connections are multiplexed over one relay program in the node,
- * `resources/node-programs/relay.pl`, which documents the possible paths. The relay starts with the first connection,
- * and exits on `close`.
+ * `resources/node-programs/relay.pl`. The relay starts with the first connection, and exits on `close`.
+ * A path is a Unix socket, or has a prefix that `relay.pl` documents, such as `tcp:`, `file:` or `peer:`. Data from a
+ * `peer:` path carries the time at which it arrived in the node.
  */
 export class NodeSockets {
   readonly #connections = new Map<number, SocketListener>();
@@ -72,14 +74,14 @@ export class NodeSockets {
     let onText: (text: string, at?: Millis | null) => void = () => {};
     let onListening = () => {};
     let onAbsent = () => {};
-    const listeners: ((reason: string) => void)[] = [];
+    const closeListeners: ((reason: string) => void)[] = [];
     const input = this.#connect(path, {
       data: (bytes, at) => onText(decoder.decode(bytes, { stream: true }), at),
       listening: () => onListening(),
       absent: () => onAbsent(),
       close: (reason) => {
         closeReason = reason;
-        for (const listener of listeners.splice(0)) listener(reason);
+        for (const listener of closeListeners.splice(0)) listener(reason);
       },
     });
     return {
@@ -88,7 +90,7 @@ export class NodeSockets {
       onListening: (listener) => (onListening = listener),
       onAbsent: (listener) => (onAbsent = listener),
       onClose: (listener) => {
-        if (closeReason === null) listeners.push(listener);
+        if (closeReason === null) closeListeners.push(listener);
         else listener(closeReason);
       },
       close: () => input.close(),
@@ -169,14 +171,14 @@ export class NodeSockets {
     };
   }
 
-  readonly #waiting: { run: () => void; fail: (reason: string) => void }[] = [];
+  readonly #waitingForRelay: { run: () => void; fail: (reason: string) => void }[] = [];
 
   #whenReady(run: () => void, fail: (reason: string) => void): void {
     if (this.#attached !== null) {
       run();
       return;
     }
-    this.#waiting.push({ run, fail });
+    this.#waitingForRelay.push({ run, fail });
     if (!this.#attaching) void this.#attach();
   }
 
@@ -194,20 +196,20 @@ export class NodeSockets {
       this.#stopWaitingForHello = nodeTimers.after(timeoutMs, () => this.#handleStartFailure(timeoutMessage));
       const reader = new FrameReader((type, id, bytes) => this.#handleFrame(type, id, bytes));
       if (this.#requestOnDisconnect !== '') this.#send('W', 0, new TextEncoder().encode(this.#requestOnDisconnect));
-      let errors = '';
+      let stderrTail = '';
       const decoder = new TextDecoder();
-      attached.onError((bytes) => (errors = (errors + decoder.decode(bytes)).slice(-500)));
+      attached.onError((bytes) => (stderrTail = (stderrTail + decoder.decode(bytes)).slice(-500)));
       attached.onData((bytes) => {
         const unexpectedText = reader.feed(bytes);
         if (unexpectedText !== null) this.#handleStartFailure(unexpectedText);
       });
       attached.onEnd((code) =>
-        this.#handleRelayExit(attached, errors.trim() || `the relay ended (${code ?? 'node gone'})`),
+        this.#handleRelayExit(attached, stderrTail.trim() || `the relay ended (${code ?? 'node gone'})`),
       );
-      for (const { run } of this.#waiting.splice(0)) run();
+      for (const { run } of this.#waitingForRelay.splice(0)) run();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      for (const { fail } of this.#waiting.splice(0)) fail(error.message);
+      for (const { fail } of this.#waitingForRelay.splice(0)) fail(error.message);
     } finally {
       this.#attaching = false;
     }
@@ -220,15 +222,17 @@ export class NodeSockets {
     for (const connection of [...this.#connections.values()]) connection.close(reason);
   }
 
+  /** Sends a frame: `O` open, `D` data, `C` close, `H` hello, `W` set the request that is sent on disconnect. */
   #send(type: 'O' | 'D' | 'C' | 'H' | 'W', id: number, bytes: Uint8Array): void {
     this.#attached?.write(encodeFrame(type, id, bytes));
   }
 
+  /** Delivers timestamped data, whose first line is the node's uptime in milliseconds. */
   #receiveTimed(connection: SocketListener, bytes: Uint8Array): void {
-    const end = bytes.indexOf(newline);
-    const uptimeMs = Number(new TextDecoder().decode(bytes.subarray(0, end)));
+    const newlineIndex = bytes.indexOf(newline);
+    const uptimeMs = Number(new TextDecoder().decode(bytes.subarray(0, newlineIndex)));
     this.#clockOffsetMs = Math.min(this.#clockOffsetMs, Date.now() - uptimeMs);
-    connection.data(bytes.subarray(end + 1), uptimeMs + this.#clockOffsetMs);
+    connection.data(bytes.subarray(newlineIndex + 1), uptimeMs + this.#clockOffsetMs);
   }
 
   /**

@@ -3,8 +3,10 @@ import { memoryLimits } from '../../../shared/model/request.ts';
 import { sigkillExitCode } from '../node-access.ts';
 
 /** Returns the advice for a node with too little memory. @param memoryMiB the node's memory; 0 if unknown */
-export const suggestMoreMemory = (memoryMiB = 0): string =>
-  `Deploy a lab with more memory per node, on Home or with \`--memory${memoryMiB === 0 ? '' : ` ${Math.min(4 * memoryMiB, memoryLimits.max)}`}\`.`;
+export const suggestMoreMemory = (memoryMiB = 0): string => {
+  const value = memoryMiB === 0 ? '' : ` ${Math.min(4 * memoryMiB, memoryLimits.max)}`;
+  return `Deploy a lab with more memory per node, on Home or with \`--memory${value}\`.`;
+};
 
 /**
  * Creates the error for a command that failed with `ExecResult.outOfMemory`. The kernel may have killed another

@@ -6,7 +6,7 @@ import type { NodeSockets } from './node-sockets.ts';
 import { endOfFile } from './byte-stream.ts';
 
 /**
- * Reads a small file in a node through its relay.
+ * Reads a small file in a node through the relay, the program that serves a node's `NodeSockets`.
  * @param path `file:PATH` or `file-as:USER:PATH`
  * @returns null if it does not exist
  * @throws LabError 'source/silent' if it cannot be read before the timeout; 'source/unreadable' above 64 MiB

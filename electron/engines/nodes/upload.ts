@@ -8,7 +8,7 @@ import type { InboundCopy } from './inbound-copy.ts';
  * frames, and holds only one part in memory at a time.
  */
 export class FolderUpload {
-  readonly #folders = new Set<string>();
+  readonly #sentFolders = new Set<string>();
   /** The bytes still expected for the current file. */
   #remainingBytes = 0;
 
@@ -50,10 +50,12 @@ export class FolderUpload {
    */
   *#encodeEntry({ path, size }: NonNullable<UploadPart['entry']>): Generator<Buffer> {
     const names = path.split('/');
-    for (let depth = 0; depth <= names.length - (size === null ? 0 : 1); depth++) {
+    // The last name of a file's path is not a folder. Depth 0 is the destination folder itself.
+    const folderDepth = size === null ? names.length : names.length - 1;
+    for (let depth = 0; depth <= folderDepth; depth++) {
       const folder = names.slice(0, depth).join('/');
-      if (!this.#folders.has(folder)) yield encodeCopyFrame('D', 0o755, Buffer.from(folder));
-      this.#folders.add(folder);
+      if (!this.#sentFolders.has(folder)) yield encodeCopyFrame('D', 0o755, Buffer.from(folder));
+      this.#sentFolders.add(folder);
     }
     if (size !== null) yield encodeCopyFrame('F', 0o644, Buffer.from(path));
   }

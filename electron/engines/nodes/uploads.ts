@@ -8,12 +8,15 @@ import { requireRunningNode } from './running-node.ts';
 import { FolderUpload } from './upload.ts';
 
 /**
- * Timeouts. `look`: checking which names exist. `part`: the page sending the next part, and the node reading it. `end`:
- * moving the files to their destination.
+ * Timeouts. `check`: checking which names exist. `part`: the page sending the next part, and the node reading it.
+ * `end`: moving the files to their destination.
  */
-const timeoutsMs = { look: 15_000, part: 60_000, end: 600_000 } as const;
+const timeoutsMs = { check: 15_000, part: 60_000, end: 600_000 } as const;
 
-/** A shell script that takes a folder and names, and prints the indexes of the names that exist in the folder. */
+/**
+ * A shell script that takes a folder and names, and prints the indexes of the names that exist in the folder. It exits
+ * with 3 if the folder is missing.
+ */
 const findExistingScript = `[ -d "$1" ] || exit 3
 to=$1 at=0
 shift
@@ -27,7 +30,10 @@ done`;
  * nothing.
  */
 export class Uploads {
-  readonly #open = new Map<string, { readonly upload: FolderUpload; readonly node: string; timer?: NodeJS.Timeout }>();
+  readonly #activeUploads = new Map<
+    string,
+    { readonly upload: FolderUpload; readonly node: string; timer?: NodeJS.Timeout }
+  >();
 
   constructor(private readonly engine: LabListing & Pick<NodeAccess, 'exec' | 'attach' | 'copyLargeInto'>) {}
 
@@ -38,7 +44,7 @@ export class Uploads {
   async findExistingNames({ lab, node, folder, names }: UploadTarget, signal: AbortSignal): Promise<readonly string[]> {
     const { id } = await requireRunningNode(this.engine, lab, node);
     const argv = ['sh', '-c', findExistingScript, 'sh', folder, ...names];
-    const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeout: timeoutsMs.look, signal });
+    const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeout: timeoutsMs.check, signal });
     if (exitCode === 3) throw new LabError('input/invalid', `${node} has no folder ${folder}.`, { field: 'folder' });
     if (exitCode !== 0)
       throw new LabError('command/failed', `${folder} cannot be read on ${node}.`, { detail: stderr });
@@ -49,14 +55,14 @@ export class Uploads {
   /** Starts an upload. @returns the id for the other calls @throws LabError 'input/unknown' | 'node/not-running' */
   async start({ lab, node, folder, names, replace }: UploadStart): Promise<string> {
     const runningNode = await requireRunningNode(this.engine, lab, node);
-    const fresh = names.filter((name) => !replace.includes(name));
+    const namesThatMustNotExist = names.filter((name) => !replace.includes(name));
     // The trailing dot makes the copy fail if the folder is gone, instead of creating it.
     const copy = await InboundCopy.start(
       { engine: this.engine, node: runningNode },
-      { path: `${folder}/.`, name: '.', fresh },
+      { path: `${folder}/.`, name: '.', fresh: namesThatMustNotExist },
     );
     const id = randomUUID();
-    this.#open.set(id, { upload: new FolderUpload(copy), node });
+    this.#activeUploads.set(id, { upload: new FolderUpload(copy), node });
     this.#resetTimeout(id, timeoutsMs.part);
     return id;
   }
@@ -69,21 +75,21 @@ export class Uploads {
   /** Completes an upload. @throws LabError */
   async end(id: string): Promise<void> {
     await this.#runWithTimeout(id, timeoutsMs.end, (upload) => upload.end());
-    clearTimeout(this.#open.get(id)?.timer);
-    this.#open.delete(id);
+    clearTimeout(this.#activeUploads.get(id)?.timer);
+    this.#activeUploads.delete(id);
   }
 
   /** Cancels an upload. Does nothing if it has already ended. */
   async cancel(id: string): Promise<void> {
-    const entry = this.#open.get(id);
-    this.#open.delete(id);
+    const entry = this.#activeUploads.get(id);
+    this.#activeUploads.delete(id);
     clearTimeout(entry?.timer);
     await entry?.upload.cancel();
   }
 
   /** Restarts the timer that cancels an upload. @param onTimeout called when it expires */
   #resetTimeout(id: string, timeoutMs: number, onTimeout = () => {}): void {
-    const entry = this.#open.get(id);
+    const entry = this.#activeUploads.get(id);
     if (entry === undefined) return;
     clearTimeout(entry.timer);
     entry.timer = setTimeout(() => {
@@ -93,7 +99,7 @@ export class Uploads {
   }
 
   async #runWithTimeout(id: string, timeoutMs: number, work: (upload: FolderUpload) => Promise<void>): Promise<void> {
-    const entry = this.#open.get(id);
+    const entry = this.#activeUploads.get(id);
     if (entry === undefined) throw new LabError('input/unknown', 'The copy was interrupted. Nothing was changed.');
     try {
       await new Promise<void>((resolve, reject) => {

@@ -20,14 +20,14 @@ const maxConcurrentNodeCalls = 10;
 export class ConnectedEngine {
   /**
    * A proxy that stays valid across reconnections, so that a run that failed in between can be retried. Without a
-   * connection, calls throw `engine/unreachable` or `engine/denied`, `list` reports it in `missing`, and `events`
-   * waits.
+   * connection, most calls throw `engine/unreachable` or `engine/denied`. `list` reports the problem in `missing`
+   * instead, and `events` waits.
    */
   readonly engine: Engine;
-  #last: FoundResources;
+  #lastListing: FoundResources;
   /**
-   * Whether `last` covers all of the engine's labs. A partial listing is not stored, because that would drop the other
-   * labs.
+   * Whether `lastListing` covers all of the engine's labs. A partial listing is not stored, because that would drop the
+   * other labs.
    */
   #isComplete: boolean;
   /**
@@ -37,12 +37,12 @@ export class ConnectedEngine {
 
   constructor(
     readonly watch: EngineWatch,
-    private readonly kept: LabStore | null = null,
-    last = emptyListing,
+    private readonly labStore: LabStore | null = null,
+    storedListing = emptyListing,
   ) {
     this.engine = this.#createReconnectingProxy();
-    this.#last = last;
-    this.#isComplete = last !== emptyListing;
+    this.#lastListing = storedListing;
+    this.#isComplete = storedListing !== emptyListing;
   }
 
   /** The engine's target, even while the engine is unresponsive; null if it was never found. */
@@ -56,25 +56,27 @@ export class ConnectedEngine {
 
   /** The nodes and networks that the engine had when it last responded. */
   get last(): FoundResources {
-    return this.#last;
+    return this.#lastListing;
   }
 
   /**
    * Updates the last known listing, and stores it on disk for later processes.
    * @param requestedAt when the engine was queried
-   * @param isListing whether all of its labs were listed. Otherwise `found` is `last` with a partial update
+   * @param isFullListing whether all of its labs were listed. Otherwise `listing` is `lastListing` with a partial
+   *   update
    */
-  updateListing(found: FoundResources, requestedAt: number, isListing = false): void {
-    this.#last = found;
-    this.#isComplete ||= isListing;
-    // Snapshots of destroyed labs are also a reason for the next process to query this engine.
+  updateListing(listing: FoundResources, requestedAt: number, isFullListing = false): void {
+    this.#lastListing = listing;
+    this.#isComplete ||= isFullListing;
+    // The next process must also query an engine that has only snapshots of destroyed labs.
     const hasSnapshots = async () => (await this.engine.snapshots.list()).length > 0;
-    if (this.target !== null && this.#isComplete) this.kept?.write(this.target.name, found, requestedAt, hasSnapshots);
+    if (this.target !== null && this.#isComplete)
+      this.labStore?.write(this.target.name, listing, requestedAt, hasSnapshots);
   }
 
   /** Clears the stored listing, so that the next process does not query this engine. */
   forget(): void {
-    if (this.target !== null) this.kept?.write(this.target.name, emptyListing, Date.now());
+    if (this.target !== null) this.labStore?.write(this.target.name, emptyListing, Date.now());
   }
 
   /** Checks whether both connections lead to the same engine. */
@@ -103,7 +105,7 @@ export class ConnectedEngine {
         // A network is the first object of every lab, so this is where the store learns that the engine is about to
         // have one.
         create: async (spec, signal) => {
-          if (this.target !== null) await this.kept?.expectLab(this.target.name);
+          if (this.target !== null) await this.labStore?.expectLab(this.target.name);
           return currentEngine().networks.create(spec, signal);
         },
       }),

@@ -24,7 +24,8 @@ const storedEngineTimeoutMs = 10_000;
 
 /**
  * Manages the set of engines in use, which usually has one member. The main engine is the first that discovery found.
- * The others responded to the same discovery, have labs from an earlier process, or were selected later with `--on`.
+ * Further engines come from three sources: they responded to the same discovery, had labs in an earlier process, or
+ * were selected with `--on`.
  */
 export class EngineTargets {
   readonly #main: ConnectedEngine;
@@ -34,7 +35,7 @@ export class EngineTargets {
   #others: readonly ConnectedEngine[] = [];
   /** The engines at the last change, and whether each was ready. */
   #previousReadiness: ReadonlyMap<ConnectedEngine, boolean> = new Map();
-  #opening: Promise<void> | null = null;
+  #connectingStoredEngines: Promise<void> | null = null;
   readonly #healthListeners = new Set<(health: EngineHealth) => void>();
   readonly #availabilityListeners = new Set<() => void>();
   readonly #connecting = new Map<string, Promise<ConnectedEngine>>();
@@ -56,12 +57,13 @@ export class EngineTargets {
     this.#allTargets = () => targets(host);
     this.#labStore = kept;
     this.#main = new ConnectedEngine(main, kept);
-    let before: DetectedEngine | null = null;
+    let previousDiscovery: DetectedEngine | null = null;
     main.onChange(() => {
       const { found } = main;
-      if (found !== before) for (const other of found?.others ?? []) this.#add(other);
-      before = found;
-      this.#changed();
+      // After each new discovery, also use the other engines that responded to it.
+      if (found !== previousDiscovery) for (const other of found?.others ?? []) this.#add(other);
+      previousDiscovery = found;
+      this.#onEnginesChanged();
     });
   }
 
@@ -91,16 +93,16 @@ export class EngineTargets {
   async alternatives(): Promise<AlternativeEngines> {
     if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
     const { preferred } = this;
-    const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#useDocker() : null;
+    const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#tryDocker() : null;
     // Exclude remote engines, which can be in use only because they have labs.
     const isLocal = ({ target }: ConnectedEngine) =>
-      listKnownSockets(this.#host).some((one) => one.targetName === target?.name);
+      listKnownSockets(this.#host).some((other) => other.targetName === target?.name);
     const others = this.#containerEngines.filter((connected) => connected !== preferred && isLocal(connected));
     return { others: others.map(({ engine }) => engine), dockerFix };
   }
 
   /** Tries to connect to Docker. @returns the fix if Docker is installed but unusable, or else null */
-  async #useDocker(): Promise<string | null> {
+  async #tryDocker(): Promise<string | null> {
     try {
       await this.getByTarget('docker');
       return null;
@@ -131,13 +133,13 @@ export class EngineTargets {
 
   async #checkEngines(engines: readonly ConnectedEngine[]): Promise<EngineHealth> {
     await Promise.all(engines.map(({ watch }) => watch.check()));
-    await (this.#opening ??= this.#connectStoredEngines());
+    await (this.#connectingStoredEngines ??= this.#connectStoredEngines());
     return this.current();
   }
 
   /** Resolves once the engines that had labs before have been queried, or immediately if discovery has not begun. */
   async waitForStoredEngines(): Promise<void> {
-    await this.#opening;
+    await this.#connectingStoredEngines;
   }
 
   /**
@@ -198,7 +200,7 @@ export class EngineTargets {
   async list(check: boolean): Promise<readonly EngineTargetInfo[]> {
     await this.#waitForMainEngine();
     const used = this.inUse.flatMap(({ target }) => target ?? []);
-    const unused = (await this.#allTargets()).filter(({ name }) => used.every((one) => one.name !== name));
+    const unused = (await this.#allTargets()).filter(({ name }) => used.every((other) => other.name !== name));
     const offered = await Promise.all(unused.map(async (target) => (await target.isOffered?.()) ?? true));
     const choices = [...used, ...unused.filter((_target, index) => offered[index])];
     return Promise.all(
@@ -248,17 +250,17 @@ export class EngineTargets {
     const unused = [...storedListings].filter(([name]) => this.inUse.every(({ target }) => target?.name !== name));
     if (unused.length === 0) return;
     const targets = await this.#allTargets();
-    const searches = unused.map(async ([name, last]) => {
-      const target = targets.find((one) => one.name === name) ?? createRemovedTarget(name);
+    const searches = unused.map(async ([name, storedListing]) => {
+      const target = targets.find((other) => other.name === name) ?? createRemovedTarget(name);
       const connect = () => this.#connectTo(target);
-      const unknown = {
+      const pendingDiscovery = {
         health: discoveryPendingHealth,
         engine: null,
         target,
         redetect: connect,
         close: () => Promise.resolve(),
       };
-      const connected = new ConnectedEngine(new EngineWatch(connect, unknown), this.#labStore, last);
+      const connected = new ConnectedEngine(new EngineWatch(connect, pendingDiscovery), this.#labStore, storedListing);
       await withFallback(connected.watch.checkWithRetries(), storedEngineTimeoutMs, undefined, { ref: false });
       this.#use(connected);
     });
@@ -267,8 +269,8 @@ export class EngineTargets {
 
   async #connect(name: string): Promise<ConnectedEngine> {
     const targets = await this.#allTargets();
-    const target = targets.find((one) => one.name === name);
-    if (target === undefined) throw createUnknownTargetError(name, [...new Set(targets.map((one) => one.name))]);
+    const target = targets.find((other) => other.name === name);
+    if (target === undefined) throw createUnknownTargetError(name, [...new Set(targets.map((other) => other.name))]);
     const detected = await this.#connectTo(target);
     throwUnlessReady(detected.health);
     return this.#add(detected);
@@ -283,7 +285,7 @@ export class EngineTargets {
   async #checkTargetHealth(name: string): Promise<EngineHealth> {
     const connected = this.inUse.find(({ target }) => target?.name === name);
     if (connected !== undefined) return connected.watch.check();
-    const target = (await this.#allTargets()).find((one) => one.name === name) ?? createRemovedTarget(name);
+    const target = (await this.#allTargets()).find((other) => other.name === name) ?? createRemovedTarget(name);
     if (target.checkHealth !== undefined) return target.checkHealth();
     const { health, close } = await target.connect(this.#main.engine.images);
     await close();
@@ -293,26 +295,29 @@ export class EngineTargets {
   /** Adds a discovered engine. If it is another route to an engine already in use, returns that one instead. */
   #add(detected: DetectedEngine): ConnectedEngine {
     const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#labStore);
-    const same = this.inUse.find((one) => one.isSame(connected));
-    if (same === undefined) this.#use(connected);
+    const existing = this.inUse.find((other) => other.isSame(connected));
+    if (existing === undefined) this.#use(connected);
     else void connected.watch.close();
-    return same ?? connected;
+    return existing ?? connected;
   }
 
   #use(connected: ConnectedEngine): void {
     this.#others = [...this.#others, connected];
-    connected.watch.onChange(() => this.#changed());
-    this.#changed();
+    connected.watch.onChange(() => this.#onEnginesChanged());
+    this.#onEnginesChanged();
   }
 
-  #changed(): void {
-    const duplicates = this.#others.filter((one) => this.inUse.find((connected) => connected.isSame(one)) !== one);
-    this.#others = this.#others.filter((one) => !duplicates.includes(one));
+  #onEnginesChanged(): void {
+    // An engine is a duplicate if an earlier entry leads to the same engine.
+    const duplicates = this.#others.filter(
+      (other) => this.inUse.find((connected) => connected.isSame(other)) !== other,
+    );
+    this.#others = this.#others.filter((other) => !duplicates.includes(other));
     for (const { watch } of duplicates) void watch.close();
-    const before = this.#previousReadiness;
+    const previousReadiness = this.#previousReadiness;
     this.#previousReadiness = new Map(this.inUse.map((connected) => [connected, connected.isReady]));
     const hasNewEngine = this.inUse.some(
-      (connected) => !before.has(connected) || (connected.isReady && !before.get(connected)),
+      (connected) => !previousReadiness.has(connected) || (connected.isReady && !previousReadiness.get(connected)),
     );
     // Notify these listeners first, so that a health listener that lists all labs gets those of the new engine.
     if (hasNewEngine) for (const listener of [...this.#availabilityListeners]) listener();

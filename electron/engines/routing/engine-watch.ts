@@ -19,9 +19,9 @@ const retryDelaysMs = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_0
 export class EngineWatch {
   private health: EngineHealth = discoveryPendingHealth;
   private detected: DetectedEngine | null = null;
-  private last: DetectedEngine | null = null;
-  private searching: Promise<EngineHealth> | null = null;
-  private retry: NodeJS.Timeout | null = null;
+  private lastFound: DetectedEngine | null = null;
+  private pendingCheck: Promise<EngineHealth> | null = null;
+  private retryTimer: NodeJS.Timeout | null = null;
   private closed = false;
   private readonly listeners = new Set<(health: EngineHealth) => void>();
 
@@ -42,7 +42,7 @@ export class EngineWatch {
 
   /** The last discovery result that had a target, even after the engine was lost. Null if it was never found. */
   get found(): DetectedEngine | null {
-    return this.last;
+    return this.lastFound;
   }
 
   /**
@@ -56,10 +56,10 @@ export class EngineWatch {
 
   /** Checks the health of the current engine, or runs discovery if there is none. Concurrent calls share one check. */
   check(): Promise<EngineHealth> {
-    this.searching ??= this.search().finally(() => {
-      this.searching = null;
+    this.pendingCheck ??= this.checkOrDiscover().finally(() => {
+      this.pendingCheck = null;
     });
-    return this.searching;
+    return this.pendingCheck;
   }
 
   /** Like {@link check}, but if no engine is ready, keeps retrying in the background for some minutes. */
@@ -67,7 +67,7 @@ export class EngineWatch {
     const health = await this.check();
     const delayMs = retryDelaysMs[attempt];
     if (health.state !== 'ready' && delayMs !== undefined && !this.closed)
-      this.retry = setTimeout(() => void this.checkWithRetries(attempt + 1), delayMs).unref();
+      this.retryTimer = setTimeout(() => void this.checkWithRetries(attempt + 1), delayMs).unref();
     return health;
   }
 
@@ -81,17 +81,17 @@ export class EngineWatch {
   async whenReady(signal: AbortSignal): Promise<Engine> {
     if (this.detected?.engine) return this.detected.engine;
     return new Promise((resolve, reject) => {
-      const done = () => {
+      const cleanUp = () => {
         unsubscribe();
         signal.removeEventListener('abort', stop);
       };
       const unsubscribe = this.onChange(() => {
         if (!this.detected?.engine) return;
-        done();
+        cleanUp();
         resolve(this.detected.engine);
       });
       const stop = () => {
-        done();
+        cleanUp();
         reject(new LabError('cancelled', 'Cancelled.'));
       };
       signal.addEventListener('abort', stop, { once: true });
@@ -102,14 +102,14 @@ export class EngineWatch {
   /** Closes the engine, and the Podman service if this process started it. */
   async close(): Promise<void> {
     this.closed = true;
-    if (this.retry !== null) clearTimeout(this.retry);
-    await this.searching?.catch(() => undefined);
+    if (this.retryTimer !== null) clearTimeout(this.retryTimer);
+    await this.pendingCheck?.catch(() => undefined);
     // Reset the health first, because callers such as `list` expect an engine while it is `ready`.
     this.health = discoveryPendingHealth;
     await this.closeEngine();
   }
 
-  private async search(): Promise<EngineHealth> {
+  private async checkOrDiscover(): Promise<EngineHealth> {
     if (this.detected?.engine) {
       const health = await this.detected.engine.health();
       if (health.state === 'ready') return this.setHealth({ ...health, tried: this.health.tried });
@@ -118,7 +118,7 @@ export class EngineWatch {
       await this.closeEngine();
     }
     // Search for the same engine again, since a different one would not have its labs.
-    const detected = await (this.last?.redetect ?? this.detect)();
+    const detected = await (this.lastFound?.redetect ?? this.detect)();
     if (this.closed) {
       await detected.close();
       return this.health;
@@ -130,13 +130,13 @@ export class EngineWatch {
   private adopt(detected: DetectedEngine): void {
     this.detected = detected;
     this.health = detected.health;
-    if (detected.target !== undefined) this.last = detected;
+    if (detected.target !== undefined) this.lastFound = detected;
     if (detected.engine !== null) this.watchForLoss(detected.engine);
   }
 
   private watchForLoss(engine: Engine): void {
-    const lost = () => void this.handleLoss(engine);
-    engine.events(() => undefined, lost, new AbortController().signal).catch(lost);
+    const onLost = () => void this.handleLoss(engine);
+    engine.events(() => undefined, onLost, new AbortController().signal).catch(onLost);
   }
 
   private async handleLoss(engine: Engine): Promise<void> {

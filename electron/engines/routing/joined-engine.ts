@@ -10,10 +10,9 @@ const resubscribeDelayMs = 1000;
 
 /**
  * Combines all engines in use into one `Engines`, which merges their listings and events and routes each call to the
- * engine that has the lab or node.
- * Without an engine, calls throw `engine/unreachable` or `engine/denied`, `list` reports it in `missing`, and `events`
- * waits for one. An event subscription also ends when an engine is added, so after `onEnd` a caller should call
- * `events` again and then list everything.
+ * engine that has the lab or node. Without an engine, most calls throw `engine/unreachable` or `engine/denied`. `list`
+ * reports the problem in `missing` instead, and `events` waits for an engine. An event subscription also ends when an
+ * engine is added, so after `onEnd` a caller should call `events` again and then list everything.
  */
 export function joinEngines(targets: EngineTargets): Engines {
   const labIndex = new LabEngineIndex(() => targets.inUse.length > 1);
@@ -36,7 +35,7 @@ export function joinEngines(targets: EngineTargets): Engines {
   };
 
   /** Finds the engine that has a lab, or returns null if none has. */
-  const findLab = async (lab: string): Promise<ConnectedEngine | null> => {
+  const findEngineOfLab = async (lab: string): Promise<ConnectedEngine | null> => {
     if (labIndex.findByLab(lab) === undefined) await targets.waitForStoredEngines();
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
@@ -48,7 +47,7 @@ export function joinEngines(targets: EngineTargets): Engines {
   };
 
   const getForLab = async (lab: string): Promise<Engine> => {
-    const connected = await findLab(lab);
+    const connected = await findEngineOfLab(lab);
     if (connected !== null) return connected.engine;
     // A destroyed lab can still have snapshots.
     for (const { engine } of targets.inUse.filter(({ isReady }) => isReady))
@@ -56,7 +55,7 @@ export function joinEngines(targets: EngineTargets): Engines {
     return targets.preferred.engine;
   };
 
-  const findNode = async (id: string): Promise<ConnectedEngine> => {
+  const findEngineOfNode = async (id: string): Promise<ConnectedEngine> => {
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
     if (labIndex.findByNode(id) === undefined) await listAll();
@@ -70,15 +69,15 @@ export function joinEngines(targets: EngineTargets): Engines {
   ): Promise<void> => {
     await targets.whenReady(signal);
     const following = new AbortController();
-    const end = () => {
+    const stopAndNotify = () => {
       if (following.signal.aborted) return;
       stop();
       onEnd();
     };
-    const unsubscribe = targets.onEngineAvailable(end);
-    let retry: NodeJS.Timeout | undefined;
+    const unsubscribe = targets.onEngineAvailable(stopAndNotify);
+    let retryTimer: NodeJS.Timeout | undefined;
     const stop = () => {
-      clearTimeout(retry);
+      clearTimeout(retryTimer);
       unsubscribe();
       signal.removeEventListener('abort', stop);
       following.abort();
@@ -90,12 +89,13 @@ export function joinEngines(targets: EngineTargets): Engines {
         const send = (event: EngineEvent) => {
           if (labIndex.recordEvent(connected, event)) onEvent(event);
         };
-        return connected.engine.events(send, end, following.signal);
+        return connected.engine.events(send, stopAndNotify, following.signal);
       });
     const failures = (await Promise.allSettled(subscriptions)).filter((result) => result.status === 'rejected');
     if (failures.length === 0) return;
+    // If only some engines failed, end the subscription shortly, so that the caller subscribes again.
     if (failures.length < subscriptions.length) {
-      retry = setTimeout(end, resubscribeDelayMs).unref();
+      retryTimer = setTimeout(stopAndNotify, resubscribeDelayMs).unref();
       return;
     }
     stop();
@@ -116,20 +116,20 @@ export function joinEngines(targets: EngineTargets): Engines {
     health: () => targets.checkAll(),
     list: async (lab) => {
       if (lab === undefined) return listAll();
-      const connected = await findLab(lab);
+      const connected = await findEngineOfLab(lab);
       const requestedAt = Date.now();
       return connected === null
         ? emptyListing
         : labIndex.recordLab(connected, lab, await connected.engine.list(lab), requestedAt);
     },
     inspectNode: async (id) => {
-      const connected = await findNode(id);
+      const connected = await findEngineOfNode(id);
       const requestedAt = Date.now();
       const node = await connected.engine.inspectNode(id);
       return node === null ? null : labIndex.recordNode(connected, node, requestedAt);
     },
     events,
-    ...createRoutedNodeAccess(async (id) => (await findNode(id)).engine),
+    ...createRoutedNodeAccess(async (id) => (await findEngineOfNode(id)).engine),
     networks: {
       subnets: () => queryAllEngines(({ networks }) => networks.subnets()),
       list: () => queryAllEngines(({ networks }) => networks.list()),

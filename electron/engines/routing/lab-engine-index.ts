@@ -6,36 +6,41 @@ import type { ConnectedEngine } from './connected-engine.ts';
  * name, the first to report it owns the name, and the other's lab is hidden.
  */
 export class LabEngineIndex {
-  readonly #labs = new Map<string, ConnectedEngine>();
-  readonly #nodes = new Map<string, ConnectedEngine>();
+  readonly #enginesByLab = new Map<string, ConnectedEngine>();
+  readonly #enginesByNodeId = new Map<string, ConnectedEngine>();
 
   /**
-   * @param namesTargets whether to annotate nodes and networks with their engine target, as is done while several
+   * @param shouldAnnotate whether to annotate nodes and networks with their engine target, as is done while several
    *   engines are in use
    */
-  constructor(private readonly namesTargets: () => boolean) {}
+  constructor(private readonly shouldAnnotate: () => boolean) {}
 
   findByLab(lab: string): ConnectedEngine | undefined {
-    return this.#labs.get(lab);
+    return this.#enginesByLab.get(lab);
   }
 
   findByNode(id: string): ConnectedEngine | undefined {
-    return this.#nodes.get(id);
+    return this.#enginesByNodeId.get(id);
   }
 
   /**
-   * Records one engine's listing of one lab, and returns it annotated. Returns an empty listing if another engine owns
-   * that name.
+   * Records one engine's listing of one lab, and returns it annotated with the engine target. Returns an empty listing
+   * if another engine owns that name.
    */
   recordLab(connected: ConnectedEngine, lab: string, found: FoundResources, requestedAt: number): FoundResources {
     if (found.missing.length > 0) return found;
-    if (found.nodes.length + found.networks.length === 0) this.#labs.delete(lab);
+    if (found.nodes.length + found.networks.length === 0) this.#enginesByLab.delete(lab);
     else if (!this.#claim(connected, lab)) return { nodes: [], networks: [], missing: [] };
-    const others = <T extends { readonly lab: string }>(items: readonly T[]) => items.filter((one) => one.lab !== lab);
+    const ofOtherLabs = <T extends { readonly lab: string }>(items: readonly T[]) =>
+      items.filter((item) => item.lab !== lab);
     const { nodes, networks } = connected.last;
     this.#record(
       connected,
-      { nodes: [...others(nodes), ...found.nodes], networks: [...others(networks), ...found.networks], missing: [] },
+      {
+        nodes: [...ofOtherLabs(nodes), ...found.nodes],
+        networks: [...ofOtherLabs(networks), ...found.networks],
+        missing: [],
+      },
       requestedAt,
     );
     return this.#annotate(connected, found);
@@ -48,16 +53,17 @@ export class LabEngineIndex {
   recordAll(connected: ConnectedEngine, found: FoundResources, requestedAt: number): FoundResources {
     const isUnreachable = found.missing.length > 0;
     const listing = isUnreachable ? connected.last : found;
-    const names = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
-    for (const [lab, owner] of this.#labs) if (owner === connected && !names.has(lab)) this.#labs.delete(lab);
-    connected.hidden = [...names].filter((lab) => !this.#claim(connected, lab));
+    const labNames = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
+    for (const [lab, owner] of this.#enginesByLab)
+      if (owner === connected && !labNames.has(lab)) this.#enginesByLab.delete(lab);
+    connected.hidden = [...labNames].filter((lab) => !this.#claim(connected, lab));
     const isVisible = ({ lab }: { readonly lab: string }) => !connected.hidden.includes(lab);
     const visible = {
       nodes: listing.nodes.filter(isVisible),
       networks: listing.networks.filter(isVisible),
       missing: [],
     };
-    if (!isUnreachable) this.#record(connected, visible, requestedAt, true);
+    if (!isUnreachable) this.#record(connected, visible, requestedAt, /* isFullListing */ true);
     const nodes = isUnreachable
       ? visible.nodes.map((node) => ({ ...node, state: 'unreachable' as const }))
       : visible.nodes;
@@ -73,9 +79,9 @@ export class LabEngineIndex {
   /** Records an event. Returns false if it concerns a hidden lab, and so must be dropped. */
   recordEvent(connected: ConnectedEngine, event: EngineEvent): boolean {
     if (!this.#claim(connected, event.lab)) return false;
-    if (event.kind === 'node') this.#nodes.set(event.id, connected);
+    if (event.kind === 'node') this.#enginesByNodeId.set(event.id, connected);
     if (event.action === 'destroy') {
-      this.#nodes.delete(event.id);
+      this.#enginesByNodeId.delete(event.id);
       const remains = ({ id }: { readonly id: string }) => id !== event.id;
       const { nodes, networks } = connected.last;
       this.#record(
@@ -89,14 +95,14 @@ export class LabEngineIndex {
 
   /** Assigns an unowned lab name to this engine, and returns whether the engine owns the name. */
   #claim(connected: ConnectedEngine, lab: string): boolean {
-    const owner = this.#labs.get(lab) ?? connected;
-    this.#labs.set(lab, owner);
+    const owner = this.#enginesByLab.get(lab) ?? connected;
+    this.#enginesByLab.set(lab, owner);
     return owner === connected;
   }
 
-  #record(connected: ConnectedEngine, found: FoundResources, requestedAt: number, isListing = false): void {
-    connected.updateListing(found, requestedAt, isListing);
-    for (const { id } of found.nodes) this.#nodes.set(id, connected);
+  #record(connected: ConnectedEngine, found: FoundResources, requestedAt: number, isFullListing = false): void {
+    connected.updateListing(found, requestedAt, isFullListing);
+    for (const { id } of found.nodes) this.#enginesByNodeId.set(id, connected);
   }
 
   #annotate(connected: ConnectedEngine, found: FoundResources): FoundResources {
@@ -113,7 +119,7 @@ export class LabEngineIndex {
   });
 
   #getTargetField({ target, isReady, engine }: ConnectedEngine): { readonly place?: TargetInUse } {
-    if (target === null || !this.namesTargets()) return {};
+    if (target === null || !this.shouldAnnotate()) return {};
     return { place: { name: target.name, cli: isReady ? engine.traits.cli : null } };
   }
 }

@@ -4,20 +4,20 @@ import * as v from 'valibot';
 import { StateFile } from '../../lib/state/state-file.ts';
 import type { FoundResources, FoundNetwork, FoundNode } from '../found-resources.ts';
 
-const fields = { id: v.string(), name: v.string(), lab: v.string(), labels: v.record(v.string(), v.string()) };
+const commonFields = { id: v.string(), name: v.string(), lab: v.string(), labels: v.record(v.string(), v.string()) };
 const fileSchema = v.object({
   version: v.literal(1),
   place: v.string(),
   nodes: v.array(
     v.object({
-      ...fields,
+      ...commonFields,
       node: v.string(),
       createdAt: v.number(),
       memoryMiB: v.number(),
       host: v.optional(v.string()),
     }),
   ),
-  networks: v.array(v.object({ ...fields, subnet: v.string() })),
+  networks: v.array(v.object({ ...commonFields, subnet: v.string() })),
 });
 
 /**
@@ -43,7 +43,7 @@ export class LabStore {
    * Replaces the cached listing of a target, in the background.
    * @param requestedAt when the engine was queried. A file that another process has written since then is newer, and is
    *   left alone
-   * @param isNeeded whether to keep the file of a target that has no labs
+   * @param isNeeded whether to keep the file even if the target has no labs
    */
   write(
     targetName: string,
@@ -54,9 +54,11 @@ export class LabStore {
     const ids = [...nodes, ...networks].map(({ id }) => id).join(' ');
     const path = this.#getPath(targetName);
     const write = async () => {
-      const before = this.#written.get(targetName);
+      const lastWrite = this.#written.get(targetName);
       const changedAt = await getModifiedAt(path);
-      if (before?.ids === ids || (changedAt > requestedAt && changedAt !== before?.at)) return;
+      const isUnchanged = lastWrite?.ids === ids;
+      const hasNewerFile = changedAt > requestedAt && changedAt !== lastWrite?.at;
+      if (isUnchanged || hasNewerFile) return;
       // The target has neither labs nor a file, so there is nothing to do.
       if (ids === '' && changedAt === 0) return;
       if (ids === '' && !(await isNeeded())) await new StateFile(path).remove();
@@ -68,7 +70,8 @@ export class LabStore {
           networks: networks.map(toStoredNetwork),
         };
         // `StateFile` is private to the user, which matters because labels can contain secrets from a lab's settings.
-        const [stateFile, text] = [new StateFile(path), JSON.stringify(file)];
+        const stateFile = new StateFile(path);
+        const text = JSON.stringify(file);
         // Skip the write if nothing changed, since most commands change no lab and need not wait for the disk.
         if ((await stateFile.read()) !== text) await stateFile.write(text);
       }

@@ -64,15 +64,15 @@ const probeTimeoutMs = 5000;
 /**
  * Determines whether KVM can be used, by booting a test kernel: inside another virtual machine, the device can exist
  * although guests crash. The result is cached until the computer reboots.
- * @param kit the folder with the kernel to boot
+ * @param kit the folder of the boot kit, which has the kernel to boot
  */
 export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise<Accelerator> {
-  const problem = await access(device, constants.R_OK | constants.W_OK).then(
+  const accessErrorCode = await access(device, constants.R_OK | constants.W_OK).then(
     () => null,
     ({ code }: NodeJS.ErrnoException) => code,
   );
-  if (problem === 'ENOENT') return { ...emulated, why: 'this computer has no /dev/kvm' };
-  if (problem !== null) return { ...emulated, why: 'you have no permission to use /dev/kvm', isDenied: true };
+  if (accessErrorCode === 'ENOENT') return { ...emulated, why: 'this computer has no /dev/kvm' };
+  if (accessErrorCode !== null) return { ...emulated, why: 'you have no permission to use /dev/kvm', isDenied: true };
   const hasKit = await access(join(kit, 'vmlinuz')).then(
     () => true,
     () => false,
@@ -81,8 +81,9 @@ export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise
   const file = join(kit, 'kvm');
   const bootId = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
   const cachedResult = await readFile(file, 'utf8').catch(() => '');
-  const works = cachedResult.startsWith(bootId) ? cachedResult.endsWith('works') : await bootsKernel(kit, kvm);
-  if (!cachedResult.startsWith(bootId)) await writeFile(file, `${bootId}${works ? 'works' : 'fails'}`);
+  const isCacheCurrent = cachedResult.startsWith(bootId);
+  const works = isCacheCurrent ? cachedResult.endsWith('works') : await bootsKernel(kit, kvm);
+  if (!isCacheCurrent) await writeFile(file, `${bootId}${works ? 'works' : 'fails'}`);
   return works ? kvm : { ...emulated, why: 'a virtual machine with KVM does not start here' };
 }
 

@@ -27,10 +27,10 @@ const installCommands = {
 export async function checkQemuHealth(
   host: HostEnvironment,
 ): Promise<{ readonly health: EngineHealth; readonly accelerator: Accelerator | null }> {
-  const unknown = { engine: 'vm', version: null, apiVersion: null, cores: null, memoryMiB: null, tried: [] };
+  const unknownFacts = { engine: 'vm', version: null, apiVersion: null, cores: null, memoryMiB: null, tried: [] };
   if (host.platform !== 'linux' || process.arch !== 'x64') {
     const message = 'Virtual machines only run on Linux with an x86-64 processor.';
-    return { health: { ...unknown, state: 'missing', message, fix: '' }, accelerator: null };
+    return { health: { ...unknownFacts, state: 'missing', message, fix: '' }, accelerator: null };
   }
   const isInstalled = await Promise.all(requiredPrograms.map((name) => hasProgram(host, name)));
   const missing = requiredPrograms.filter((_, index) => isInstalled[index] !== true);
@@ -38,7 +38,7 @@ export async function checkQemuHealth(
     const message = `Virtual machines need QEMU. Not found: ${missing.join(', ')}.`;
     return {
       health: {
-        ...unknown,
+        ...unknownFacts,
         state: 'missing',
         message,
         fix: (await hasProgram(host, 'dnf')) ? installCommands.dnf : installCommands.apt,
@@ -50,18 +50,19 @@ export async function checkQemuHealth(
   const version = /version (\S+)/.exec(stdout)?.[1] ?? null;
   if (version !== null && version.localeCompare(minQemuVersion, 'en', { numeric: true }) < 0) {
     const message = `Virtual machines need QEMU ${minQemuVersion} or later, as in Debian 12 and Ubuntu 24.04. This is ${version}.`;
-    return { health: { ...unknown, state: 'missing', version, message, fix: '' }, accelerator: null };
+    return { health: { ...unknownFacts, state: 'missing', version, message, fix: '' }, accelerator: null };
   }
+  // The boot kit (kernel, modules and agent) is built from apt packages. Without apt, the user has to download it.
   const kit = getKitFolder(getVmFolders(host));
   if (!(await fileExists(kit)) && !(await hasProgram(host, 'apt-get'))) {
     const archive = `quorate-${basename(kit)}.tar.gz`;
     const message = `Virtual machines need a kernel. Download ${archive} from the release of this version of Quorate.`;
     const fix = `${formatShellLine(['mkdir', '-p', dirname(kit)])} && ${formatShellLine(['tar', '-xzf', archive, '-C', dirname(kit)])}`;
-    return { health: { ...unknown, state: 'missing', message, fix }, accelerator: null };
+    return { health: { ...unknownFacts, state: 'missing', message, fix }, accelerator: null };
   }
   const accelerator = await findAccelerator(kit);
   const health: EngineHealth = {
-    ...unknown,
+    ...unknownFacts,
     state: 'ready',
     version,
     cores: cpus().length,

@@ -35,7 +35,8 @@ export async function ensureImageDisk(
       `The image ${tag} is for ${image.architecture}, but virtual machines run amd64.`,
     );
   const existingConfig = await readMachineJson<{ readonly imageId: string }>(`${folder}/config.json`);
-  // Ensure the boot kit even if the disk exists, because an update of Quorate can need a new kit.
+  // Ensure the boot kit (the kernel, modules and agent of all machines) even if the disk exists, because an update of
+  // Quorate can need a new kit.
   const kit = await ensureKit(folders, signal);
   if (existingConfig?.imageId === image.id) return;
   await mkdir(dirname(folder), { recursive: true });

@@ -8,8 +8,8 @@ import { labelKeys } from '../labels.ts';
 import { listFoundLinks, withLinksLock, type EngineLinks, type LinkEdit } from '../links.ts';
 
 /**
- * Implements link faults for virtual machines. The faults are applied by the software switches in the owner process,
- * and set through its API.
+ * Implements link faults for virtual machines. The faults are applied by the software switches in the owner process
+ * (the daemon that runs all machines), and set through its API.
  * @param socketPath the socket that `api` connects to
  */
 export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLinks {
@@ -27,12 +27,12 @@ export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLin
       const line = formatShellLine(['curl', '--unix-socket', socketPath, ...curlArgs]);
       return [{ line, call: { method: 'POST', path, body, what: `change the links of the network ${name}` } }];
     });
-    return { wanted: desired, calls };
+    return { desired, calls };
   };
   return {
     change: (lab, edit, { signal, onCommand }) =>
       withLinksLock(lab, signal, async () => {
-        const { wanted: desired, calls } = await plan(lab, edit);
+        const { desired, calls } = await plan(lab, edit);
         const pending = calls.map(async ({ line, call }) => {
           const done = api.json(call);
           onCommand?.(line, done);

@@ -7,8 +7,8 @@ export interface OwnerVersion {
   /** A hash that is equal for all copies of one build. Empty for an owner of Quorate 0.1.0. */
   readonly build: string;
   /**
-   * When the program file was installed. For a file in the desktop app's archive, this is when the calling process
-   * started.
+   * When the program file was installed. For a file in the desktop app's archive, Electron reports the start of the
+   * calling process instead.
    */
   readonly builtAt: number;
 }

@@ -44,20 +44,20 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       return accelerator.timeoutFactor;
     },
   };
-  const machines = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
+  const dockerClient = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
   const api = new DockerApi({ socketPath }, service);
   const cli = await writeCliWrapper(folders);
   const lines = createDockerCommandLines(cli);
-  const disks = new SharedWork<void>();
+  const diskBuilds = new SharedWork<void>();
   /**
-   * Tests KVM if that has not been done, first building the boot kit whose kernel the test needs. The result determines
-   * the timeouts and the note shown to users.
+   * Tests KVM if that has not been done. The test needs a kernel, so this first builds the boot kit (the kernel,
+   * modules and agent of all machines). The result determines the timeouts and the note shown to users.
    */
   const testKvmOnce = async (signal: AbortSignal) => {
     if (accelerator.isUntried) accelerator = await findAccelerator(await ensureKit(folders, signal));
   };
   return {
-    ...machines,
+    ...dockerClient,
     // There is no faster method: archives travel through the same channel as a command's stdin.
     copyLargeInto: () => Promise.resolve(false),
     get traits() {
@@ -92,7 +92,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       },
     },
     networks: {
-      ...machines.networks,
+      ...dockerClient.networks,
       tap: (name, node) => {
         const path = `/networks/${encodeURIComponent(name)}/frames`;
         return api.stream({ method: 'GET', path, query: { node }, what: `capture in the network ${name}` });
@@ -101,42 +101,42 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       // start.
       create: async (spec, signal) => {
         await testKvmOnce(signal);
-        return machines.networks.create(spec, signal);
+        return dockerClient.networks.create(spec, signal);
       },
     },
     links: createSwitchLinks(api, socketPath),
     sidecars: createUnsupportedSidecars('Virtual machines'),
     nodes: {
-      ...machines.nodes,
+      ...dockerClient.nodes,
       create: async ({ snapshot, ...requestedSpec }, signal) => {
         const spec = { ...requestedSpec, hosts: buildStaticHosts(requestedSpec) };
         // The owner process restores a node's volumes together with its disk.
         if (snapshot !== undefined) {
           const image = getSavedImageTag({ lab: spec.lab, name: snapshot }, spec.node);
-          return machines.nodes.create({ ...spec, image }, signal);
+          return dockerClient.nodes.create({ ...spec, image }, signal);
         }
         const buildDisk = (_onLine: unknown, abort: AbortSignal) =>
           ensureImageDisk(containers, folders, spec.image, abort);
-        await disks.join(spec.image, buildDisk, () => undefined, signal);
+        await diskBuilds.join(spec.image, buildDisk, () => undefined, signal);
         await testKvmOnce(signal);
-        return machines.nodes.create(spec, signal);
+        return dockerClient.nodes.create(spec, signal);
       },
     },
-    snapshots: { ...machines.snapshots, save: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal) },
+    snapshots: { ...dockerClient.snapshots, save: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal) },
 
     list: async (lab) => {
-      const resources = await machines.list(lab);
+      const resources = await dockerClient.list(lab);
       return {
         ...resources,
         nodes: resources.nodes.map((node) => ({ ...node, timeoutFactor: service.timeoutFactor })),
       };
     },
     inspectNode: async (id) => {
-      const node = await machines.inspectNode(id);
+      const node = await dockerClient.inspectNode(id);
       return node === null ? null : { ...node, timeoutFactor: service.timeoutFactor };
     },
     close: () => {
-      machines.close();
+      dockerClient.close();
       api.close();
     },
   };
@@ -158,7 +158,7 @@ async function writeCliWrapper({ state }: VmFolders): Promise<string> {
 /** Adds the virtual machines that use each image to the container engine's list of images. */
 function addMachineUsers(images: readonly FoundImage[], disks: readonly FoundImage[]): readonly FoundImage[] {
   return images.map(({ tag, usedBy }) => {
-    const machines = disks.find((disk) => disk.tag === tag)?.usedBy ?? [];
-    return { tag, usedBy: [...new Set([...usedBy, ...machines])].toSorted() };
+    const machineNames = disks.find((disk) => disk.tag === tag)?.usedBy ?? [];
+    return { tag, usedBy: [...new Set([...usedBy, ...machineNames])].toSorted() };
   });
 }

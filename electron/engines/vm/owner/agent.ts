@@ -11,7 +11,7 @@ import { OwnerApiError } from './api-error.ts';
 const attemptTimeoutMs = 30_000;
 /**
  * The timeout of the first attempts after resuming from saved memory, when the saved SSH session can leave an attempt
- * unanswered. Later attempts get longer, for slow machines.
+ * without a response. Later attempts get longer, for slow machines.
  */
 const resumedTimeoutMs = 5000;
 /** The longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), less what is added here. */
@@ -51,19 +51,20 @@ export class MachineAgent {
 
   /** Resolves when the agent responds. Retries until the machine exits. */
   async ready(): Promise<void> {
-    await this.#connected();
+    await this.#getClient();
   }
 
   async start(command: MachineCommand): Promise<ClientChannel> {
     const { tty } = command;
-    const lines = buildScript(command);
+    const script = buildScript(command);
     // `node-sessions.ts` can only find and kill a command whose parent is the agent, so the intermediate shell must
     // `exec`.
-    const line = formatShellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
-    if (line.length > maxCommandLineChars)
+    const commandLine = formatShellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [script] : [])]);
+    if (commandLine.length > maxCommandLineChars)
       throw new OwnerApiError(400, 'The command is too long for a terminal of a virtual machine.');
-    const channel = await this.#open(line, tty);
-    if (!tty) channel.write(`${Buffer.byteLength(lines)}\n${lines}`);
+    const channel = await this.#open(commandLine, tty);
+    // Without a terminal, the script goes through stdin, preceded by its length, so it can have any size.
+    if (!tty) channel.write(`${Buffer.byteLength(script)}\n${script}`);
     return channel;
   }
 
@@ -77,15 +78,16 @@ export class MachineAgent {
     output?: Writable,
   ): Promise<{ readonly code: number; readonly stdout: Buffer; readonly stderr: string }> {
     const channel = await this.start({ words: argv, environment: [], tty: false });
+    // A command without an exit code counts as killed by SIGKILL.
     let code = 137;
     channel.on('exit', (exitCode: number | null) => (code = exitCode ?? 137));
     const pieces: Buffer[] = [];
     if (output === undefined) channel.on('data', (piece: Buffer) => pieces.push(piece));
     else {
       // A channel only closes when its output has been read.
-      const drop = () => channel.unpipe().resume().close();
-      if (output.destroyed) drop();
-      else channel.pipe(output, { end: false }).once('close', drop);
+      const discardOutput = () => channel.unpipe().resume().close();
+      if (output.destroyed) discardOutput();
+      else channel.pipe(output, { end: false }).once('close', discardOutput);
     }
     const errors = text(channel.stderr);
     const closed = new Promise<void>((resolve) => channel.on('close', () => resolve()));
@@ -96,6 +98,7 @@ export class MachineAgent {
 
   /** Corrects the guest's clock, which did not advance while the machine was paused. See `resources/vm/wake`. */
   async wake(): Promise<void> {
+    // The current time in seconds, and a random seed.
     const argv = [String(Math.round(Date.now() / 1000)), randomBytes(32).toString('hex')];
     const { code, stderr } = await this.run(['/lib/modules/quorate/wake', ...argv]);
     if (code !== 0) throw new Error(`The clock could not be set (exit code ${code}). ${stderr}`.trim());
@@ -111,23 +114,23 @@ export class MachineAgent {
    * Opens an exec channel, with retries: Dropbear 2022.83 sometimes closes a new channel before starting its command,
    * if another command exits at that moment.
    */
-  async #open(line: string, tty: boolean, retries = 5): Promise<ClientChannel> {
-    const connection = this.#connected();
+  async #open(commandLine: string, tty: boolean, retries = 5): Promise<ClientChannel> {
+    const connection = this.#getClient();
     const client = await connection;
     try {
       return await new Promise((resolve, reject) => {
-        client.exec(line, tty ? { pty: { term: 'xterm' } } : {}, (error, opened) =>
+        client.exec(commandLine, tty ? { pty: { term: 'xterm' } } : {}, (error, opened) =>
           error ? reject(error) : resolve(opened),
         );
       });
     } catch (error) {
       // Do not retry if the connection broke, because the command may have started.
       if (retries === 0 || this.#client !== connection) throw error;
-      return this.#open(line, tty, retries - 1);
+      return this.#open(commandLine, tty, retries - 1);
     }
   }
 
-  #connected(): Promise<Client> {
+  #getClient(): Promise<Client> {
     this.#client ??= this.#connect().catch((error: unknown) => {
       this.#client = null;
       throw error;
@@ -145,7 +148,8 @@ export class MachineAgent {
     for (;;) {
       if (this.#isClosed) throw new OwnerApiError(409, `The node is not running (${lastError}).`);
       try {
-        return await this.#attempt(Math.min(Math.max(minTimeoutMs, Date.now() - startedAt), attemptTimeoutMs));
+        const elapsedMs = Date.now() - startedAt;
+        return await this.#attempt(Math.min(Math.max(minTimeoutMs, elapsedMs), attemptTimeoutMs));
       } catch (error) {
         lastError = (error as Error).message;
         await setTimeout(50);
@@ -175,9 +179,9 @@ export class MachineAgent {
 
 /** Builds the shell script that `resources/vm/exec` evaluates: the environment, then the arguments. */
 function buildScript({ words: argv, environment }: MachineCommand): string {
-  const variables = environment.map((one) => {
-    const at = one.indexOf('=');
-    return `export ${one.slice(0, at)}=${formatShellLine([one.slice(at + 1)])}\n`;
+  const variables = environment.map((assignment) => {
+    const equalsIndex = assignment.indexOf('=');
+    return `export ${assignment.slice(0, equalsIndex)}=${formatShellLine([assignment.slice(equalsIndex + 1)])}\n`;
   });
   return `${variables.join('')}set -- ${formatShellLine(argv)}\n`;
 }

@@ -35,9 +35,10 @@ export class ExecRegistry {
     requireRunningMachine(node);
     const id = randomUUID().replaceAll('-', '');
     this.#commands.set(id, { node, body, channel: null, code: null });
-    for (const [old, { code }] of this.#commands) {
+    // Forget the oldest finished commands.
+    for (const [oldId, { code }] of this.#commands) {
       if (this.#commands.size <= maxRememberedCommands) break;
-      if (code !== null) this.#commands.delete(old);
+      if (code !== null) this.#commands.delete(oldId);
     }
     return { Id: id };
   }
@@ -103,10 +104,10 @@ function forward(output: NodeJS.ReadableStream, socket: Socket, stream: 1 | 2 | 
   output.on('data', (bytes: Buffer) => {
     if (!socket.writable) return;
     if (stream !== null) {
-      const head = Buffer.alloc(8);
-      head[0] = stream;
-      head.writeUInt32BE(bytes.length, 4);
-      socket.write(head);
+      const header = Buffer.alloc(8);
+      header[0] = stream;
+      header.writeUInt32BE(bytes.length, 4);
+      socket.write(header);
     }
     if (socket.write(bytes)) return;
     output.pause();

@@ -41,12 +41,12 @@ export function createDiskFromSaved(saved: string, disk: string): Promise<void> 
  * killed.
  */
 async function createAtomically(disk: string, fill: (folder: string) => Promise<void>): Promise<void> {
-  const next = `${disk}.next`;
-  await rm(next, { recursive: true, force: true });
-  await mkdir(next, { recursive: true });
-  await fill(next);
-  await addLayer(next);
-  await rename(next, disk);
+  const temporaryFolder = `${disk}.next`;
+  await rm(temporaryFolder, { recursive: true, force: true });
+  await mkdir(temporaryFolder, { recursive: true });
+  await fill(temporaryFolder);
+  await addLayer(temporaryFolder);
+  await rename(temporaryFolder, disk);
 }
 
 /** Hard-links all files of a folder into another one. */
@@ -57,8 +57,8 @@ export async function linkFolderFiles(from: string, to: string): Promise<void> {
 
 /** Adds an empty writable layer. The previous layer must not be written any more. @returns its path */
 export async function addLayer(disk: string): Promise<string> {
-  const next = (await listLayers(disk)).length;
-  const path = join(disk, layerName(next));
+  const layerNumber = (await listLayers(disk)).length;
+  const path = join(disk, layerName(layerNumber));
   // `-u` avoids opening the backing file, which a running machine has locked.
   const args = [
     'create',
@@ -69,7 +69,7 @@ export async function addLayer(disk: string): Promise<string> {
     '-F',
     'qcow2',
     '-b',
-    layerName(next - 1),
+    layerName(layerNumber - 1),
     path,
     String(virtualSizeBytes),
   ];

@@ -16,7 +16,7 @@ export class MachineFileAccess {
 
   /** Unpacks an archive in a node. @param folder the absolute path of the destination folder */
   async write(node: MachineNode, folder: string, archive: Buffer): Promise<void> {
-    await this.#withAgent(node, true, async (agent) => {
+    await this.#withAgent(node, /* writes */ true, async (agent) => {
       // Sync, so that as in a container the files survive if the node is killed right afterwards.
       const { code, stderr } = await agent.run(['sh', '-c', '"$0" -x -f - -C "$1" && sync', tar, folder], archive);
       if (code !== 0) throw new OwnerApiError(500, stderr.trim());
@@ -28,7 +28,7 @@ export class MachineFileAccess {
    * @throws OwnerApiError 404 if there is no such file
    */
   read(node: MachineNode, path: string, to: Writable): Promise<void> {
-    return this.#withAgent(node, false, async (agent) => {
+    return this.#withAgent(node, /* writes */ false, async (agent) => {
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
       const argv = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
       const { code, stderr } = await agent.run(argv, undefined, to);
@@ -38,6 +38,7 @@ export class MachineFileAccess {
     });
   }
 
+  /** Calls `act` with the agent of the node's machine. For a stopped node, a temporary machine provides the agent. */
   #withAgent<T>(node: MachineNode, writes: boolean, act: (agent: MachineAgent) => Promise<T>): Promise<T> {
     if (node.status === 'paused')
       throw new OwnerApiError(409, `Container ${node.stored.name} is paused, unpause it first`);

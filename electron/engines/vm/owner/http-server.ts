@@ -30,6 +30,7 @@ export type ExecUpgradeHandler = (id: string, socket: Socket, accept: () => void
 export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgradeHandler): Server {
   const table = Object.entries(routes).map(([route, handle]) => {
     const [method = '', path = ''] = route.split(' ');
+    // Turns `/containers/:id` into `/containers/(?<id>[^/]+)`.
     const pattern = path.replaceAll(/:(\w+)/g, '(?<$1>[^/]+)').replaceAll(/\*(\w+)/g, '(?<$1>.+)');
     return { method, pattern: new RegExp(`^${pattern}$`), handle };
   });
@@ -38,6 +39,7 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgrad
     const content = await buffer(request);
     const { path, query } = parseRequestUrl(request);
     for (const { method, pattern, handle } of table) {
+      // A HEAD request is served by the GET route.
       const match = method === request.method?.replace('HEAD', 'GET') ? pattern.exec(path) : null;
       if (match === null) continue;
       const parameters = Object.fromEntries(

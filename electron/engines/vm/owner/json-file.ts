@@ -19,8 +19,8 @@ export async function readMachineJson<T>(path: string): Promise<T | null> {
 }
 
 /**
- * Removes a folder without a metadata file, which a killed process has left behind. If the metadata was corrupt
- * instead, the folder and its disks stay for as long as the copy that was moved aside does.
+ * Removes a folder without a metadata file, which a killed process has left behind. A folder can also lack its metadata
+ * because the file was corrupt and has been moved aside. Such a folder is kept, with its disks.
  */
 export async function removeUnfinishedFolder(folder: string): Promise<void> {
   if ((await listDamagedFiles(folder)).length === 0) await rm(folder, { recursive: true });

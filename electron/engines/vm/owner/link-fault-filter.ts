@@ -51,7 +51,10 @@ export class LinkFaultFilter {
     const key = faults.map((link) => this.links.indexOf(link)).join();
     const queue = this.#queues.get(key) ?? [];
     this.#queues.set(key, queue);
-    if (queue.push({ due, send }) === 1) drain(queue);
+    const wasEmpty = queue.length === 0;
+    queue.push({ due, send });
+    // A queue that was not empty is already being drained.
+    if (wasEmpty) drain(queue);
   }
 
   /** Returns when a frame is due for delivery, or null if it is dropped. */
@@ -72,6 +75,7 @@ export class LinkFaultFilter {
   }
 }
 
+/** Sends the frames of a queue in order, each when it is due. */
 function drain(queue: QueuedFrame[]): void {
   for (let [first] = queue; first !== undefined; [first] = queue) {
     const waitMs = first.due - performance.now();
@@ -90,9 +94,10 @@ const getEtherType = (frame: Buffer) =>
 function getPorts(frame: Buffer): readonly number[] {
   const ip = frame.subarray(ethernetHeaderBytes);
   if (getEtherType(frame) !== etherTypes.ip || ip.length < 20) return [];
+  // The low four bits of the first byte are the header length in 32-bit words.
   const headerBytes = (ip.readUInt8(0) & 15) * 4;
-  const isFirstFragment = (ip.readUInt16BE(6) & 0x1fff) === 0;
-  const hasPorts =
-    Object.values(protocols).includes(ip.readUInt8(9)) && isFirstFragment && ip.length >= headerBytes + 4;
+  const fragmentOffset = ip.readUInt16BE(6) & 0x1fff;
+  const protocol = ip.readUInt8(9);
+  const hasPorts = Object.values(protocols).includes(protocol) && fragmentOffset === 0 && ip.length >= headerBytes + 4;
   return hasPorts ? [ip.readUInt16BE(headerBytes), ip.readUInt16BE(headerBytes + 2)] : [];
 }

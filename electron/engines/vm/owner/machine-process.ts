@@ -26,11 +26,13 @@ async function isMachine(pid: number, id: string): Promise<boolean> {
 /** Kills the QEMU process of a node, if it still runs, and resolves when it has exited. */
 export async function killMachine(id: string): Promise<void> {
   const deadlineAt = Date.now() + 10_000;
-  for (let pid = await findMachinePid(id); pid !== null; pid = (await isMachine(pid, id)) ? pid : null) {
+  const pid = await findMachinePid(id);
+  if (pid === null) return;
+  do {
     if (Date.now() > deadlineAt) throw new Error(`Process ${pid} does not end.`);
     process.kill(pid, 'SIGKILL');
     await setTimeout(10);
-  }
+  } while (await isMachine(pid, id));
 }
 
 /**
@@ -39,5 +41,6 @@ export async function killMachine(id: string): Promise<void> {
  */
 export function readProcessUsage(pid: number): { readonly nanos: number; readonly bytes: number } | null {
   const stat = readProcessStat(pid);
+  // A clock tick is 10 ms, and a page 4 KiB.
   return stat && { nanos: stat.ticks * 1e7, bytes: stat.pages * 4096 };
 }

@@ -10,13 +10,14 @@ export interface MachineSettingsOptions {
 
 /** Formats a node's settings as shell assignments, which `resources/vm/init` reads when the virtual machine boots. */
 export function formatMachineSettings(node: StoredNode, { key, withCommand }: MachineSettingsOptions): string {
-  const variables = node.environment.map((one) => {
-    const at = one.indexOf('=');
-    return `export ${one.slice(0, at)}=${formatShellLine([one.slice(at + 1)])}`;
+  const variables = node.environment.map((assignment) => {
+    const equalsIndex = assignment.indexOf('=');
+    return `export ${assignment.slice(0, equalsIndex)}=${formatShellLine([assignment.slice(equalsIndex + 1)])}`;
   });
   const values = {
     hostname: node.hostname,
     addresses: node.interfaces.map(({ cidr }) => cidr).join(' '),
+    // Lines of /etc/hosts: the node's first address, then each `NAME:ADDRESS` as `ADDRESS NAME`.
     hosts: [
       ...node.interfaces.slice(0, 1).map(({ cidr }) => `${cidr.replace(/\/.*/, '')} ${node.hostname}`),
       ...(node.hosts ?? []).map((host) => host.replace(/^(.*?):(.*)$/, '$2 $1')),

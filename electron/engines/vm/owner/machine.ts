@@ -11,7 +11,7 @@ import { OwnerApiError } from './api-error.ts';
 import { MachinePort } from './switch.ts';
 
 /** The device through which a machine reports its memory (qemu.org, "Memory statistics with virtio-balloon"). */
-const balloon = '/machine/peripheral/balloon';
+const balloonDevicePath = '/machine/peripheral/balloon';
 /** The interval between two memory reports. */
 const memoryReportIntervalSeconds = 3;
 /** How often to try reading the first memory report, half a second apart. */
@@ -30,8 +30,8 @@ export interface MachineOptions {
 }
 
 /**
- * A running QEMU process with the connections to it: QMP for control, the SSH agent, and a switch port per network
- * interface. QEMU outlives this process, whose successor finds it again by the id of its node.
+ * A running QEMU process with the connections to it: QMP (QEMU's control protocol), the SSH agent, and a switch port
+ * per network interface. QEMU outlives this process, whose successor finds it again by the id of its node.
  */
 export class QemuMachine {
   private constructor(
@@ -47,9 +47,9 @@ export class QemuMachine {
   /** Starts QEMU and connects to it. @throws with the output of QEMU if it does not start */
   static async start(options: MachineOptions, qemuArgs: readonly string[]): Promise<QemuMachine> {
     const { folder } = options;
-    const path = join(folder, 'qemu.log');
+    const logPath = join(folder, 'qemu.log');
     await writeMachineJson(join(folder, 'words.json'), qemuArgs);
-    const log = await open(path, 'w');
+    const log = await open(logPath, 'w');
     try {
       const child = spawn('qemu-system-x86_64', qemuArgs, {
         cwd: folder,
@@ -78,7 +78,7 @@ export class QemuMachine {
     const pathTo = (name: string) => join(folder, name);
     const qmp = await QmpClient.open(pathTo(machineFiles.control), isRunning);
     await qmp.run('qom-set', {
-      path: balloon,
+      path: balloonDevicePath,
       property: 'guest-stats-polling-interval',
       value: memoryReportIntervalSeconds,
     });
@@ -107,7 +107,7 @@ export class QemuMachine {
 
   /** Returns the bytes of memory in use in the guest, as last reported. Waits for the first report. */
   async usedMemory(): Promise<number> {
-    const query = { path: balloon, property: 'guest-stats' };
+    const query = { path: balloonDevicePath, property: 'guest-stats' };
     for (let attemptsLeft = maxReportAttempts; attemptsLeft > 0; attemptsLeft--) {
       const { stats } = await this.qmp.run<{ readonly stats: Readonly<Record<string, number>> }>('qom-get', query);
       const [total = -1, available = -1] = [stats['stat-total-memory'], stats['stat-available-memory']];

@@ -20,20 +20,21 @@ import { MachineVolumes } from './volumes.ts';
  * software switches and the connections to the machines. It exits when no machine runs and no client is connected. If
  * it is killed, the machines keep running, and the next client starts it again.
  */
-const [, , state = '', cache = '', builtAt = '', build = ''] = process.argv;
+const [, , stateDir = '', cacheDir = '', builtAt = '', build = ''] = process.argv;
 /** The interval between checks of whether this process is still needed. */
 const idleCheckIntervalMs = 5000;
 
 process.umask(0o077);
-await mkdir(state, { recursive: true });
+await mkdir(stateDir, { recursive: true });
 // All paths are relative to this folder, since socket paths are limited to 107 bytes.
-process.chdir(state);
+process.chdir(stateDir);
 
-const folders = { state, cache };
-const kit = getKitFolder(folders);
+const folders = { state: stateDir, cache: cacheDir };
+const kitFolder = getKitFolder(folders);
 let accelerator: Promise<Accelerator> | null = null;
 const events = new OwnerEventStream();
-const saved = new SavedNodes();
+const savedNodes = new SavedNodes();
+// Networks and volumes refuse to be removed while in use, so each gets a function that lists its users.
 const networks: MachineNetworks = new MachineNetworks(events, (network) => listNodeNames((node) => node.uses(network)));
 const volumes: MachineVolumes = new MachineVolumes((volume) =>
   listNodeNames(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
@@ -42,16 +43,16 @@ const nodes = new MachineNodes({
   events,
   networks,
   volumes,
-  saved,
-  kit,
+  saved: savedNodes,
+  kit: kitFolder,
   keys: await loadOrCreateAgentKeys('keys.json'),
-  accelerator: () => (accelerator ??= findAccelerator(kit)),
+  accelerator: () => (accelerator ??= findAccelerator(kitFolder)),
   imageFolder: (tag) => getImageDiskFolder(folders, tag),
 });
 const listNodeNames = (isUser: (node: MachineNodes['all'][number]) => boolean) =>
   nodes.all.filter(isUser).map(({ stored }) => stored.name);
 
-await Promise.all([networks.open(), volumes.open(), saved.open()]);
+await Promise.all([networks.open(), volumes.open(), savedNodes.open()]);
 await nodes.open();
 
 const commands = new ExecRegistry();
@@ -62,7 +63,7 @@ const routes = buildOwnerRoutes({
   files,
   networks,
   nodes,
-  saved,
+  saved: savedNodes,
   volumes,
   imageTags: () => listImagesWithDisks(folders),
   version: { build, builtAt: Number(builtAt) },

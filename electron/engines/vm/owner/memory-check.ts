@@ -14,29 +14,29 @@ const sum = (list: readonly number[]) => list.reduce((total, one) => total + one
 /**
  * Asserts that new virtual machines fit into this computer's memory.
  * @param pendingNodes all nodes of the lab that have not started yet
- * @param others nodes whose machines may be running, and can still grow to their full size
+ * @param existingNodes nodes whose machines may be running, and can still grow to their full size
  * @throws OwnerApiError 500 with the figures
  */
 export async function assertMachinesFitInMemory(
   pendingNodes: readonly StoredNode[],
-  others: readonly MachineNode[],
+  existingNodes: readonly MachineNode[],
   { memoryMiB: qemuOverheadMiB }: Accelerator,
 ): Promise<void> {
   const totalMiB = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + qemuOverheadMiB;
-  const committedMiB = others.map(({ stored, machine }) => {
+  const possibleGrowthMiB = existingNodes.map(({ stored, machine }) => {
     const usage = machine === null ? null : readProcessUsage(machine.pid);
     return usage === null ? 0 : Math.max(0, totalMiB(stored) - usage.bytes / (1024 * 1024));
   });
-  const freeMiB = Math.floor((await readAvailableMiB()) - sum(committedMiB) - reserveMiB);
+  const freeMiB = Math.floor((await readAvailableMiB()) - sum(possibleGrowthMiB) - reserveMiB);
   const neededMiB = sum(pendingNodes.map(totalMiB));
   if (neededMiB <= freeMiB) return;
-  const machines =
+  const subjectAndVerb =
     pendingNodes.length === 1
       ? 'its virtual machine needs'
       : `the ${pendingNodes.length} virtual machines of this lab need`;
   throw new OwnerApiError(
     500,
-    `not enough memory: ${machines} ${neededMiB} MiB, and ${Math.max(0, freeMiB)} MiB are free`,
+    `not enough memory: ${subjectAndVerb} ${neededMiB} MiB, and ${Math.max(0, freeMiB)} MiB are free`,
   );
 }
 

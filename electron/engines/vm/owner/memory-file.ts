@@ -17,15 +17,15 @@ interface Migration {
  * @param folder the node's folder, where QEMU runs
  */
 export async function saveMemory(qmp: QmpClient, folder: string, file: string): Promise<void> {
-  const name = 'save.sock';
-  const server = createServer({ pauseOnConnect: true }).listen(`${folder}/${name}`);
+  const socketName = 'save.sock';
+  const server = createServer({ pauseOnConnect: true }).listen(`${folder}/${socketName}`);
   try {
     const written = new Promise<Socket>((resolve) => server.once('connection', resolve)).then((socket) =>
       copy(socket, 'to', file),
     );
     // Lift QEMU's default limit of 128 MiB/s, which is meant for real networks.
     await qmp.run('migrate-set-parameters', { 'max-bandwidth': 2 ** 40, 'downtime-limit': 60_000 });
-    await Promise.all([written, qmp.run('migrate', { uri: `unix:${name}` }).then(() => waitForMigration(qmp))]);
+    await Promise.all([written, qmp.run('migrate', { uri: `unix:${socketName}` }).then(() => waitForMigration(qmp))]);
   } finally {
     server.close();
   }
@@ -33,12 +33,12 @@ export async function saveMemory(qmp: QmpClient, folder: string, file: string): 
 
 /** Loads saved memory into a machine that was started with `-incoming defer`. The machine is paused afterwards. */
 export async function loadMemory(qmp: QmpClient, folder: string, file: string): Promise<void> {
-  const name = 'load.sock';
-  await qmp.run('migrate-incoming', { uri: `unix:${name}` });
-  const socket = await connectToQemuSocket(`${folder}/${name}`, () => Promise.resolve(true));
+  const socketName = 'load.sock';
+  await qmp.run('migrate-incoming', { uri: `unix:${socketName}` });
+  const socket = await connectToQemuSocket(`${folder}/${socketName}`, () => Promise.resolve(true));
   await copy(socket, 'from', file);
   await waitForMigration(qmp);
-  await rm(`${folder}/${name}`, { force: true });
+  await rm(`${folder}/${socketName}`, { force: true });
 }
 
 /**
@@ -48,8 +48,9 @@ export async function loadMemory(qmp: QmpClient, folder: string, file: string): 
 async function copy(socket: Socket, direction: 'to' | 'from', path: string): Promise<void> {
   const file = await open(path, direction === 'to' ? 'w' : 'r', 0o600);
   try {
-    const ends = direction === 'to' ? [socket, file.fd] : [file.fd, socket];
-    const child = spawn('cat', { stdio: [...ends, 'pipe'] });
+    const stdinAndStdout = direction === 'to' ? [socket, file.fd] : [file.fd, socket];
+    const child = spawn('cat', { stdio: [...stdinAndStdout, 'pipe'] });
+    // The child has its own copy of the socket.
     socket.destroy();
     const [[code], errors] = await Promise.all([once(child, 'close'), child.stderr && text(child.stderr)]);
     if (code !== 0) throw new Error(`The memory could not be copied ${direction} ${path}: ${errors?.trim()}`);

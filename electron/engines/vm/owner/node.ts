@@ -11,7 +11,7 @@ import type { AgentKeyPair } from './keys.ts';
 import { killMachine } from './machine-process.ts';
 import { formatMachineSettings } from './machine-settings.ts';
 import { machineFiles, buildQemuArgs, type MachineDisks } from './qemu-args.ts';
-import { QemuMachine } from './machine.ts';
+import { type MachineOptions, QemuMachine } from './machine.ts';
 import { loadMemory } from './memory-file.ts';
 import type { MachineNetworks } from './networks.ts';
 import { OwnerApiError } from './api-error.ts';
@@ -26,8 +26,9 @@ export interface MachineNodeDependencies {
 }
 
 /**
- * A node in the owner process, which the Docker API presents as a container: its stored description, its disks and,
- * while it runs, its QEMU machine.
+ * A node in the owner process (the daemon that runs all virtual machines). The Docker API presents the node as a
+ * container. It consists of its stored description, its disks and, while it runs, its QEMU machine. The machine's
+ * "agent" is the SSH server through which commands run in it.
  */
 export class MachineNode {
   #machine: QemuMachine | null = null;
@@ -36,7 +37,7 @@ export class MachineNode {
   #exitRecorded: Promise<void> = Promise.resolve();
   /** A mutex that serialises starting, stopping and saving. */
   readonly runExclusively = pLimit(1);
-  readonly #writes = pLimit(1);
+  readonly #serialiseWrite = pLimit(1);
 
   constructor(
     private readonly deps: MachineNodeDependencies,
@@ -68,17 +69,18 @@ export class MachineNode {
   /** Checks whether the node runs and is connected to a network. */
   uses(network: string): boolean {
     const { interfaces, cut } = this.description;
-    return this.#machine !== null && !cut.includes(network) && interfaces.some((one) => one.network === network);
+    return this.#machine !== null && !cut.includes(network) && interfaces.some((nic) => nic.network === network);
   }
 
   /** After a restart of this process, reconnects to the node's machine, or records that it has exited meanwhile. */
   async open(): Promise<void> {
     const { started, finished } = this.description;
+    // The node is recorded as not running, so any QEMU process of it is a leftover.
     if (started === null || finished !== null) return killMachine(this.id);
     try {
       const machine = await QemuMachine.find(this.#machineOptions());
       if (machine === null) return await this.#recordExit(await this.#estimateExitedAt());
-      this.#follow(machine);
+      this.#adoptMachine(machine);
       this.#isPaused = await machine.isPaused();
       await this.#plugAll(machine);
     } catch (error) {
@@ -95,17 +97,20 @@ export class MachineNode {
     return this.runExclusively(async () => {
       if (this.#machine !== null) return false;
       for (const { network } of this.description.interfaces) this.deps.networks.require(network);
+      // A node that was restored from a snapshot resumes from its saved memory instead of booting.
       const resumes = await fileExists(`${this.folder}/${machineFiles.memory}`);
       await this.#store({ started: new Date().toISOString(), finished: null, exitCode: null });
       const machine = await this.launch({ withCommand: true, resumes }).catch(async (error: unknown) => {
         await this.#recordExit(Date.now());
         throw error;
       });
-      this.#follow(machine);
-      const plug = () => this.#plugAll(machine);
-      await (resumes ? machine.agent.whileResuming(this.#resume(machine).then(plug)) : plug());
+      this.#adoptMachine(machine);
+      const plugInterfaces = () => this.#plugAll(machine);
+      if (resumes) await machine.agent.whileResuming(this.#resume(machine).then(plugInterfaces));
+      else await plugInterfaces();
       // The main program can exit before the agent responds. That still counts as a start.
       await machine.agent.ready().catch(() => this.#exitRecorded);
+      // Correct the guest's clock, which still shows the time of the snapshot.
       if (resumes && this.#machine !== null) await machine.agent.wake();
       this.#emitEvent('start');
       return true;
@@ -160,7 +165,7 @@ export class MachineNode {
   async connect(network: string, address: string): Promise<void> {
     const { name, prefix, switch: networkSwitch } = this.deps.networks.require(network);
     const { interfaces, cut, started } = this.description;
-    const index = interfaces.findIndex((one) => one.network === name);
+    const index = interfaces.findIndex((nic) => nic.network === name);
     if (index === -1) {
       if (started !== null)
         throw new OwnerApiError(501, `A virtual machine cannot get a network card for ${name} later.`);
@@ -168,7 +173,7 @@ export class MachineNode {
       return this.#store({ interfaces: [...interfaces, added] });
     }
     if (!cut.includes(name)) throw new OwnerApiError(403, `endpoint already exists in network ${name}`);
-    await this.#store({ cut: cut.filter((one) => one !== name) });
+    await this.#store({ cut: cut.filter((cutNetwork) => cutNetwork !== name) });
     this.#machine?.ports[index]?.plugInto(networkSwitch);
     await this.#machine?.setLink(index, true);
     this.#emitEvent('connect');
@@ -177,7 +182,7 @@ export class MachineNode {
   async disconnect(network: string): Promise<void> {
     const { name } = this.deps.networks.require(network);
     const { interfaces, cut } = this.description;
-    const index = interfaces.findIndex((one) => one.network === name);
+    const index = interfaces.findIndex((nic) => nic.network === name);
     if (index === -1 || cut.includes(name))
       throw new OwnerApiError(500, `the node is not connected to network ${name}`);
     await this.#store({ cut: [...cut, name] });
@@ -196,7 +201,11 @@ export class MachineNode {
     this.#emitEvent('destroy');
   }
 
-  /** Starts QEMU for this node, and connects to it. @param disks the disks to use instead of the node's own */
+  /**
+   * Starts QEMU for this node, and connects to it. `withCommand` says whether to run the node's main program, and
+   * `resumes` whether QEMU waits for saved memory.
+   * @param disks the disks to use instead of the node's own
+   */
   async launch(
     { withCommand, resumes }: { readonly withCommand: boolean; readonly resumes: boolean },
     disks?: MachineDisks,
@@ -246,13 +255,14 @@ export class MachineNode {
     }
   }
 
-  #follow(machine: QemuMachine): void {
+  #adoptMachine(machine: QemuMachine): void {
     this.#machine = machine;
     this.#isPaused = false;
     this.#exitRecorded = machine.ended.then(() => this.#recordExit(Date.now()));
   }
 
   async #recordExit(at: number): Promise<void> {
+    // The guest writes its main program's exit code to this file. Without one, the machine counts as killed.
     const text = await readFile(`${this.folder}/${machineFiles.end}`, 'utf8').catch(() => '');
     const exitCode = /^\d+\s*$/.test(text) ? Number(text) : sigkillExitCode;
     await this.#store({ finished: new Date(at).toISOString(), exitCode });
@@ -268,7 +278,7 @@ export class MachineNode {
 
   async #store(change: Partial<StoredNode>): Promise<void> {
     this.description = { ...this.description, ...change };
-    await this.#writes(() => writeMachineJson(`${this.folder}/node.json`, this.description));
+    await this.#serialiseWrite(() => writeMachineJson(`${this.folder}/node.json`, this.description));
   }
 
   async #disks(): Promise<MachineDisks> {
@@ -276,14 +286,14 @@ export class MachineNode {
     return { root: await getTopLayer(`${this.folder}/root`), volumes: await Promise.all(volumes) };
   }
 
-  #machineOptions() {
+  #machineOptions(): MachineOptions {
     const { hostname, interfaces, labels } = this.description;
     const node = labels[labelKeys.node] ?? hostname;
     return { folder: this.folder, id: this.id, node, cards: interfaces.length, key: this.deps.keys.private };
   }
 
-  #emitEvent(action: string, more: Readonly<Record<string, string>> = {}): void {
+  #emitEvent(action: string, extraAttributes: Readonly<Record<string, string>> = {}): void {
     const { id, name, labels } = this.description;
-    this.deps.events.send({ type: 'container', action, id, attributes: { ...labels, name, ...more } });
+    this.deps.events.send({ type: 'container', action, id, attributes: { ...labels, name, ...extraAttributes } });
   }
 }

@@ -36,6 +36,7 @@ export class MachineNodes {
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
+      // A folder ending in `.next` was still being built when this process was killed.
       const stored = name.endsWith('.next') ? null : await readMachineJson<StoredNode>(`${folder}/${name}/node.json`);
       if (stored === null) await removeUnfinishedFolder(`${folder}/${name}`);
       else this.#all.set(stored.id, new MachineNode(this.deps, stored));
@@ -93,8 +94,8 @@ export class MachineNodes {
   async #createFolder(name: string, body: NodeBody): Promise<StoredNode> {
     const { volumes, saved, kit, imageFolder, accelerator } = this.deps;
     const restoreSource = saved.find(body.Image);
-    const image = imageFolder(body.Image);
-    const config = restoreSource === null ? await readMachineJson<ImageConfig>(`${image}/config.json`) : null;
+    const imageDiskFolder = imageFolder(body.Image);
+    const config = restoreSource === null ? await readMachineJson<ImageConfig>(`${imageDiskFolder}/config.json`) : null;
     if (restoreSource === null && config === null) throw new OwnerApiError(404, `No such image: ${body.Image}`);
     const stored =
       restoreSource === null
@@ -112,7 +113,7 @@ export class MachineNodes {
         restoreSource === null ? kit : `${restoreSource.folder}/${savedFiles.kit}`,
         `${buildFolder}/kit`,
       );
-      if (restoreSource === null) await createDiskFromImage(`${image}/disk.qcow2`, `${buildFolder}/root`);
+      if (restoreSource === null) await createDiskFromImage(`${imageDiskFolder}/disk.qcow2`, `${buildFolder}/root`);
       else await createDiskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
       for (const [index, volume] of stored.volumes.entries())
         await volumes.disk(

@@ -46,11 +46,12 @@ export function buildQemuArgs(
 ): readonly string[] {
   const { control, agent, network, end, settings, console } = machineFiles;
   const { quickStart = false, returnsMemory = false } = node.hardware;
-  const socket = (id: string, path: string) => ['-chardev', `socket,id=${id},path=${path},server=on,wait=off`];
-  const disk = (name: string, file: string) => [
+  const socketArgs = (id: string, path: string) => ['-chardev', `socket,id=${id},path=${path},server=on,wait=off`];
+  const diskArgs = (name: string, file: string) => [
     ...['-blockdev', JSON.stringify(blockDevice(name, relative(folder, file)))],
     ...['-device', `virtio-blk-pci,id=disk-${name},drive=${name},serial=${name}`],
   ];
+  // `kit/` is the boot kit: the kernel, its modules and the agent.
   return [
     ...['-name', node.name, '-uuid', node.id, '-nodefaults', '-no-user-config', '-display', 'none', '-no-reboot'],
     ...['-sandbox', 'on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecontrol=deny'],
@@ -67,19 +68,21 @@ export function buildQemuArgs(
       '-append',
       `console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable no_timer_check ${accelerator.kernelArgs}`,
     ],
+    // The guest reads its settings through QEMU's firmware configuration device.
     ...['-fw_cfg', `name=opt/quorate/node,file=${settings}`],
-    ...disk('root', disks.root),
+    ...diskArgs('root', disks.root),
     ...[
       '-blockdev',
       JSON.stringify({ driver: 'raw', 'node-name': 'kit', 'read-only': true, file: file('kit/kit.img') }),
     ],
     ...['-device', 'virtio-blk-pci,drive=kit'],
-    ...disks.volumes.flatMap((volume, index) => disk(getVolumeSerial(index), volume)),
+    ...disks.volumes.flatMap((volume, index) => diskArgs(getVolumeSerial(index), volume)),
     ...['-chardev', `file,id=console,path=${console}`, '-serial', 'chardev:console'],
-    ...[...socket('control', control), '-mon', 'chardev=control,mode=control'],
+    ...[...socketArgs('control', control), '-mon', 'chardev=control,mode=control'],
     ...['-device', 'virtio-serial-pci', '-device', 'virtio-rng-pci'],
     ...['-device', `virtio-balloon-pci,id=balloon,free-page-reporting=${returnsMemory ? 'on' : 'off'}`],
-    ...[...socket('agent', agent), '-device', 'virtserialport,chardev=agent,name=quorate.agent'],
+    // Two serial ports: one for the agent's SSH connection, and one for the exit code of the main program.
+    ...[...socketArgs('agent', agent), '-device', 'virtserialport,chardev=agent,name=quorate.agent'],
     ...['-chardev', `file,id=end,path=${end}`, '-device', 'virtserialport,chardev=end,name=quorate.end'],
     ...node.interfaces.flatMap(({ mac }, index) => [
       ...['-netdev', `stream,id=network${index},server=on,addr.type=unix,addr.path=${network(index)}`],

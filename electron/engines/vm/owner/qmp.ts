@@ -27,7 +27,7 @@ const responseTimeoutMs = 30_000;
  * Protocol Specification").
  */
 export class QmpClient {
-  readonly #waiting = new Map<number, PendingCommand>();
+  readonly #pendingCommands = new Map<number, PendingCommand>();
   #lastId = 0;
   /** Resolves when the connection has closed, which happens when QEMU exits. */
   readonly ended: Promise<void>;
@@ -35,8 +35,8 @@ export class QmpClient {
   private constructor(private readonly socket: Socket) {
     socket.on('error', () => socket.destroy());
     this.ended = once(socket, 'close').then(() => {
-      for (const { reject } of this.#waiting.values()) reject(new Error('The machine has ended.'));
-      this.#waiting.clear();
+      for (const { reject } of this.#pendingCommands.values()) reject(new Error('The machine has ended.'));
+      this.#pendingCommands.clear();
     });
     createInterface({ input: socket }).on('line', (line) => this.#handleMessage(JSON.parse(line) as Message));
   }
@@ -52,21 +52,22 @@ export class QmpClient {
   async run<T>(execute: string, args: object = {}): Promise<T> {
     if (this.socket.destroyed) throw new Error('The machine has ended.');
     const id = ++this.#lastId;
-    const response = new Promise<unknown>((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
+    const response = new Promise<unknown>((resolve, reject) => this.#pendingCommands.set(id, { resolve, reject }));
     this.socket.write(`${JSON.stringify({ execute, arguments: args, id })}\n`);
     const createTimeoutError = () =>
       new Error(`The machine did not respond to ${execute} within ${responseTimeoutMs / 1000} s.`);
     try {
       return (await withTimeout(response, responseTimeoutMs, createTimeoutError, { ref: false })) as T;
     } finally {
-      this.#waiting.delete(id);
+      this.#pendingCommands.delete(id);
     }
   }
 
   #handleMessage({ id, error, return: value }: Message): void {
-    const waiting = this.#waiting.get(id ?? 0);
-    if (error === undefined) waiting?.resolve(value);
-    else waiting?.reject(new Error(error.desc));
+    // Events have no id, and are ignored because no command has the id 0.
+    const pending = this.#pendingCommands.get(id ?? 0);
+    if (error === undefined) pending?.resolve(value);
+    else pending?.reject(new Error(error.desc));
   }
 }
 

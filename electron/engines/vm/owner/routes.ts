@@ -38,8 +38,8 @@ const apiVersion = '1.41';
 const zeroTime = '0001-01-01T00:00:00Z';
 
 /**
- * Builds the routes of the owner process: the subset of the Docker API that `docker/*.ts` uses, implemented for virtual
- * machines.
+ * Builds the routes of the owner process (the daemon that runs all virtual machines): the subset of the Docker API that
+ * `docker/*.ts` uses, implemented for virtual machines.
  */
 export function buildOwnerRoutes({
   commands,
@@ -53,7 +53,7 @@ export function buildOwnerRoutes({
   version,
   quit,
 }: OwnerRoutesDependencies): OwnerApiRoutes {
-  const node = ({ id = '' }: OwnerApiRequest['parameters']) => nodes.require(id);
+  const requireNode = ({ id = '' }: OwnerApiRequest['parameters']) => nodes.require(id);
   return {
     // The Docker CLI requests the API version first.
     'GET /_ping': ({ response }) => void response.setHeader('api-version', apiVersion),
@@ -75,19 +75,20 @@ export function buildOwnerRoutes({
     'POST /containers/create': async ({ query, body }) => ({
       Id: (await nodes.create(query.get('name') ?? '', body<NodeBody>())).id,
     }),
-    'GET /containers/:id/json': ({ parameters }) => describeContainer(node(parameters)),
-    'POST /containers/:id/start': ({ parameters }) => node(parameters).start(),
-    'POST /containers/:id/stop': ({ parameters, query }) => node(parameters).stop(Number(query.get('t') ?? 10)),
-    'POST /containers/:id/kill': ({ parameters }) => node(parameters).kill(),
-    'POST /containers/:id/pause': ({ parameters }) => node(parameters).pause(),
-    'POST /containers/:id/unpause': ({ parameters }) => node(parameters).unpause(),
+    'GET /containers/:id/json': ({ parameters }) => describeContainer(requireNode(parameters)),
+    'POST /containers/:id/start': ({ parameters }) => requireNode(parameters).start(),
+    'POST /containers/:id/stop': ({ parameters, query }) => requireNode(parameters).stop(Number(query.get('t') ?? 10)),
+    'POST /containers/:id/kill': ({ parameters }) => requireNode(parameters).kill(),
+    'POST /containers/:id/pause': ({ parameters }) => requireNode(parameters).pause(),
+    'POST /containers/:id/unpause': ({ parameters }) => requireNode(parameters).unpause(),
     'DELETE /containers/:id': ({ parameters: { id = '' } }) => nodes.remove(id),
-    'GET /containers/:id/stats': ({ parameters }) => readStats(node(parameters).machine),
+    'GET /containers/:id/stats': ({ parameters }) => readStats(requireNode(parameters).machine),
     'PUT /containers/:id/archive': ({ parameters, query, content }) =>
-      files.write(node(parameters), query.get('path') ?? '/', content),
+      files.write(requireNode(parameters), query.get('path') ?? '/', content),
     'GET /containers/:id/archive': ({ parameters, query, response }) =>
-      files.read(node(parameters), query.get('path') ?? '/', response),
-    'POST /containers/:id/exec': ({ parameters, body }) => commands.create(node(parameters), body<ExecCreateBody>()),
+      files.read(requireNode(parameters), query.get('path') ?? '/', response),
+    'POST /containers/:id/exec': ({ parameters, body }) =>
+      commands.create(requireNode(parameters), body<ExecCreateBody>()),
     'GET /exec/:id/json': ({ parameters: { id = '' } }) => commands.get(id),
     'POST /exec/:id/resize': ({ parameters: { id = '' }, query }) =>
       commands.resize(id, Number(query.get('h')), Number(query.get('w'))),
@@ -144,8 +145,10 @@ interface ConnectBody {
 function matchesLabelFilter(labels: Readonly<Record<string, string>>, query: URLSearchParams): boolean {
   const { label: filters = [] } = JSON.parse(query.get('filters') || '{}') as { readonly label?: object };
   return (Array.isArray(filters) ? (filters as readonly string[]) : Object.keys(filters)).every((filter) => {
-    const at = filter.indexOf('=');
-    return at === -1 ? labels[filter] !== undefined : labels[filter.slice(0, at)] === filter.slice(at + 1);
+    const equalsIndex = filter.indexOf('=');
+    return equalsIndex === -1
+      ? labels[filter] !== undefined
+      : labels[filter.slice(0, equalsIndex)] === filter.slice(equalsIndex + 1);
   });
 }
 

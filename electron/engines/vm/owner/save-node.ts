@@ -19,8 +19,9 @@ interface SavedDisk {
 }
 
 /**
- * Saves the disks of a virtual machine node and, if it runs, its memory, pausing it meanwhile. Only the memory is
- * copied: the existing disk layers are hard-linked, and the node continues on new layers.
+ * Saves the disks of a virtual machine node and, if it runs, its memory, pausing it meanwhile. A disk is a folder of
+ * copy-on-write layers. Only the memory is copied: the existing layers are hard-linked, and the node continues on new
+ * layers.
  */
 export function saveNode(node: MachineNode, to: string): Promise<void> {
   return node.runExclusively(async () => {
@@ -31,15 +32,15 @@ export function saveNode(node: MachineNode, to: string): Promise<void> {
       to: `${to}/${savedFiles.volume(index)}`,
     }));
     const disks = [{ name: 'root', folder: `${node.folder}/root`, to: `${to}/${savedFiles.root}` }, ...volumes];
-    const memory = `${to}/${savedFiles.memory}`;
-    if (node.machine !== null) return saveRunning(node.machine, node.folder, disks, memory);
+    const memoryFile = `${to}/${savedFiles.memory}`;
+    if (node.machine !== null) return saveRunning(node.machine, node.folder, disks, memoryFile);
     for (const disk of disks) {
       await linkFolderFiles(disk.folder, disk.to);
       await addLayer(disk.folder);
     }
     // A node that was restored and has not run since still has its saved memory.
     const restoredMemory = `${node.folder}/${machineFiles.memory}`;
-    if (await fileExists(restoredMemory)) await linkOrCopyFile(restoredMemory, memory);
+    if (await fileExists(restoredMemory)) await linkOrCopyFile(restoredMemory, memoryFile);
   });
 }
 
@@ -47,7 +48,7 @@ async function saveRunning(
   { qmp, agent }: QemuMachine,
   folder: string,
   disks: readonly SavedDisk[],
-  memory: string,
+  memoryFile: string,
 ): Promise<void> {
   const { running, status } = await qmp.run<{ readonly running: boolean; readonly status: string }>('query-status');
   // QEMU saves memory only once per pause, so a machine that was already saved has to run briefly first.
@@ -55,10 +56,11 @@ async function saveRunning(
   if (running || status === 'postmigrate') await qmp.run('stop');
   try {
     await saveDisks(qmp, folder, disks);
-    await saveMemory(qmp, folder, memory);
+    await saveMemory(qmp, folder, memoryFile);
   } finally {
     if (running) await qmp.run('cont');
   }
+  // Correct the guest's clock, which did not advance during the pause.
   if (running) await agent.wake();
 }
 
@@ -71,9 +73,11 @@ async function saveDisks(qmp: QmpClient, folder: string, disks: readonly SavedDi
   const actions = disks.map(async (disk) => {
     await linkFolderFiles(disk.folder, disk.to);
     const layer = await addLayer(disk.folder);
-    const current = blocks.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true)?.inserted?.['node-name'];
+    const currentNodeName = blocks.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true)?.inserted?.[
+      'node-name'
+    ];
     const data = {
-      'node-name': current,
+      'node-name': currentNodeName,
       'snapshot-node-name': `${disk.name}-${basename(layer, '.qcow2')}`,
       'snapshot-file': relative(folder, layer),
       format: 'qcow2',

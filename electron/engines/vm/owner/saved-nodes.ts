@@ -54,17 +54,17 @@ export class SavedNodes {
     { tag, labels, node }: Pick<SavedNode, 'tag' | 'labels' | 'node'>,
     fill: (folder: string) => Promise<void>,
   ): Promise<string> {
-    const next = `${getFolder(tag)}.next`;
-    await mkdir(next);
+    const temporaryFolder = `${getFolder(tag)}.next`;
+    await mkdir(temporaryFolder);
     try {
-      await fill(next);
+      await fill(temporaryFolder);
       const saved: SavedNode = { version: 1, id: `sha256:${randomUUID()}`, tag, labels, node };
-      await writeMachineJson(`${next}/saved.json`, saved);
-      await rename(next, getFolder(tag));
+      await writeMachineJson(`${temporaryFolder}/saved.json`, saved);
+      await rename(temporaryFolder, getFolder(tag));
       this.#byTag.set(tag, saved);
       return saved.id;
     } catch (error) {
-      await rm(next, { recursive: true, force: true });
+      await rm(temporaryFolder, { recursive: true, force: true });
       throw error;
     }
   }

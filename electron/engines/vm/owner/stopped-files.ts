@@ -33,7 +33,7 @@ export class StoppedFiles {
 /** A helper machine that serves several accesses in a row. It holds the node's mutex meanwhile. */
 class HelperSession {
   readonly #machine: Promise<QemuMachine>;
-  #users = 0;
+  #activeAccesses = 0;
   #release: () => void = () => undefined;
 
   /** @param onEnd called when it accepts no more accesses */
@@ -63,13 +63,13 @@ class HelperSession {
   }
 
   async use<T>(act: (agent: MachineAgent) => Promise<T>): Promise<T> {
-    this.#users += 1;
+    this.#activeAccesses += 1;
     try {
       return await act((await this.#machine).agent);
     } finally {
-      this.#users -= 1;
+      this.#activeAccesses -= 1;
       setTimeout(() => {
-        if (this.#users > 0) return;
+        if (this.#activeAccesses > 0) return;
         this.onEnd();
         this.#release();
       }, idleTimeoutMs);

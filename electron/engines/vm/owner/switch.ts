@@ -24,24 +24,24 @@ export class MachinePort {
     let unparsed: Buffer = Buffer.alloc(0);
     socket.on('data', (bytes: Buffer) => {
       unparsed = unparsed.length === 0 ? bytes : Buffer.concat([unparsed, bytes]);
-      let at = 0;
-      while (unparsed.length >= at + lengthPrefixBytes) {
-        const end = at + lengthPrefixBytes + unparsed.readUInt32BE(at);
-        if (unparsed.length < end) break;
-        this.#switch?.forward(this, unparsed.subarray(at, end));
-        at = end;
+      let frameStart = 0;
+      while (unparsed.length >= frameStart + lengthPrefixBytes) {
+        const frameEnd = frameStart + lengthPrefixBytes + unparsed.readUInt32BE(frameStart);
+        if (unparsed.length < frameEnd) break;
+        this.#switch?.forward(this, unparsed.subarray(frameStart, frameEnd));
+        frameStart = frameEnd;
       }
-      unparsed = unparsed.subarray(at);
+      unparsed = unparsed.subarray(frameStart);
     });
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.plugInto(null));
   }
 
-  /** Moves the port to another switch. @param next null to unplug it */
-  plugInto(next: EthernetSwitch | null): void {
+  /** Moves the port to another switch. @param newSwitch null to unplug it */
+  plugInto(newSwitch: EthernetSwitch | null): void {
     this.#switch?.remove(this);
-    this.#switch = next;
-    next?.add(this);
+    this.#switch = newSwitch;
+    newSwitch?.add(this);
   }
 
   send(frame: Buffer): void {
@@ -57,7 +57,7 @@ export class EthernetSwitch {
   readonly #taps = new Set<{ readonly node: string; readonly onFrame: (frame: Buffer) => void }>();
   /** The MAC address table: the port on which each address was last seen. */
   readonly #macTable = new Map<string, MachinePort>();
-  #links = new LinkFaultFilter([]);
+  #faultFilter = new LinkFaultFilter([]);
 
   /** Reports the frames from and to a node as they enter the switch. Returns a function that stops this. */
   tap(node: string, onFrame: (frame: Buffer) => void): () => void {
@@ -76,7 +76,7 @@ export class EthernetSwitch {
   }
 
   set links(links: readonly LinkState[]) {
-    this.#links = new LinkFaultFilter(links);
+    this.#faultFilter = new LinkFaultFilter(links);
   }
 
   /**
@@ -84,16 +84,22 @@ export class EthernetSwitch {
    * @param frame the frame with its length prefix
    */
   forward(from: MachinePort, frame: Buffer): void {
-    const address = (at: number) => frame.toString('latin1', lengthPrefixBytes + at, lengthPrefixBytes + at + macBytes);
-    this.#macTable.set(address(macBytes), from);
-    const destination = this.#macTable.get(address(0));
-    for (const { node, onFrame } of this.#taps)
-      if (node === from.node || node === (destination?.node ?? node)) onFrame(frame.subarray(lengthPrefixBytes));
+    const readMac = (offset: number) =>
+      frame.toString('latin1', lengthPrefixBytes + offset, lengthPrefixBytes + offset + macBytes);
+    const destinationMac = readMac(0);
+    const sourceMac = readMac(macBytes);
+    this.#macTable.set(sourceMac, from);
+    const destination = this.#macTable.get(destinationMac);
+    for (const { node, onFrame } of this.#taps) {
+      // A flooded frame goes to every node.
+      const isReceiver = destination === undefined || destination.node === node;
+      if (node === from.node || isReceiver) onFrame(frame.subarray(lengthPrefixBytes));
+    }
     for (const to of destination === undefined ? this.#ports : [destination])
       if (to !== from) this.#send(from, to, frame);
   }
 
   #send(from: MachinePort, to: MachinePort, frame: Buffer): void {
-    this.#links.pass(from.node, to.node, frame.subarray(lengthPrefixBytes), () => to.send(frame));
+    this.#faultFilter.pass(from.node, to.node, frame.subarray(lengthPrefixBytes), () => to.send(frame));
   }
 }

@@ -57,6 +57,7 @@ export class MachineVolumes {
   }
 
   async remove(name: string): Promise<void> {
+    // Throws if there is no such volume.
     this.get(name);
     const users = this.usersOf(name);
     if (users.length > 0) throw new OwnerApiError(409, `volume is in use - [${users.join(', ')}]`);

@@ -27,21 +27,21 @@ export function captureSwitchFrames(network: Pick<EthernetSwitch, 'tap'>, node: 
     header.writeUInt32BE(bytes.length, 4);
     stream.write(Buffer.concat([header, bytes]));
   };
-  let dropped = 0;
-  const report = () => write(2, Buffer.from(`${dropped} packets dropped by switch\n`));
+  let droppedCount = 0;
+  const reportDropped = () => write(2, Buffer.from(`${droppedCount} packets dropped by switch\n`));
   let isBehind = false;
   const untap = network.tap(node, (bytes) => {
     if (stream.writableLength < maxQueuedBytes)
       return write(1, buildPcapRecords([{ micros: nowMicros(), length: bytes.length, bytes }]));
-    dropped++;
+    droppedCount++;
     if (isBehind) return;
     isBehind = true;
     stream.once('drain', () => {
       isBehind = false;
-      report();
+      reportDropped();
     });
   });
   stream.once('close', untap);
-  report();
+  reportDropped();
   write(1, buildPcapHeader());
 }

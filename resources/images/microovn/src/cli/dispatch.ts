@@ -19,11 +19,13 @@ export async function dispatch(
   const { path, rest } = findCommand([root], argv);
   const command = path.at(-1) ?? root;
   try {
+    // No subcommand matched, so any positional argument is a mistyped one.
     if (command.commands !== undefined && path.length === 1) {
-      const unknown = findFirstPositional(rest, path);
-      if (unknown !== undefined) return reportUnknown(unknown, root, environment);
+      const unknownWord = findFirstPositional(rest, path);
+      if (unknownWord !== undefined) return reportUnknown(unknownWord, root, environment);
     }
-    if (command.name === 'help' && path.length === 2) return printHelpTopic(root, rest, environment);
+    const isTopLevelHelp = command.name === 'help' && path.length === 2;
+    if (isTopLevelHelp) return printHelpTopic(root, rest, environment);
     await execute(path, rest, environment);
     return 0;
   } catch (thrown) {
@@ -33,19 +35,18 @@ export async function dispatch(
   }
 }
 
-/** Descends through the subcommands named in the arguments. Returns the command's path and the remaining arguments. */
+/**
+ * Descends through the subcommands named in the arguments. Returns the command's path (the root command, then each
+ * subcommand) and the remaining arguments.
+ */
 function findCommand(path: CommandPath, argv: readonly string[]): { path: CommandPath; rest: readonly string[] } {
   const command = path.at(-1) ?? path[0];
-  for (const index of findPositionalIndexes(argv, listFlags(command))) {
-    const next = command.commands?.find((candidate) => candidate.name === argv[index]);
-    return next === undefined
-      ? { path, rest: argv }
-      : findCommand(
-          [...path, next],
-          argv.filter((_, at) => at !== index),
-        );
-  }
-  return { path, rest: argv };
+  const [index] = findPositionalIndexes(argv, listFlags(command));
+  if (index === undefined) return { path, rest: argv };
+  const subcommand = command.commands?.find((candidate) => candidate.name === argv[index]);
+  if (subcommand === undefined) return { path, rest: argv };
+  const remainingArgv = argv.filter((_, position) => position !== index);
+  return findCommand([...path, subcommand], remainingArgv);
 }
 
 function listFlags(command: MicroOvnCommand) {

@@ -28,7 +28,7 @@ export class FlagValues {
 
   /** Whether a bool flag is set. */
   bool(name: string): boolean {
-    return TRUE.has(this.text(name));
+    return TRUE_VALUES.has(this.text(name));
   }
 
   /** The last value that was given, the default value, or `''`. */
@@ -47,8 +47,8 @@ export class FlagValues {
   }
 }
 
-const TRUE = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
-const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
+const TRUE_VALUES = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
+const FALSE_VALUES = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
 
 /**
  * Parses arguments like Go's pflag: flags and positional arguments in any order, `--name value`, `--name=value`,
@@ -59,7 +59,7 @@ export function parseFlags(argv: readonly string[], declared: readonly Flag[]): 
   const positional: string[] = [];
   const given = new Map<string, string[]>();
   const remaining = [...argv];
-  const set = (flag: Flag, value: string) => {
+  const assign = (flag: Flag, value: string) => {
     const problem = findValueProblem(flag, value);
     if (problem !== null) {
       const flagName = flag.shorthand === undefined ? `--${flag.name}` : `-${flag.shorthand}, --${flag.name}`;
@@ -73,44 +73,45 @@ export function parseFlags(argv: readonly string[], declared: readonly Flag[]): 
       break;
     }
     if (!argument.startsWith('-') || argument === '-') positional.push(argument);
-    else if (argument.startsWith('--')) parseLong(argument, declared, remaining, set);
-    else parseShort(argument, declared, remaining, set);
+    else if (argument.startsWith('--')) parseLong(argument, declared, remaining, assign);
+    else parseShort(argument, declared, remaining, assign);
   }
   return { positional, flags: new FlagValues(declared, given) };
 }
 
 type Assign = (flag: Flag, value: string) => void;
 
-function parseLong(argument: string, declared: readonly Flag[], remaining: string[], set: Assign): void {
+function parseLong(argument: string, declared: readonly Flag[], remaining: string[], assign: Assign): void {
   const [, name = '', value] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(argument) ?? [];
   if (name === '' || name.startsWith('-')) throw new CommandError(`bad flag syntax: ${argument}`);
   const flag = declared.find((candidate) => candidate.name === name);
   if (flag === undefined) throw new CommandError(`unknown flag: --${name}`);
-  if (value !== undefined) return set(flag, value);
-  if (flag.kind === 'bool') return set(flag, 'true');
-  const next = remaining.shift();
-  if (next === undefined) throw new CommandError(`flag needs an argument: --${name}`);
-  set(flag, next);
+  if (value !== undefined) return assign(flag, value);
+  if (flag.kind === 'bool') return assign(flag, 'true');
+  const nextArgument = remaining.shift();
+  if (nextArgument === undefined) throw new CommandError(`flag needs an argument: --${name}`);
+  assign(flag, nextArgument);
 }
 
-function parseShort(argument: string, declared: readonly Flag[], remaining: string[], set: Assign): void {
+function parseShort(argument: string, declared: readonly Flag[], remaining: string[], assign: Assign): void {
   for (let letters = argument.slice(1); letters !== '';) {
     const letter = String.fromCodePoint(letters.codePointAt(0) ?? 0);
     const flag = declared.find((candidate) => candidate.shorthand === letter);
     if (flag === undefined) {
       throw new CommandError(`unknown shorthand flag: ${goQuoteRune(letter)} in -${letters}`);
     }
-    const after = letters.slice(letter.length);
-    if (after.startsWith('=')) return set(flag, after.slice(1));
+    const afterLetter = letters.slice(letter.length);
+    if (afterLetter.startsWith('=')) return assign(flag, afterLetter.slice(1));
     if (flag.kind === 'bool') {
-      set(flag, 'true');
-      letters = after;
+      assign(flag, 'true');
+      letters = afterLetter;
       continue;
     }
-    if (after !== '') return set(flag, after);
-    const next = remaining.shift();
-    if (next === undefined) throw new CommandError(`flag needs an argument: ${goQuoteRune(letter)} in -${letters}`);
-    return set(flag, next);
+    if (afterLetter !== '') return assign(flag, afterLetter);
+    const nextArgument = remaining.shift();
+    if (nextArgument === undefined)
+      throw new CommandError(`flag needs an argument: ${goQuoteRune(letter)} in -${letters}`);
+    return assign(flag, nextArgument);
   }
 }
 
@@ -118,7 +119,7 @@ function findValueProblem(flag: Flag, value: string): string | null {
   const syntaxError = (parser: string) => `strconv.${parser}: parsing ${goQuote(value)}: invalid syntax`;
   switch (flag.kind) {
     case 'bool':
-      return TRUE.has(value) || FALSE.has(value) ? null : syntaxError('ParseBool');
+      return TRUE_VALUES.has(value) || FALSE_VALUES.has(value) ? null : syntaxError('ParseBool');
     case 'integer':
       return /^[-+]?\d+$/.test(value) ? null : syntaxError('ParseInt');
     case 'decimal':
@@ -138,6 +139,7 @@ export function* findPositionalIndexes(argv: readonly string[], declared: readon
   for (let index = 0; index < argv.length; index++) {
     const argument = argv[index] ?? '';
     if (argument === '--') return;
+    // A flag that is not a bool takes the next argument as its value, which is skipped.
     if (argument.startsWith('--') && !argument.includes('=')) {
       if (!isBool((flag) => flag.name === argument.slice(2))) index++;
     } else if (argument.startsWith('-') && argument.length === 2) {

@@ -18,12 +18,15 @@ export function goQuote(text: string): string {
   let quoted = '"';
   for (const character of text) {
     const escape = ESCAPES.get(character);
-    const point = character.codePointAt(0) ?? 0;
+    const codePoint = character.codePointAt(0) ?? 0;
     if (escape !== undefined) quoted += escape;
-    else if (point < 0x20 || point === 0x7f) quoted += `\\x${point.toString(16).padStart(2, '0')}`;
+    else if (codePoint < 0x20 || codePoint === 0x7f) quoted += `\\x${codePoint.toString(16).padStart(2, '0')}`;
+    // Unprintable Unicode: control and format characters, and every separator except the space.
     else if (/\p{C}|\p{Zl}|\p{Zp}|(?! )\p{Zs}/u.test(character))
       quoted +=
-        point > 0xffff ? `\\U${point.toString(16).padStart(8, '0')}` : `\\u${point.toString(16).padStart(4, '0')}`;
+        codePoint > 0xffff
+          ? `\\U${codePoint.toString(16).padStart(8, '0')}`
+          : `\\u${codePoint.toString(16).padStart(4, '0')}`;
     else quoted += character;
   }
   return `${quoted}"`;

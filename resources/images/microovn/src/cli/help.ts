@@ -35,6 +35,7 @@ export function formatCobraUsage(path: CommandPath): string {
   }
   const commands = command.commands ?? [];
   if (commands.length > 0) {
+    // cobra pads names to at least 11 characters.
     const width = Math.max(11, ...commands.map(({ name }) => name.length));
     lines.push(`  ${formatCommandPath(path)} [command]`, '', 'Available Commands:');
     lines.push(...commands.map(({ name, short }) => `  ${name.padEnd(width)} ${short}`));
@@ -52,14 +53,14 @@ export function formatCobraUsage(path: CommandPath): string {
 }
 
 function flagLines(flags: readonly Flag[]): string[] {
-  const kinds = { bool: '', text: ' string', list: ' string', integer: ' int', decimal: ' float' };
+  const valueLabelsByKind = { bool: '', text: ' string', list: ' string', integer: ' int', decimal: ' float' };
   const rows = flags.map((flag) => {
     const [, valueName] = /`([^`]+)`/.exec(flag.usage) ?? [];
-    const short = flag.shorthand === undefined ? '    ' : `-${flag.shorthand}, `;
-    const fallback = ['', '0', undefined].includes(flag.fallback) ? '' : ` (default ${flag.fallback ?? ''})`;
+    const shorthandText = flag.shorthand === undefined ? '    ' : `-${flag.shorthand}, `;
+    const defaultText = ['', '0', undefined].includes(flag.fallback) ? '' : ` (default ${flag.fallback ?? ''})`;
     return {
-      left: `  ${short}--${flag.name}${valueName === undefined ? kinds[flag.kind] : ` ${valueName}`}`,
-      right: flag.usage.replaceAll('`', '') + fallback,
+      left: `  ${shorthandText}--${flag.name}${valueName === undefined ? valueLabelsByKind[flag.kind] : ` ${valueName}`}`,
+      right: flag.usage.replaceAll('`', '') + defaultText,
     };
   });
   const width = Math.max(...rows.map(({ left }) => left.length));

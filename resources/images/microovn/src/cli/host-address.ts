@@ -23,8 +23,13 @@ export function findFirstGlobalAddress(interfaces: readonly HostInterface[]): st
 function isGlobalUnicast(address: string): boolean {
   if (isIPv4(address)) {
     const [first = 0, second = 0] = address.split('.').map(Number);
-    return first !== 0 && first !== 127 && first < 224 && !(first === 169 && second === 254);
+    const isUnspecified = first === 0;
+    const isLoopback = first === 127;
+    const isLinkLocal = first === 169 && second === 254;
+    const isUnicast = first < 224;
+    return isUnicast && !isUnspecified && !isLoopback && !isLinkLocal;
   }
+  // Excludes `::`, `::1`, link-local (`fe80::/10`) and multicast (`ff00::/8`).
   return isIPv6(address) && !/^(::1?$|fe[89ab]|ff)/i.test(address);
 }
 

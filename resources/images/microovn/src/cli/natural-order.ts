@@ -3,17 +3,22 @@
  * before `n10`. Of equal numbers, the one with more leading zeros comes later.
  */
 export function compareNatural(left: string, right: string): number {
-  const lefts = left.match(/\d+|\D+/g) ?? [];
-  const rights = right.match(/\d+|\D+/g) ?? [];
-  for (let index = 0; index < Math.min(lefts.length, rights.length); index++) {
-    const order = compareChunks(lefts[index] ?? '', rights[index] ?? '');
+  const leftChunks = left.match(/\d+|\D+/g) ?? [];
+  const rightChunks = right.match(/\d+|\D+/g) ?? [];
+  for (let index = 0; index < Math.min(leftChunks.length, rightChunks.length); index++) {
+    const order = compareChunks(leftChunks[index] ?? '', rightChunks[index] ?? '');
     if (order !== 0) return order;
   }
-  return lefts.length - rights.length;
+  return leftChunks.length - rightChunks.length;
 }
 
 function compareChunks(left: string, right: string): number {
-  if (!/^\d/.test(left) || !/^\d/.test(right)) return left < right ? -1 : left > right ? 1 : 0;
-  const [a, b] = [BigInt(left), BigInt(right)];
-  return a < b ? -1 : a > b ? 1 : left.length - right.length;
+  const areNumbers = /^\d/.test(left) && /^\d/.test(right);
+  if (!areNumbers) return compareValues(left, right);
+  return compareValues(BigInt(left), BigInt(right)) || left.length - right.length;
+}
+
+function compareValues<T extends string | bigint>(left: T, right: T): number {
+  if (left < right) return -1;
+  return left > right ? 1 : 0;
 }

@@ -27,6 +27,7 @@ export function createProcessEnvironment(): CommandEnvironment & { close(): void
 function lineReader() {
   let chunks: AsyncIterator<unknown> | null = null;
   let pending = '';
+  /** Appends the next chunk to `pending`. Returns false at the end of the input. */
   const readChunk = async () => {
     chunks ??= process.stdin.setEncoding('utf8')[Symbol.asyncIterator]();
     const { done, value } = await chunks.next();
@@ -40,7 +41,10 @@ function lineReader() {
   };
   return {
     readLine: async () => {
-      while (!pending.includes('\n')) if (!(await readChunk())) return pending === '' ? null : take(pending.length);
+      while (!pending.includes('\n')) {
+        const hasMore = await readChunk();
+        if (!hasMore) return pending === '' ? null : take(pending.length);
+      }
       return take(pending.indexOf('\n') + 1).replace(/\r?\n$/, '');
     },
     readAll: async () => {

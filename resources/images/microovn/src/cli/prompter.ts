@@ -6,7 +6,7 @@ import { CommandError } from './command-error.ts';
  * default.
  */
 export class Prompter {
-  constructor(private readonly here: Pick<CommandEnvironment, 'out' | 'err' | 'readLine'>) {}
+  constructor(private readonly terminal: Pick<CommandEnvironment, 'out' | 'err' | 'readLine'>) {}
 
   /**
    * Asks a question until the answer is y, yes, n or no, in upper or lower case.
@@ -18,33 +18,40 @@ export class Prompter {
       if (answer === '') return fallback;
       if (/^(y|yes)$/i.test(answer)) return true;
       if (/^(n|no)$/i.test(answer)) return false;
-      this.here.err('Invalid input, try again.\n\n');
+      this.terminal.err('Invalid input, try again.\n\n');
     }
   }
 
   /**
-   * Prompts for text until `problem` returns null for the answer. `fallback` is shown as the default, and replaces an
-   * empty answer before it is checked.
+   * Prompts for text until `findProblem` returns null for the answer. An empty problem rejects the answer without a
+   * reason. `fallback` is shown as the default, and replaces an empty answer before it is checked.
    */
-  async text(question: string, fallback: string | null, problem: (answer: string) => string | null): Promise<string> {
+  async text(
+    question: string,
+    fallback: string | null,
+    findProblem: (answer: string) => string | null,
+  ): Promise<string> {
     const prompt = fallback === null ? `${question}: ` : `${question} [default=${fallback}]: `;
     for (;;) {
       const answer = (await this.answer(prompt)) || (fallback ?? '');
-      const why = problem(answer);
-      if (why === null) return answer;
-      this.here.err(why === '' ? 'Invalid input, try again.\n\n' : `Invalid input: ${why}\n\n`);
+      const problem = findProblem(answer);
+      if (problem === null) return answer;
+      this.terminal.err(problem === '' ? 'Invalid input, try again.\n\n' : `Invalid input: ${problem}\n\n`);
     }
   }
 
   private async answer(prompt: string): Promise<string> {
-    this.here.out(prompt);
-    const line = await this.here.readLine();
+    this.terminal.out(prompt);
+    const line = await this.terminal.readLine();
     if (line === null) throw new CommandError('EOF');
     return line.trim();
   }
 }
 
-/** A validator for {@link Prompter.text} that accepts any non-empty answer. */
+/**
+ * A validator for {@link Prompter.text} that accepts any non-empty answer. It rejects an empty answer without giving a
+ * reason.
+ */
 export function validateNotEmpty(answer: string): string | null {
   return answer === '' ? '' : null;
 }

@@ -28,9 +28,10 @@ export function formatCompactTable(table: TextTable): string {
 
 /** Formats the rows as CSV (RFC 4180) without header, with `\n` as in Go. */
 export function formatCsvTable(table: TextTable): string {
-  const field = (text: string) =>
+  // Like Go, this also quotes leading white space and `\.`, which is PostgreSQL's end-of-data marker.
+  const formatField = (text: string) =>
     /[",\r\n]|^[ \t]/.test(text) || text === '\\.' ? `"${text.replaceAll('"', '""')}"` : text;
-  return table.rows.map((row) => `${row.map(field).join(',')}\n`).join('');
+  return table.rows.map((row) => `${row.map(formatField).join(',')}\n`).join('');
 }
 
 function columnWidths(table: TextTable): number[] {

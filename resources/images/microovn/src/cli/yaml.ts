@@ -6,22 +6,23 @@ export type YamlValue = string | number | readonly YamlValue[] | { readonly [key
  * several lines as a literal block, quotes only where the text would be read as something else.
  */
 export function toYaml(value: YamlValue): string {
-  return `${block(value, 0).replace(/^\n/, '')}\n`;
+  return `${formatValue(value, 0).replace(/^\n/, '')}\n`;
 }
 
-function block(value: YamlValue, indent: number): string {
+/** Formats a value. A non-empty list or mapping starts with a newline, and a scalar does not. */
+function formatValue(value: YamlValue, indent: number): string {
   const pad = ' '.repeat(indent);
   if (typeof value === 'number') return String(value);
-  if (typeof value === 'string') return scalar(value, indent);
+  if (typeof value === 'string') return formatString(value, indent);
   if (isList(value)) {
     if (value.length === 0) return '[]';
-    return value.map((item) => `\n${pad}- ${block(item, indent + 2).trimStart()}`).join('');
+    return value.map((item) => `\n${pad}- ${formatValue(item, indent + 2).trimStart()}`).join('');
   }
   const entries = Object.entries(value);
   if (entries.length === 0) return '{}';
   return entries
     .map(([key, item]) => {
-      const nested = block(item, isList(item) ? indent : indent + 2);
+      const nested = formatValue(item, isList(item) ? indent : indent + 2);
       return `\n${pad}${key}:${nested.startsWith('\n') ? '' : ' '}${nested}`;
     })
     .join('');
@@ -31,7 +32,8 @@ function isList(value: YamlValue): value is readonly YamlValue[] {
   return Array.isArray(value);
 }
 
-function scalar(text: string, indent: number): string {
+function formatString(text: string, indent: number): string {
+  // Non-empty lines that end with a newline, such as a PEM certificate.
   if (/^[^\n]+(\n[^\n]+)*\n$/.test(text)) {
     const pad = ' '.repeat(indent);
     return `|\n${text.trimEnd().replace(/^/gm, pad)}`;
@@ -40,10 +42,9 @@ function scalar(text: string, indent: number): string {
 }
 
 function needsQuotes(text: string): boolean {
-  return (
-    !/^[\w/.(][^\n]*$/.test(text) ||
-    /: |:$| #|^\s|\s$/.test(text) ||
-    /^(true|false|yes|no|on|off|y|n|null|~)$/i.test(text) ||
-    /^[-+]?(\d[\d_]*\.?[\d_]*(e[-+]?\d+)?|\.\d+|0x[\da-f]+|0o?[0-7]+)$/i.test(text)
-  );
+  const isOneLineWithSafeStart = /^[\w/.(][^\n]*$/.test(text);
+  const hasYamlSyntax = /: |:$| #|^\s|\s$/.test(text);
+  const looksLikeKeyword = /^(true|false|yes|no|on|off|y|n|null|~)$/i.test(text);
+  const looksLikeNumber = /^[-+]?(\d[\d_]*\.?[\d_]*(e[-+]?\d+)?|\.\d+|0x[\da-f]+|0o?[0-7]+)$/i.test(text);
+  return !isOneLineWithSafeStart || hasYamlSyntax || looksLikeKeyword || looksLikeNumber;
 }

@@ -79,7 +79,9 @@ async function reissue({ daemon, args, out }: MicroOvnInvocation): Promise<void>
 
 async function readAuthorityFromFlags({ flags, readAll }: MicroOvnInvocation): Promise<CertificateAuthority> {
   const [cert, key] = [flags.text('cert'), flags.text('key')];
-  if (flags.bool('combined') === (cert !== '' || key !== '')) {
+  const hasFileFlag = cert !== '' || key !== '';
+  // Exactly one of the two forms must be used.
+  if (flags.bool('combined') === hasFileFlag) {
     throw new CommandError('you must use --combined xor (--key and --cert)');
   }
   if (flags.bool('combined')) return splitPem(await readAll());
@@ -122,10 +124,9 @@ function splitPem(text: string): CertificateAuthority {
   const blocks = text.match(/-----BEGIN ([A-Z ]+)-----[\s\S]+?-----END \1-----/g) ?? [];
   const certificates = blocks.filter((block) => block.startsWith('-----BEGIN CERTIFICATE-----'));
   const key = blocks.find((block) => /^-----BEGIN ([A-Z]+ )?PRIVATE KEY-----/.test(block));
-  const problem =
-    certificates.length === 0 ? 'no certificates found' : key === undefined ? 'no private key found' : null;
-  if (key === undefined || problem !== null) {
-    throw new CommandError(`failed to parse certificates and keys from stdin: ${problem ?? ''}`);
+  if (certificates.length === 0 || key === undefined) {
+    const problem = certificates.length === 0 ? 'no certificates found' : 'no private key found';
+    throw new CommandError(`failed to parse certificates and keys from stdin: ${problem}`);
   }
   return { certificate: `${certificates.join('\n')}\n`, key: `${key}\n` };
 }

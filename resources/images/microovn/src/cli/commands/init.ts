@@ -22,7 +22,8 @@ export const microOvnInitCommand: MicroOvnCommand = {
     const prompter = new Prompter(invocation);
     const { database } = await invocation.daemon.call('GET /core/1.0/ready');
     if (database === 'uninitialised') {
-      if (!(await initialise(invocation, prompter))) return;
+      const hasFormedCluster = await initialise(invocation, prompter);
+      if (!hasFormedCluster) return;
     } else invocation.out('MicroOVN has already been initialized.\n\n');
     await addServers(invocation, prompter);
   },
@@ -35,9 +36,9 @@ export const microOvnInitCommand: MicroOvnCommand = {
 async function initialise({ daemon, ...environment }: MicroOvnInvocation, prompter: Prompter): Promise<boolean> {
   const addressPrompt = 'Please choose the address MicroOVN will be listening on';
   const address = appendDaemonPort(await prompter.text(addressPrompt, environment.hostAddress(), findIpAddressProblem));
-  const create = await prompter.yesOrNo('Would you like to create a new MicroOVN cluster?', false);
+  const createsCluster = await prompter.yesOrNo('Would you like to create a new MicroOVN cluster?', false);
   const services = await askServices(prompter);
-  if (!create) {
+  if (!createsCluster) {
     const token = await prompter.text('Please enter your join token', null, validateNotEmpty);
     const options = { ...services, ...(await askEncapsulation(prompter)) };
     const body = { action: 'join', name: environment.hostName(), address, token, ...options } as const;
@@ -66,7 +67,8 @@ async function askServices(prompter: Prompter): Promise<Pick<ControlOptions, 'se
     return service;
   });
   const chosen = services.filter((service) => service !== undefined);
-  if (chosen.length === services.length) return { services: [...new Set(chosen)] };
+  const includesAuto = chosen.length < services.length;
+  if (!includesAuto) return { services: [...new Set(chosen)] };
   if (names.length > 1) throw new CommandError('cannot select multiple services when using auto');
   return {};
 }

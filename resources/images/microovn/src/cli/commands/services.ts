@@ -73,7 +73,7 @@ async function changeService(
   const node = flags.text('node');
   let result: ServiceChange;
   try {
-    if (service === 'bgp') throw new CommandError(WITHOUT_BGP[verb]);
+    if (service === 'bgp') throw new CommandError(BGP_ERROR_MESSAGES[verb]);
     result = await call(daemon, service, node === '' ? {} : { target: node });
   } catch (thrown) {
     if (!(thrown instanceof CommandError)) throw thrown;
@@ -85,7 +85,7 @@ async function changeService(
   for (const warning of centralWarnings(result.centrals, verbose)) err(`${formatGoLogPrefix(now())}${warning}\n`);
 }
 
-const WITHOUT_BGP = {
+const BGP_ERROR_MESSAGES = {
   enable: 'BGP is not available here, because this image does not include BIRD',
   disable: 'this service is not enabled',
 };
@@ -109,17 +109,17 @@ function checkConfig(service: string, pairs: readonly string[]): void {
 }
 
 /**
- * Returns MicroOVN's warnings about the number of members with `central`; none if the number is good, or 0. With `-v`
- * they are longer.
+ * Returns MicroOVN's warnings about the number of members with `central` (the OVN databases): an even number, or fewer
+ * than three. There are none for 0. With `-v` they are longer.
  */
 function centralWarnings(centrals: number, verbose: boolean): readonly string[] {
   if (centrals === 0) return [];
-  const even = verbose
+  const evenCountWarning = verbose
     ? 'Cluster with even number of members has same fault tolerance, but higher quorum requirements, than cluster with one less member.'
     : 'OVN Cluster has even number of members';
-  const few = verbose
+  const tooFewWarning = verbose
     ? "Cluster with less than 3 nodes can't tolerate any node failures."
     : 'OVN Cluster has critically few members';
-  const warnings = [...(centrals % 2 === 0 ? [even] : []), ...(centrals < 3 ? [few] : [])];
+  const warnings = [...(centrals % 2 === 0 ? [evenCountWarning] : []), ...(centrals < 3 ? [tooFewWarning] : [])];
   return warnings.map((warning) => `[central] Warning: ${warning}`);
 }
