@@ -2,15 +2,19 @@ import { fillSmallDisk } from '../../../core/recipes/troubles/common.ts';
 
 type DatabaseId = 'nb' | 'sb';
 
-/**
- * What the scripts of troubles need to know about a recipe: where its nodes have OVN's files, and how its users stop
- * and start the Northbound server.
- */
-export interface OvnLayout {
+/** The folders in which a recipe's nodes have OVN's files. */
+export interface OvnFolders {
   /** The run directory, which holds the sockets and pid files. */
   readonly run: string;
   /** The folder with the database files. */
   readonly data: string;
+}
+
+/**
+ * What the scripts of troubles need to know about a recipe: its folders, and how its users control the Northbound
+ * server.
+ */
+export interface OvnLayout extends OvnFolders {
   /** The remote on which the Northbound server listens for clients. */
   readonly remote: string;
   /** The shell command that stops the Northbound server. */
@@ -20,15 +24,15 @@ export interface OvnLayout {
 }
 
 /** The folders of Debian's OVN packages. */
-export const debianOvnFolders = { run: '/var/run/ovn', data: '/var/lib/ovn' } as const;
+export const debianOvnFolders: OvnFolders = { run: '/var/run/ovn', data: '/var/lib/ovn' };
 
 /** Returns the start of an `ovs-appctl` command for a database server. */
-export const appctlScript = ({ run }: Pick<OvnLayout, 'run'>, id: DatabaseId = 'nb'): string =>
-  `ovs-appctl -t ${run}/ovn${id}_db.ctl`;
+export const appctlScript = ({ run: runDir }: OvnFolders, id: DatabaseId = 'nb'): string =>
+  `ovs-appctl -t ${runDir}/ovn${id}_db.ctl`;
 
 /** Returns a command that sends a signal to the Northbound server. */
-export const signalNorthboundScript = ({ run }: Pick<OvnLayout, 'run'>, signal: string): string =>
-  `pkill -${signal} -F ${run}/ovnnb_db.pid`;
+export const signalNorthboundScript = ({ run: runDir }: OvnFolders, signal: string): string =>
+  `pkill -${signal} -F ${runDir}/ovnnb_db.pid`;
 
 /** Returns a command that closes the Northbound server to clients on other nodes. */
 export const removeRemoteScript = (layout: OvnLayout): string =>
@@ -52,11 +56,7 @@ ${fillSmallDisk}`;
  * `$leading` is the leader's id, or `self`. The `grep` finds the leader's line in the status, e.g.
  * `5d1a (5d1a at ssl:10.0.0.11:6643) (self)`.
  */
-export const moveLeadershipScript = (
-  layout: Pick<OvnLayout, 'run'>,
-  id: DatabaseId,
-  address: string,
-): string => `while :; do
+export const moveLeadershipScript = (layout: OvnFolders, id: DatabaseId, address: string): string => `while :; do
   status=$(${appctlScript(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound)
   leading=$(sed -n 's/^Leader: //p' <<<"$status")
   if grep -E "^ +$leading |[(]$leading[)]" <<<"$status" | grep -F ":${address}:"; then break; fi
