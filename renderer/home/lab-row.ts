@@ -115,8 +115,7 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
     };
   if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incompleteContent(lab) };
 
-  // From here on the lab's headline (`verdict`) decides, unless nodes that are down say more about the lab. Its time
-  // argument is 0, because the row shows no durations.
+  // From here on the headline (`verdict`) decides, unless nodes that are down say more about the lab.
   const verdictInput = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
   const verdict = computeVerdict(verdictInput, 0);
   const severity = getVerdictSeverity(verdict);

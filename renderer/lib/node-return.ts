@@ -37,8 +37,8 @@ export async function confirmNodeReturn(
   if (view === undefined) return { to: 'cancel' };
   const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
   const splitBrain = findRemedySecondPrimaryRisk(view, remedy, actions);
-  // The remedy can carry its own caution. If several primaries are down, only the remedy knows whether it brings back
-  // the older one, which is the risky case.
+  // The remedy can carry its own caution, for the case that several primaries are down. Bringing back only one of those
+  // primaries is a risk if that primary is the older one.
   const caution = splitBrain?.caution ?? remedy.caution;
   if (caution === undefined) return { to: 'go', asked: false };
   const safeRemedy = splitBrain?.safe ?? null;

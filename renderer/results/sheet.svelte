@@ -28,15 +28,16 @@
 
   const id = $props.id();
   // A time of 0 means that the time is unknown.
-  const kindName = $derived(words.kinds[row.kind][0]);
-  const about = $derived([row.subject, row.labText, row.at === 0 ? '' : formatTimeWithDay(row.at, secondsClock.now)]);
+  const time = $derived(row.at === 0 ? '' : formatTimeWithDay(row.at, secondsClock.now));
+  const about = $derived([row.subject, row.labText, time]);
+  const singularKindName = $derived(words.kinds[row.kind][0]);
 </script>
 
 <!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <article tabindex="0" aria-labelledby={id}>
   <div class="head">
-    <span class="kind t12"><Icon icon={resultKindIcons[row.kind]} size={14} />{words.kinds[row.kind][0]}</span>
+    <span class="kind t12"><Icon icon={resultKindIcons[row.kind]} size={14} />{singularKindName}</span>
     <span class="sub grow"><Unbroken text={about.filter((part) => part !== '').join(' · ')} /></span>
     <div class="row">{@render actions()}</div>
   </div>

@@ -3,7 +3,7 @@ import type { WriteEffect } from '../../shared/model/incident.ts';
 import type { ResultKind, RunStop } from '../../shared/model/result.ts';
 import { formatCountWithNoun } from '../lib/format.ts';
 
-const faults: Readonly<Record<DrillFault, (what: string) => string>> = {
+const faultTitles: Readonly<Record<DrillFault, (what: string) => string>> = {
   kill: (what) => `Kill ${what}`,
   pause: (what) => `Pause ${what}`,
   cut: (what) => `Disconnect ${what}`,
@@ -74,6 +74,7 @@ export const resultWords = {
   },
   again: 'Run again…',
   onlyFigures: 'Only these figures are left. An earlier version of Quorate kept no more, or the report was damaged.',
+  /** The texts for a run that ended early. */
   stop: {
     title: (kind: string, how: RunStop['how']) => `The ${kind.toLowerCase()} ${how === 'failed' ? how : `was ${how}`}`,
     killed: 'The Quorate process exited before the run had finished.',
@@ -86,7 +87,7 @@ export const resultWords = {
   noValue: '–',
 
   drill: {
-    fault: (fault: DrillFault, node: string | null) => faults[fault](node ?? 'the leader'),
+    fault: (fault: DrillFault, node: string | null) => faultTitles[fault](node ?? 'the leader'),
     lost: (lost: number) => `${formatCountWithNoun(lost, 'write')} lost`,
     stopped: (time: string) => `Writes stopped for ${time}`,
     back: (time: string) => `Writes worked again after ${time}`,
@@ -94,7 +95,7 @@ export const resultWords = {
     neverBack: 'Writes did not come back in time',
     notStable: 'The lab did not recover in time',
     lead: (fault: DrillFault, node: string, database: string, from: string) =>
-      `The fault was "${faults[fault](node)}", while a client on ${from} wrote to ${database}.`,
+      `The fault was "${faultTitles[fault](node)}", while a client on ${from} wrote to ${database}.`,
     figures: { gap: 'Without writes', leader: 'New leader', write: 'First good write', lost: 'Lost writes' },
     gap: { noneFailed: 'none failed', never: 'still failing' },
     unchecked: 'not checked',

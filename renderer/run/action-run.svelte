@@ -13,8 +13,8 @@
   import { showDoneToast } from './done-toast.ts';
 
   /**
-   * The card beside the canvas for a run that keeps the lab on the screen: the steps of an action, a data load or a
-   * restore, or the panel of a proof or an experiment.
+   * The card beside the canvas (the drawing of the lab) for a run that keeps the lab on the screen: the steps of an
+   * action, a data load or a restore, or the panel of a proof or an experiment.
    */
   interface Props {
     runId: string;
@@ -35,20 +35,21 @@
     return shell.client.subscribe(
       'run',
       { runId },
-      (value) => {
-        run = value;
+      (runView) => {
+        run = runView;
         // The card of a proof or an experiment stays until the user closes it, however it ended.
-        if (value.proof !== undefined || value.experiment !== undefined) return;
-        // `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. A data load ends
-        // that way by itself, with an error that must be read.
-        if (value.state === 'kept' && value.kind !== 'load-data') close();
-        // Close a finished run unless there is output to read. The lab itself shows the result of a restore, whereas an
-        // action's output stays.
+        if (runView.proof !== undefined || runView.experiment !== undefined) return;
+        // `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. A failed data
+        // load also ends as `kept`, without the user's choice, and its error must stay visible.
+        if (runView.state === 'kept' && runView.kind !== 'load-data') close();
+        // A finished restore closes, because the lab itself shows its result. In a walkthrough, a run without a result
+        // of its own also closes. Any other run stays open, so that its output can be read.
         const staysOpen =
-          value.kind !== 'restore-snapshot' && (!untrack(() => isInWalkthrough) || findActionResult(value) !== null);
-        if (value.state !== 'done' || staysOpen) return;
+          runView.kind !== 'restore-snapshot' &&
+          (!untrack(() => isInWalkthrough) || findActionResult(runView) !== null);
+        if (runView.state !== 'done' || staysOpen) return;
         close();
-        showDoneToast(shell, value);
+        showDoneToast(shell, runView);
       },
       (error) => (subscriptionError = error),
     );

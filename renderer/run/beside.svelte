@@ -22,6 +22,7 @@
   const shell = getShell();
   const state = untrack(() => new LabState(shell.client, lab, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(state);
+  // The state of the Keep writing switch.
   const writing = setWriting(new WritingState(state));
   $effect(() => state.watch());
   $effect(writing.watch);

@@ -46,8 +46,8 @@
       (alone || showOutput || isExpectedFailure || command.state === 'running' || command.state === 'failed'),
   );
   /**
-   * Whether the command line is truncated. A long one that was expanded automatically is, so that its output stays
-   * visible.
+   * Whether the command line is truncated. A long command that was expanded automatically is truncated, so that its
+   * output stays visible.
    */
   const clamped = $derived(open && userExpanded === null && command.line.length > 200);
 
@@ -72,7 +72,7 @@
   const scrollToEnd = (element: HTMLElement) => {
     element.scrollTop = output.length > 0 && command.state !== 'done' ? element.scrollHeight : 0;
   };
-  /** Whether the output looks like a table, whose lines must not wrap. */
+  /** Whether the output looks like a table, whose lines must not wrap: some line starts with `+`, `|` or `----`. */
   const isTable = $derived(/^([+|]|-{4})/m.test(output));
 </script>
 

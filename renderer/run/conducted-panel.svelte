@@ -34,7 +34,7 @@
   let showsSteps = $state(false);
 
   const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
-  const step = $derived(run.steps.findLast(({ state }) => state !== 'todo'));
+  const latestStep = $derived(run.steps.findLast(({ state }) => state !== 'todo'));
   const time = $derived(formatPreciseDuration(Math.max(0, (run.endedAt ?? secondsClock.now) - run.startedAt)));
 
   async function cancel(): Promise<void> {
@@ -60,7 +60,9 @@
     {#if isBusy}
       {@render progress?.()}
       <p class="step t12">
-        <span aria-live="polite">{step?.title ?? words.run.starting}</span>{step?.note ? `: ${step.note}` : ''}
+        <span aria-live="polite">{latestStep?.title ?? words.run.starting}</span>{latestStep?.note
+          ? `: ${latestStep.note}`
+          : ''}
       </p>
     {:else}<div class="result"><ResultLink {run} /></div>{/if}
   </header>

@@ -36,7 +36,9 @@ interface StageDefinition {
    * at the time.
    */
   readonly isDoneInView: boolean;
+  /** When the stage was reached, for a stage that has no event. */
   readonly at?: Millis | null;
+  /** Whether the node has joined without a replica of this stage's database. */
   readonly none?: boolean;
 }
 
@@ -58,8 +60,10 @@ export function listJoinStages(
 ): readonly JoinStage[] {
   const node = findJoiningNode(step);
   if (node === null || view === null || step.startedAt === null) return [];
+  // The step that creates the node's join token, for products that use one.
   const tokenStep = run.steps.find(({ id }) => id === `add:${node}`);
-  // A product with a member list stores it in its first database. Other products only have databases to join.
+  // The membership database is the one that stores the product's member list, and is its first database. A product
+  // without a member list has none.
   const membershipDatabase = tokenStep !== undefined || view.members.length > 0 ? view.databases[0] : undefined;
   const stages = [
     ...(tokenStep === undefined ? [] : [tokenStage(tokenStep, node)]),
@@ -74,11 +78,12 @@ export function listJoinStages(
     const at = event === undefined ? (stage.at ?? null) : Date.parse(event.timestamp);
     return { stage, at, done: event !== undefined || stage.isDoneInView };
   });
-  const next = step.state === 'running' ? evaluated.find(({ done }) => !done) : undefined;
-  return evaluated.map((one): JoinStage => {
-    const { id, title, when, none } = one.stage;
-    const state = one.done ? 'done' : none === true ? 'none' : one === next ? 'now' : 'todo';
-    return { id, title, when, state, at: one.done ? one.at : null };
+  const currentStage = step.state === 'running' ? evaluated.find(({ done }) => !done) : undefined;
+  return evaluated.map((evaluation): JoinStage => {
+    const { id, title, when, none } = evaluation.stage;
+    if (evaluation.done) return { id, title, when, state: 'done', at: evaluation.at };
+    if (none === true) return { id, title, when, state: 'none', at: null };
+    return { id, title, when, state: evaluation === currentStage ? 'now' : 'todo', at: null };
   });
 }
 
@@ -133,7 +138,7 @@ function replicaStages(
  * A member's role by the kind of its replica of the membership database, for products whose member list uses other
  * terms.
  */
-const roles: Partial<Record<ReplicaKind, string>> = {
+const rolesByReplicaKind: Partial<Record<ReplicaKind, string>> = {
   leader: 'voter',
   voter: 'voter',
   standby: 'stand-by',
@@ -142,9 +147,9 @@ const roles: Partial<Record<ReplicaKind, string>> = {
 
 function getMemberRole(node: string, view: LabView, membershipDatabase: DatabaseView): string {
   const listedRole = view.members.find(({ name }) => name === node)?.role ?? noRole;
-  if ([noRole, ...Object.values(roles)].includes(listedRole)) return listedRole;
+  if ([noRole, ...Object.values(rolesByReplicaKind)].includes(listedRole)) return listedRole;
   const replica = membershipDatabase.replicas.find((one) => one.node === node);
-  return roles[replica?.kind ?? 'none'] ?? noRole;
+  return rolesByReplicaKind[replica?.kind ?? 'none'] ?? noRole;
 }
 
 /**
@@ -156,7 +161,8 @@ function finalRoleStage(node: string, view: LabView, membershipDatabase: Databas
   const otherVoterCount = view.members.filter(
     ({ name }) => name !== node && getMemberRole(name, view, membershipDatabase) === 'voter',
   ).length;
-  const getsVote = view.nodes.length >= 3 && otherVoterCount < 3;
+  const voterCount = 3;
+  const getsVote = view.nodes.length >= voterCount && otherVoterCount < voterCount;
   const expectedRole = getsVote ? 'voter' : role;
   return {
     id: 'role',

@@ -29,16 +29,17 @@
   // Derive primitive values, so that a new list with the same run triggers nothing.
   const runId = $derived(shell.findRun(lab)?.id ?? null);
   const kind = $derived(shell.findRun(lab)?.kind ?? null);
-  const isBeside = $derived(kind === 'action' || kind === 'load-data' || kind === 'prove' || kind === 'experiment');
-  /**
-   * Whether the run keeps the lab on the screen. The steps of an action or a restore are then shown beside the canvas.
-   */
-  const staysOnLab = $derived(isBeside || kind === 'drill' || isAboutSnapshot(kind));
+  const alwaysShowsCard = $derived(
+    kind === 'action' || kind === 'load-data' || kind === 'prove' || kind === 'experiment',
+  );
+  /** Whether the run keeps the lab on the screen, instead of replacing it with the run page. */
+  const staysOnLab = $derived(alwaysShowsCard || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
-  const hasSteps = $derived(isBeside || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
-  const shownRun = $derived(hasSteps ? runId : null);
+  /** Whether the run's steps are shown beside the canvas. A snapshot only shows them after a failure. */
+  const hasSteps = $derived(alwaysShowsCard || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
+  const cardRunId = $derived(hasSteps ? runId : null);
   const isSetAside = $derived(runId !== null && setAsideRunId === runId);
-  const drill = $derived(kind === 'drill' ? runId : null);
+  const drillRunId = $derived(kind === 'drill' ? runId : null);
 
   // Follow the run, because it leaves the list of runs when it ends, and its end must still be shown. For a snapshot, a
   // toast does that.
@@ -60,8 +61,10 @@
     latestRun = run;
     if (run.state === 'undone' || run.state === 'cancelled') setAsideRunId = null;
     if (run.state !== 'done' && run.state !== 'kept') return;
-    if (run.state === 'done' && run.kind === 'deploy')
-      rememberDeploy(localStorage, lab, shell.stores.labs?.every(({ name }) => name === lab) === true);
+    if (run.state === 'done' && run.kind === 'deploy') {
+      const isOnlyLab = shell.stores.labs?.every(({ name }) => name === lab) === true;
+      rememberDeploy(localStorage, lab, isOnlyLab);
+    }
     shell.dismissRun(lab);
     setAsideRunId = null;
     if (run.state === 'done') showDoneToast(shell, run);
@@ -87,7 +90,7 @@
         <Button small onclick={() => (setAsideRunId = null)}>{words.run.showSteps}</Button>
       </div>
     {/if}
-    <Lab {lab} client={shell.client} {onScript} {onDocuments} {shownRun} {drill} />
+    <Lab {lab} client={shell.client} {onScript} {onDocuments} shownRun={cardRunId} drill={drillRunId} />
   </div>
 {/if}
 

@@ -7,7 +7,8 @@ import { describeCreatedObjects } from './run-text.ts';
 const { ask, run: runWords, common } = words;
 
 /**
- * Builds the confirmation for cancelling a run that is in progress. It says what cancelling removes or leaves behind.
+ * Builds the confirmation for cancelling a run that is in progress. Its `lead` says what cancelling removes or leaves
+ * behind. `go` and `keep` are the titles of the confirm button and of the button that lets the run continue.
  */
 export function buildCancelRunQuestion(run: RunView): ConfirmationQuestion {
   const { at: stepNumber, all: stepCount } = getRunProgress(run);

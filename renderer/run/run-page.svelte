@@ -51,8 +51,8 @@
   }
 </script>
 
-{#snippet steps(shown: RunView, watched: LabState | null)}
-  <Steps run={shown} lab={watched} onScript={() => onScript(shown.lab)} onShell={(node) => onShell(shown.lab, node)} />
+{#snippet steps(shown: RunView, labState: LabState | null)}
+  <Steps run={shown} lab={labState} onScript={() => onScript(shown.lab)} onShell={(node) => onShell(shown.lab, node)} />
 {/snippet}
 
 <div class="page" class:alone={!labHasNodes}>
@@ -61,7 +61,7 @@
     {#if labHasNodes}
       {#key shown.lab}
         <Beside lab={shown.lab} step={getDeployProgress(shown)} onShell={(node) => onShell(shown.lab, node)}>
-          {#snippet children(watched)}{@render steps(shown, watched)}{/snippet}
+          {#snippet children(labState)}{@render steps(shown, labState)}{/snippet}
         </Beside>
       {/key}
     {:else}

@@ -28,8 +28,8 @@ export function getRunHeading(run: RunView): string {
 }
 
 /**
- * Describes what stopped the run. If the error is that of a step, this only names the step, which shows the error
- * itself.
+ * Describes what stopped the run. If the error is that of a step, this only names the step, because the step's row
+ * shows the error.
  */
 function describeFailure(run: RunView): string {
   const step = findFailedStep(run);
@@ -42,13 +42,15 @@ function describeFailure(run: RunView): string {
  * because they are shown directly above it.
  */
 export function describeStepFailure(run: RunView, step: StepView | undefined): string {
-  const message = (step?.error?.message ?? run.error?.message ?? '').replace(/^`(?=[^`]{60})([^\s`]+)[^`]*`/, '`$1 …`');
-  const printed = (step?.commands ?? [])
+  const fullMessage = step?.error?.message ?? run.error?.message ?? '';
+  // If the message starts with a quoted command of 60 characters or more, only the program is kept: `psql …`.
+  const message = fullMessage.replace(/^`(?=[^`]{60})([^\s`]+)[^`]*`/, '`$1 …`');
+  const quotedOutput = (step?.commands ?? [])
     .map(({ output }) => output.trim())
     .find((text) => text !== '' && message.includes(text));
-  if (printed === undefined) return message;
-  const [before = ''] = message.split(printed);
-  return before.trim() === '' ? message : `${before.trim().replace(/:$/, '')}.`;
+  if (quotedOutput === undefined) return message;
+  const [textBeforeOutput = ''] = message.split(quotedOutput);
+  return textBeforeOutput.trim() === '' ? message : `${textBeforeOutput.trim().replace(/:$/, '')}.`;
 }
 
 /** Whether an undone run was cancelled by the user, which is the case if no step failed. */
@@ -67,6 +69,7 @@ export const isDataReplacingRun = ({ kind }: RunView): boolean => kind === 'rest
 function describeLabState(run: RunView): string {
   const { kind, lab, steps, error } = run;
   if (wasRolledBack(run)) return words.run.wentBack;
+  // The first step rejected the input, so nothing has been changed.
   if (steps[0]?.state === 'failed' && error?.code === 'input/invalid') return words.run.unchanged(lab);
   if (kind === 'restore-snapshot') return words.run.partlyRestored(lab);
   if (kind === 'load-data') return describeStoppedLoad(run);
@@ -89,8 +92,8 @@ export function getRunNote(run: RunView, now: number, lastDurationMs: number | n
     return `${isDataReplacingRun(run) ? describeLabState(run) : words.run.destroyCancelled} ${words.run.inTotal(time)}.`;
   if (run.state === 'undoing') return words.run.soFar(time);
   if (run.state !== 'running') return words.run.inTotal(time);
-  const before = lastDurationMs === null ? [] : [words.run.lastTime(formatPreciseDuration(lastDurationMs))];
-  return [words.run.soFar(time), ...before].join(' · ');
+  const lastTimeText = lastDurationMs === null ? [] : [words.run.lastTime(formatPreciseDuration(lastDurationMs))];
+  return [words.run.soFar(time), ...lastTimeText].join(' · ');
 }
 
 /** Describes what a run has created, which a cancel or an undo removes, e.g. `3 containers and 2 networks`. */
@@ -102,15 +105,15 @@ export function describeCreatedObjects({ made }: RunView): string {
 /** Returns the footer below a run's steps: what the run has created so far, and what removes it. */
 export function getRunFooter(run: RunView): string {
   const { kind, lab, state, title, made } = run;
-  const isOpen = state === 'running' || state === 'failed';
-  if (kind === 'restore-snapshot' && isOpen)
+  const isUnfinished = state === 'running' || state === 'failed';
+  if (kind === 'restore-snapshot' && isUnfinished)
     return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
-  if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
+  if (kind === 'take-snapshot' && isUnfinished) return state === 'running' ? words.run.saving : words.run.notSaved;
   if (findRunRefusal(run) !== null) return title;
-  if (kind === 'load-data' && isOpen) return words.data.footer;
+  if (kind === 'load-data' && isUnfinished) return words.data.footer;
   const hasCreated = made.containers + made.networks > 0;
   if (kind === 'action' && !hasCreated) return wasRolledBack(run) || state === 'done' ? title : words.run.actionChanges;
-  if (!isOpen) return title;
+  if (!isUnfinished) return title;
   if (!hasCreated) return words.run.createdNothing;
   const objects = describeCreatedObjects(run);
   return state === 'running' ? words.run.createdSoFar(objects) : words.run.undoRemoves(objects);
@@ -132,18 +135,20 @@ export interface StepText {
  * @param previousStep its commands are not repeated, because parallel steps can begin with the same wait
  */
 export function getStepText(step: StepView, previousStep?: StepView): StepText {
-  const current =
+  const shownCommand =
     step.commands.find((command) => command.state === 'failed') ??
     step.commands.find((command) => command.state === 'running') ??
     step.commands.find(
       ({ on, line }) => !previousStep?.commands.some((other) => other.on === on && other.line === line),
     ) ??
     step.commands[0];
-  const more = step.commands.length - 1;
+  const otherCommandCount = step.commands.length - 1;
   // Omit a note that the command line already contains, such as the name of an image.
-  const stepNote = current?.line.includes(step.note) === true ? '' : step.note;
-  const note = [stepNote, more > 0 ? words.run.more(more) : ''].filter((part) => part !== '').join(' · ');
-  return { mark: getStepMark(step.state), command: current?.line ?? null, title: step.title, note };
+  const stepNote = shownCommand?.line.includes(step.note) === true ? '' : step.note;
+  const note = [stepNote, otherCommandCount > 0 ? words.run.more(otherCommandCount) : '']
+    .filter((part) => part !== '')
+    .join(' · ');
+  return { mark: getStepMark(step.state), command: shownCommand?.line ?? null, title: step.title, note };
 }
 
 /** Returns the status mark for the state of a step or a command. */

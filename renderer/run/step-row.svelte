@@ -42,7 +42,7 @@
    * Whether this step's output is the action's result, e.g. a list of pools. That applies to the last step with output,
    * if the action reports no result of its own.
    */
-  const hasResult = $derived(
+  const isOutputTheResult = $derived(
     run.kind === 'action' &&
       run.state === 'done' &&
       findActionResult(run) === null &&
@@ -61,7 +61,7 @@
     userExpanded ??
       (step.state === 'running' ||
         stopped ||
-        hasResult ||
+        isOutputTheResult ||
         (run.kind === 'action' && hasExpectedFailure && findActionResult(run) === null)),
   );
   /**
@@ -69,16 +69,14 @@
    * commands, so only the titles tell them apart.
    */
   const titled = $derived(run.kind === 'load-data');
-  const foldable = $derived(step.commands.length > 0);
-  const note = $derived(
-    !open
-      ? titled
-        ? step.note
-        : text.note
-      : [step.hasResult ? '' : step.note, step.commands.length > 1 ? words.run.commands(step.commands.length) : '']
-          .filter((part) => part !== '')
-          .join(' · '),
-  );
+  const isExpandable = $derived(step.commands.length > 0);
+  const note = $derived.by(() => {
+    if (!open) return titled ? step.note : text.note;
+    // A note that is the step's result is shown in the expanded body instead.
+    const stepNote = step.hasResult ? '' : step.note;
+    const commandCount = step.commands.length > 1 ? words.run.commands(step.commands.length) : '';
+    return [stepNote, commandCount].filter((part) => part !== '').join(' · ');
+  });
   const usesSeveralNodes = $derived(new Set(step.commands.map((command) => command.on)).size > 1);
   const time = $derived.by(() => {
     if (step.startedAt === null) return '';
@@ -91,14 +89,14 @@
 
 <li class="step {step.state}" class:stopped class:open aria-current={step.state === 'running' ? 'step' : undefined}>
   <svelte:element
-    this={foldable ? 'button' : 'div'}
+    this={isExpandable ? 'button' : 'div'}
     class="head"
-    type={foldable ? 'button' : undefined}
-    aria-expanded={foldable ? open : undefined}
-    aria-controls={foldable ? id : undefined}
+    type={isExpandable ? 'button' : undefined}
+    aria-expanded={isExpandable ? open : undefined}
+    aria-controls={isExpandable ? id : undefined}
     title={text.title}
-    role={foldable ? 'button' : undefined}
-    onclick={foldable ? () => (userExpanded = !open) : undefined}
+    role={isExpandable ? 'button' : undefined}
+    onclick={isExpandable ? () => (userExpanded = !open) : undefined}
   >
     {#if isRefused && step.state === 'failed'}<Mark kind="warn" name={words.run.refused} />{:else}<Mark
         kind={text.mark}
@@ -113,7 +111,7 @@
     </span>
     <time>{time}</time>
     <span class="fold">
-      {#if foldable}<Icon icon={open ? ChevronDown : ChevronRight} size={14} />{/if}
+      {#if isExpandable}<Icon icon={open ? ChevronDown : ChevronRight} size={14} />{/if}
     </span>
   </svelte:element>
   {#if open}
@@ -131,6 +129,7 @@
         />
       {/each}
       {#if step.hasResult}<p class="result">{step.note}</p>{/if}
+      <!-- The error's detail is only shown if no command's output already contains it. -->
       {#if step.error?.detail && commands.every((command) => !command.output.includes(step.error?.detail ?? ''))}
         <pre>{step.error.detail}</pre>
       {/if}

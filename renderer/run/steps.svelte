@@ -42,9 +42,9 @@
   /** The id of the run that is being cancelled, or null. */
   let cancellingRunId = $state<string | null>(null);
 
-  const summary = $derived(shell.stores.lab(run.lab));
-  const recipe = $derived(summary?.recipe ?? '');
-  const nodeCount = $derived(summary?.nodes.length ?? 0);
+  const labSummary = $derived(shell.stores.lab(run.lab));
+  const recipe = $derived(labSummary?.recipe ?? '');
+  const nodeCount = $derived(labSummary?.nodes.length ?? 0);
   const durations = new RunDurationStore(localStorage);
   // The key under which the duration is stored. Actions and drills use their title, because their durations differ
   // widely.
@@ -57,26 +57,29 @@
 
   const progress = $derived(getRunProgress(run));
   const currentStep = $derived(run.steps[progress.at - 1]);
-  const cancelling = $derived(run.state === 'running' && cancellingRunId === run.id);
-  const title = $derived(cancelling ? words.run.cancelling : getRunHeading(run));
+  const isCancelling = $derived(run.state === 'running' && cancellingRunId === run.id);
+  const title = $derived(isCancelling ? words.run.cancelling : getRunHeading(run));
   const note = $derived.by(() => {
-    if (cancelling && isDataReplacingRun(run)) return words.run.cancellingRestore;
-    if (cancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
+    if (isCancelling && isDataReplacingRun(run)) return words.run.cancellingRestore;
+    if (isCancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
     return getRunNote(run, run.endedAt === null ? tenthsClock.now : run.startedAt, lastDurationMs);
   });
   const result = $derived(findActionResult(run));
   const refusal = $derived(findRunRefusal(run));
-  /** The error of a data load. A failed load leaves nothing to decide, so no step shows its error. */
+  /**
+   * The error of a data load. A data load does not wait in the state `failed` for the user's decision, so no step shows
+   * its error.
+   */
   const loadError = $derived(run.kind === 'load-data' && run.state !== 'failed' ? run.error : undefined);
   const footer = $derived(getRunFooter(run));
   const isPartlyRestored = $derived(run.kind === 'restore-snapshot' && run.state === 'cancelled');
-  const hasLab = $derived(run.kind !== 'destroy' && summary !== undefined);
+  const hasLab = $derived(run.kind !== 'destroy' && labSummary !== undefined);
 
   /** The text for screen readers, which changes once per step. */
   const announcement = $derived.by(() => {
     if (run.state === 'failed' && refusal === null)
       return words.run.announceFailure(currentStep?.title ?? run.title, run.error?.message ?? '');
-    if (run.state === 'running' && !cancelling)
+    if (run.state === 'running' && !isCancelling)
       return words.run.announceStep(progress.at, progress.all, currentStep?.title ?? '');
     return `${run.title}: ${title}`;
   });
@@ -100,8 +103,10 @@
       cancellingRunId = id;
       await shell.attempt(shell.client.call('run.cancel', { runId: id }));
       if (cancellingRunId === id) cancellingRunId = null;
-    } else if (agreed && run.state === 'failed' && !isDataReplacingRun(run))
+    } else if (agreed && run.state === 'failed' && !isDataReplacingRun(run)) {
+      // A failed run cannot be cancelled, but undoing it removes the same things.
       await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
+    }
   }
 </script>
 
@@ -123,7 +128,7 @@
         </Button>
       {/if}
       {#if run.state === 'running'}
-        <Button small busy={cancelling} onclick={() => void cancel()}>{words.run.cancel}</Button>
+        <Button small busy={isCancelling} onclick={() => void cancel()}>{words.run.cancel}</Button>
       {:else if run.state !== 'failed' && run.state !== 'undoing' && onClose !== undefined}
         <Button small kind="quiet" icon={X} name={labWords.actions.close} onclick={onClose} />
       {:else if run.state !== 'failed' && run.state !== 'undoing'}

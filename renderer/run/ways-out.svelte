@@ -36,11 +36,11 @@
 
   /** Retries the run. @param nodeToStart a stopped node that the step needs, which is started first */
   async function retry(nodeToStart?: string): Promise<void> {
-    if (
-      nodeToStart !== undefined &&
-      (await new RemedyRunner(shell).check(run.lab, { do: 'start', nodes: [nodeToStart] })) === 'no'
-    )
-      return;
+    if (nodeToStart !== undefined) {
+      // Asks for confirmation if starting the node would create a second primary.
+      const consent = await new RemedyRunner(shell).check(run.lab, { do: 'start', nodes: [nodeToStart] });
+      if (consent === 'no') return;
+    }
     busy = true;
     if (nodeToStart !== undefined)
       await shell.attempt(shell.client.call('node.act', { lab: run.lab, node: nodeToStart, action: 'start' }));

@@ -30,7 +30,7 @@
    * Takes over a drag event that carries files. Returns false for other drags, and if a node on the canvas has already
    * handled it.
    */
-  function claim(event: DragEvent): boolean {
+  function claimFileDrag(event: DragEvent): boolean {
     if (!isFileDrag(event) || event.defaultPrevented) return false;
     // Otherwise the browser would open the file in place of the app.
     event.preventDefault();
@@ -39,7 +39,7 @@
 
   function ondrop(event: DragEvent): void {
     isOver = false;
-    if (!claim(event) || event.dataTransfer === null) return;
+    if (!claimFileDrag(event) || event.dataTransfer === null) return;
     void shell.attempt(
       isFolderDrop(event.dataTransfer) ? openFolder(event.dataTransfer) : openFile(event.dataTransfer),
     );
@@ -51,6 +51,7 @@
     if (lab === null || !mayLoadData(recipe))
       return openDroppedRecipe(shell, folder, () => listDroppedFiles(drop, isIgnoredRecipeFile));
     const picked = await listDroppedFiles(drop, isIgnoredRecipeFile);
+    // A recipe has its `recipe.yaml` directly in the dropped folder, at a path such as `nats/recipe.yaml`.
     const isRecipe = picked.some(
       ({ path, file }) => file !== null && path.split('/').length === 2 && isRecipeFile(file),
     );
@@ -72,15 +73,15 @@
   async function askToLoad(picked: readonly PickedEntry[]): Promise<void> {
     const name = lab;
     if (name === null) return;
-    // The list of recipes does not have a recipe folder that was deployed but never added, so it is requested for the
-    // lab.
+    // A recipe folder that was deployed but never added is not in the list of recipes. In that case, request the lab's
+    // own recipe.
     const card = recipe ?? (await shell.client.call('lab.recipe', { lab: name })).card;
     pendingLoad = { lab: name, sources: buildDataSources(picked), canAdd: card?.addsData === true };
   }
 </script>
 
 <svelte:window
-  ondragover={(event) => (isOver = claim(event))}
+  ondragover={(event) => (isOver = claimFileDrag(event))}
   {ondrop}
   ondragleave={(event) => {
     // The pointer left the window, not only an element.

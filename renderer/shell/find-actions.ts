@@ -13,15 +13,18 @@ export interface PaletteMatch {
 const synonymCost = 1;
 
 /**
- * The bonus for an entry of the open lab. It is more than a synonym costs, and less than a word loses if it is only
- * found inside another.
+ * The bonus for an entry of the open lab. It outweighs `synonymCost`, but not the points that a search word loses by
+ * matching only inside another word.
  */
 const openLabBonus = 4.5;
 
-/** The points that an entry with `reads` loses. It is more than a synonym costs. */
+/** The points that an entry loses if it only opens something to read (`reads`). This outweighs `synonymCost`. */
 const readingCost = 2;
 
-/** How many entries with `lookUp` are listed at most, and how many letters must be typed before they appear. */
+/**
+ * The limits for reference entries (`lookUp`), such as the manual's headings: how many are listed at most, and how many
+ * letters must be typed before they appear.
+ */
 const lookUpLimits = { most: 8, letters: 3 } as const;
 
 /**
@@ -40,13 +43,16 @@ export function searchPaletteActions(
   const ranked = actions
     .filter(({ lookUp }) => lookUp !== true || queryWords.join('').length >= lookUpLimits.letters)
     .flatMap((action) => {
-      const matches = queryWords.map((word) => bestMatch(word, action));
+      const matches = queryWords.map((word) => findBestMatch(word, action));
       if (!matches.every((match) => match !== null)) return [];
+      // Reference entries are not found by abbreviations, which score less than a match inside a word.
       if (action.lookUp === true && matches.some((match) => match.score < fuzzyScores.inside)) return [];
-      const baseScore = action.lab === lab ? openLabBonus : action.reads === true ? -readingCost : 0;
+      const scoreOutsideOpenLab = action.reads === true ? -readingCost : 0;
+      const baseScore = action.lab === lab ? openLabBonus : scoreOutsideOpenLab;
       // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
       // another title has both words.
-      const verbBonus = matches[0]?.at[0] === 0 ? (matches.length - 1) * synonymCost : 0;
+      const startsWithFirstWord = matches[0]?.at[0] === 0;
+      const verbBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
       const score = matches.reduce((sum, match) => sum + match.score, baseScore + verbBonus);
       return [{ action, score, at: matches.flatMap(({ at }) => at) }];
     })
@@ -69,24 +75,26 @@ const isOfOtherLab = (action: PaletteAction, lab: string | null): boolean =>
   lab !== null && action.lab !== undefined && action.lab !== lab;
 
 /** Returns the best match of one search word in an entry: in its title, group or keywords, or through a synonym. */
-function bestMatch(word: string, { title, group, also = '' }: PaletteAction): FuzzyMatch | null {
-  const synonymScores = paletteSynonyms.flatMap(([typed, words]) => {
-    const isWhole = typed.includes(word);
-    if (!isWhole && (word.length < 3 || !typed.some((one) => one.startsWith(word)))) return [];
+function findBestMatch(word: string, { title, group, also = '' }: PaletteAction): FuzzyMatch | null {
+  const synonymScores = paletteSynonyms.flatMap(([synonyms, meantWords]) => {
+    const isWhole = synonyms.includes(word);
+    const isPrefix = word.length >= 3 && synonyms.some((synonym) => synonym.startsWith(word));
+    if (!isWhole && !isPrefix) return [];
     // A synonym scores almost like the word itself, so "terminal" finds the shell before an entry that only has
     // "terminals".
-    return words.map(
-      (one, index) => [one, (isWhole ? fuzzyScores.whole : fuzzyScores.start) - synonymCost - index / 2] as const,
-    );
+    const firstScore = (isWhole ? fuzzyScores.whole : fuzzyScores.start) - synonymCost;
+    // The meant words are ordered best first, and each later one loses half a point.
+    return meantWords.map((meantWord, index) => [meantWord, firstScore - index / 2] as const);
   });
   const inGroup = findFuzzyMatch(word, group);
+  // The candidates: the title, the group's name (which counts two points less), the keywords, and each synonym.
   const matches = [
     findFuzzyMatch(word, title),
     inGroup !== null && inGroup.score >= fuzzyScores.start ? { score: inGroup.score - 2, at: [] } : null,
     findWholeWordMatch(word, also) === null ? null : { score: fuzzyScores.whole - synonymCost, at: [] },
-    ...synonymScores.map(([one, score]) => {
-      const match = findWholeWordMatch(one, title);
-      return match === null && findWholeWordMatch(one, also) === null ? null : { score, at: match?.at ?? [] };
+    ...synonymScores.map(([meantWord, score]) => {
+      const match = findWholeWordMatch(meantWord, title);
+      return match === null && findWholeWordMatch(meantWord, also) === null ? null : { score, at: match?.at ?? [] };
     }),
   ].filter((match) => match !== null);
   const [best] = matches.toSorted((a, b) => b.score - a.score);

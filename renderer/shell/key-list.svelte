@@ -10,7 +10,7 @@
   }
   let { onClose }: Props = $props();
 
-  let close = $state<HTMLButtonElement | null>(null);
+  let closeButton = $state<HTMLButtonElement | null>(null);
   const scopes = Object.keys(keyTable) as KeyScope[];
   const listShortcuts = <S extends KeyScope>(scope: S) =>
     Object.entries<string>(words.keys.does[scope]).map(([name, does]) => [
@@ -19,7 +19,7 @@
     ]);
 </script>
 
-<Dialog open title={words.keys.title} lead={words.keys.lead} width={992} {onClose} focus={() => close}>
+<Dialog open title={words.keys.title} lead={words.keys.lead} width={992} {onClose} focus={() => closeButton}>
   <!-- A region that scrolls must be reachable by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="scopes" role="group" tabindex="0" aria-label={words.keys.title}>
@@ -35,7 +35,7 @@
       </section>
     {/each}
   </div>
-  {#snippet actions()}<Button bind:element={close} onclick={onClose}>{words.common.close}</Button>{/snippet}
+  {#snippet actions()}<Button bind:element={closeButton} onclick={onClose}>{words.common.close}</Button>{/snippet}
 </Dialog>
 
 <style>

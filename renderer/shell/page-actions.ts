@@ -163,7 +163,7 @@ function labOperationActions(
   const group = groups.labs;
   const snapshotAvailability =
     shell.stores.findSnapshotRun(lab) === undefined ? {} : { unavailable: words.snapshots.busy };
-  const changes: readonly PaletteAction[] = [
+  const labChangingActions: readonly PaletteAction[] = [
     ...(state === 'incomplete'
       ? [{ id: `finish:${lab}`, group, title: words.palette.finishLab(lab), run: () => void tasks.finish(lab) }]
       : []),
@@ -192,7 +192,7 @@ function labOperationActions(
       title: words.documents.open(recipe.documents?.title ?? '', lab),
       run: () => open.documents(lab, recipe),
     })),
-    ...changes.map((action): PaletteAction => ({ ...action, changes: true })),
+    ...labChangingActions.map((action): PaletteAction => ({ ...action, changes: true })),
   ];
 }
 

@@ -32,7 +32,7 @@
       ? (getDefaultPaletteIndex(matches, lab) ?? -1)
       : matches.findIndex(({ action }) => action.id === selectedId),
   );
-  const current = $derived(matches[activeIndex]);
+  const activeMatch = $derived(matches[activeIndex]);
 
   function run(action: PaletteAction): void {
     if (action.unavailable !== undefined) return;
@@ -41,21 +41,22 @@
   }
 
   function onkeydown(event: KeyboardEvent): void {
-    const last = matches.length - 1;
-    const moves: Record<string, number> = {
-      ArrowDown: activeIndex >= last ? 0 : activeIndex + 1,
-      ArrowUp: activeIndex <= 0 ? last : activeIndex - 1,
-      PageDown: Math.min(last, activeIndex + 8),
-      PageUp: Math.max(0, activeIndex - 8),
+    const lastIndex = matches.length - 1;
+    const entriesPerPage = 8;
+    const indexByKey: Record<string, number> = {
+      ArrowDown: activeIndex >= lastIndex ? 0 : activeIndex + 1,
+      ArrowUp: activeIndex <= 0 ? lastIndex : activeIndex - 1,
+      PageDown: Math.min(lastIndex, activeIndex + entriesPerPage),
+      PageUp: Math.max(0, activeIndex - entriesPerPage),
     };
-    const next = moves[event.key];
-    if (next !== undefined) {
+    const targetIndex = indexByKey[event.key];
+    if (targetIndex !== undefined) {
       event.preventDefault();
-      selectedId = matches[next]?.action.id ?? null;
+      selectedId = matches[targetIndex]?.action.id ?? null;
       document.getElementById(`${id}-${activeIndex}`)?.scrollIntoView({ block: 'nearest' });
-    } else if (event.key === 'Enter' && !event.isComposing && current !== undefined) {
+    } else if (event.key === 'Enter' && !event.isComposing && activeMatch !== undefined) {
       event.preventDefault();
-      run(current.action);
+      run(activeMatch.action);
     }
   }
 </script>
@@ -72,7 +73,7 @@
         role="combobox"
         aria-expanded="true"
         aria-controls="{id}-list"
-        aria-activedescendant={current === undefined ? undefined : `${id}-${activeIndex}`}
+        aria-activedescendant={activeMatch === undefined ? undefined : `${id}-${activeIndex}`}
         aria-autocomplete="list"
         aria-label={words.palette.placeholder}
         placeholder={words.palette.placeholder}
@@ -105,7 +106,7 @@
     </ul>
     {#if matches.length === 0}<p class="none dim">{words.palette.none(query)}</p>{/if}
     <p class="hint dim t11">
-      {current === undefined && matches.length > 0 && selectedId === null
+      {activeMatch === undefined && matches.length > 0 && selectedId === null
         ? words.palette.otherLab
         : words.palette.hint}<span class="unseen" role="status">{words.palette.count(matches.length)}</span>
     </p>

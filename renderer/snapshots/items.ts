@@ -31,6 +31,7 @@ export function buildSnapshotPaletteActions(shell: Shell, lab: string): readonly
   ];
 }
 
+/** Creates the handlers that take a snapshot, open the dialog that names one, and show the lab's snapshots. */
 const createHandlers = (shell: Shell, lab: string) =>
   [
     () => void shell.attempt(new SnapshotTasks(shell).take(lab)),

@@ -15,18 +15,18 @@
   }
   let { lab, tasks, onClose }: Props = $props();
   const text = words.snapshots;
-  const form = $props.id();
+  const formId = $props.id();
 
   let name = $state('');
   let error = $state.raw<WireError | null>(null);
-  let taking = $state(false);
-  let field = $state<HTMLInputElement | null>(null);
+  let isTaking = $state(false);
+  let nameField = $state<HTMLInputElement | null>(null);
   const isNameError = $derived(error?.field === 'name');
 
   async function take(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (taking) return;
-    taking = true;
+    if (isTaking) return;
+    isTaking = true;
     error = null;
     try {
       const trimmedName = name.trim();
@@ -34,14 +34,14 @@
       onClose();
     } catch (thrown) {
       error = toWireError(thrown);
-      taking = false;
-      field?.focus();
+      isTaking = false;
+      nameField?.focus();
     }
   }
 </script>
 
-<Dialog open title={text.nameTitle(lab)} lead={text.nameLead} {onClose} focus={() => field}>
-  <form id={form} onsubmit={(event) => void take(event)}>
+<Dialog open title={text.nameTitle(lab)} lead={text.nameLead} {onClose} focus={() => nameField}>
+  <form id={formId} onsubmit={(event) => void take(event)}>
     {#if error !== null && !isNameError}
       <Notice kind="danger" urgent title={error.message} text={error.fix ?? ''} />
     {/if}
@@ -54,7 +54,7 @@
       {#snippet control({ id, describedBy, invalid })}
         <input
           {id}
-          bind:this={field}
+          bind:this={nameField}
           bind:value={name}
           maxlength="64"
           autocomplete="off"
@@ -67,7 +67,7 @@
   </form>
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.cancel}</Button>
-    <Button kind="primary" type="submit" {form} busy={taking}>{text.take}</Button>
+    <Button kind="primary" type="submit" form={formId} busy={isTaking}>{text.take}</Button>
   {/snippet}
 </Dialog>
 

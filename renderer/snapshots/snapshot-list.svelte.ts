@@ -37,7 +37,8 @@ export class SnapshotList {
   }
 
   async reload(): Promise<void> {
-    const requestId = (this.#lastRequestId += 1);
+    this.#lastRequestId += 1;
+    const requestId = this.#lastRequestId;
     const busyLabs = (this.shell.stores.runs ?? []).map((run) => run.lab);
     try {
       const snapshots = await this.shell.client.call('snapshot.list', this.lab === undefined ? {} : { lab: this.lab });

@@ -18,24 +18,24 @@ export class SnapshotTasks {
   async take(lab: string, name?: string): Promise<void> {
     const taken = await this.shell.client.call('snapshot.take', { lab, ...(name === undefined ? {} : { name }) });
     const unwatch = this.shell.client.subscribe('run', { runId: taken.runId }, (run) => {
-      this.#report(run, taken.name);
+      this.#showResultToast(run, taken.name);
       // Unsubscribe in a microtask, because the first value can arrive before `subscribe` has returned.
       if (run.state !== 'running' && run.state !== 'failed' && run.state !== 'undoing') queueMicrotask(() => unwatch());
     });
   }
 
-  #report({ id, lab, state }: RunView, name: string): void {
+  #showResultToast({ id, lab, state }: RunView, name: string): void {
     const { router, toasts } = this.shell;
     const text = words.snapshots;
     if (state === 'done') {
-      const run = () => router.go({ page: 'run', runId: id });
-      toasts.show({ mark: 'ok', title: text.saved(lab, name), action: { title: words.run.steps, run } });
+      const showSteps = () => router.go({ page: 'run', runId: id });
+      toasts.show({ mark: 'ok', title: text.saved(lab, name), action: { title: words.run.steps, run: showSteps } });
     }
     // No toast is needed on the lab's own page, which shows the steps of the failed run.
     const isOnLab = router.route.page === 'lab' && router.route.lab === lab;
     if (state !== 'failed' || isOnLab) return;
-    const run = () => router.go({ page: 'lab', lab });
-    toasts.show({ mark: 'danger', title: text.notSaved(lab, name), action: { title: text.show, run } });
+    const showLab = () => router.go({ page: 'lab', lab });
+    toasts.show({ mark: 'danger', title: text.notSaved(lab, name), action: { title: text.show, run: showLab } });
   }
 
   /**

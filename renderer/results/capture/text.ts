@@ -9,6 +9,7 @@ const words = resultWords.capture;
 export const captureText: ResultKindFormatter<StoredCapture> = {
   answer: ({ packets, place, hasFailed }) => ({
     mark: hasFailed ? 'warn' : null,
+    // `place` is a phrase that says where the packets were captured.
     title: `${formatPacketCount(packets)} ${place}`,
   }),
   subject: () => '',

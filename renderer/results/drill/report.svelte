@@ -21,6 +21,7 @@
 
   const words = resultWords.drill;
   const { canary, clients = [], writes } = $derived(drill);
+  /** What still worked during the fault. */
   const worked = $derived(buildDrillFacts(drill));
   const clientRows = $derived(
     clients.map(({ node, acknowledged, refused, unknown, lost }) =>
@@ -29,6 +30,7 @@
   );
 </script>
 
+<!-- `drill.left` is a sentence about the canary's rows that could not be removed. -->
 {#if drill.left !== null}<p class="c-warn">{drill.left}</p>{/if}
 <Part title={words.ticks} note={drillWords.drill.canary(drill.database, canary.from, canary.every)}>
   <div><Ticks {drill} /></div>

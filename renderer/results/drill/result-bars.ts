@@ -10,8 +10,8 @@ export interface DrillBar {
 }
 
 /**
- * Describes what a drill's lab name does not already say: the recipe, and how clients reach the servers if the recipe's
- * labs differ in that.
+ * Describes a drill's variant: its recipe, unless the lab's name starts with it, and `way`, the route by which clients
+ * reach the servers, if the recipe has several.
  */
 export function describeDrillVariant({ lab, recipe, way }: Pick<StoredDrill, 'lab' | 'recipe' | 'way'>): string {
   return [...(lab.startsWith(recipe) ? [] : [recipe]), ...(way === undefined ? [] : [way])].join(', ');
@@ -25,6 +25,7 @@ export function buildDrillBars(drills: readonly StoredDrill[]): {
   readonly end: number;
   readonly bars: readonly DrillBar[];
 } {
+  // A drill's `leader` and `write` both count from the fault, in milliseconds, and are null if they never happened.
   const end = Math.max(0, ...drills.flatMap(({ leader, write }) => [leader ?? 0, write ?? 0]));
   const toFraction = (ms: number) => (end === 0 ? 0 : ms / end);
   return {

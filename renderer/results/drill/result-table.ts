@@ -11,6 +11,7 @@ export const formatDrillTime = (ms: number | null | undefined): string =>
 /** Formats how long writes stopped, which is the number on the drill's stopwatch. */
 export function formatWriteGap({ outcome, gap, write }: StoredDrill): string {
   if (outcome === 'uninterrupted') return words.noneFailed;
+  // `write` is the time of the first successful write after the fault, or null if there was none.
   return write === null ? words.never : formatDrillTime(gap);
 }
 
@@ -31,7 +32,7 @@ const columns: readonly (readonly [string, (drill: StoredDrill) => string | numb
 
 /** Formats drills as CSV (RFC 4180). Unknown values are empty. */
 export function formatDrillsCsv(drills: readonly StoredDrill[]): string {
-  const field = (text: string) => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
-  const rows = drills.map((drill) => columns.map(([, getValue]) => field(String(getValue(drill) ?? ''))));
+  const quoteField = (text: string) => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
+  const rows = drills.map((drill) => columns.map(([, getValue]) => quoteField(String(getValue(drill) ?? ''))));
   return [columns.map(([name]) => name), ...rows].map((row) => `${row.join(',')}\r\n`).join('');
 }

@@ -7,6 +7,10 @@ import { formatWriteGap, formatDrillTime } from './result-table.ts';
 
 const words = resultWords.drill;
 
+/**
+ * Describes a drill's outcome. `lost` is the number of lost writes, or null if they could not be checked. `gap` is how
+ * long writes stopped, or null if they did not come back. The outcome `limit` means that the drill timed out.
+ */
 function describeOutcome({ outcome, lost, gap, write }: StoredDrill): ResultOutcome {
   if (lost !== null && lost > 0) return { mark: 'danger', title: words.lost(lost) };
   if (outcome === 'limit') return { mark: 'danger', title: gap === null ? words.neverBack : words.notStable };
@@ -23,6 +27,7 @@ function describeOutcome({ outcome, lost, gap, write }: StoredDrill): ResultOutc
 /** Formats a stored drill for the Results page. */
 export const drillText: ResultKindFormatter<StoredDrill> = {
   answer: describeOutcome,
+  // If the broken node was the leader (`led`), the subject says so instead of naming the node.
   subject: ({ fault, node, led }) => words.fault(fault, led ? null : node),
   figures: (drill) => [
     { name: words.figures.gap, value: formatWriteGap(drill) },

@@ -27,7 +27,8 @@
   ];
   /** The duration of the longer experiment, so that both plots have the same time axis. */
   const longestMs = $derived(Math.max(...views.map(({ duration }) => duration)));
-  const getLetter = (index: number) => String.fromCharCode(65 + index);
+  /** Labels the experiments A, B and so on. */
+  const getLetter = (index: number) => String.fromCharCode('A'.charCodeAt(0) + index);
   const rows = $derived([
     [resultWords.kinds.experiment[0], ...figures.map((figure) => words.figures[figure])],
     ...views.flatMap((view, index) => {

@@ -4,8 +4,8 @@
   import { resultWords } from '../words.ts';
 
   /**
-   * The plot of an experiment, in its card and its report: the latency and result of each write over time, with a lane
-   * per client and the faults shaded.
+   * The plot of an experiment, in its card and its report: the latency and result of each write over time. Each client
+   * has a lane, which is a horizontal band with its own latency axis. The faults are shaded.
    */
   interface Props {
     view: ExperimentView;
@@ -31,7 +31,7 @@
     { kind: 'gap', d: 'M0 6h12' } as const,
   ]);
   /** One path for all writes with the same result, because an element for each of thousands of writes would be slow. */
-  const marks = $derived.by(() => {
+  const pathsByResult = $derived.by(() => {
     const dots = plot?.lanes.flatMap((lane) => lane.dots) ?? [];
     return Object.entries(shapes).map(([result, shape]) => ({
       result,
@@ -43,9 +43,10 @@
 <figure bind:clientWidth={width}>
   {#if plot !== null}
     <svg width={plot.width} height={plot.height} role="img" aria-label={words.name}>
-      {#each plot.faults as { kind, x, y, width: long, certain }, index (index)}
+      {#each plot.faults as { kind, x, y, width: faultWidth, certain }, index (index)}
         {@const shade = kind === 'action' ? 'action' : 'fault'}
-        <rect class={shade} {x} {y} width={long} height={plot.bottom - y} />
+        <!-- The whole fault is shaded once, and the part in which it was certainly in place a second time. -->
+        <rect class={shade} {x} {y} width={faultWidth} height={plot.bottom - y} />
         <rect class={shade} x={certain.x} {y} width={certain.width} height={plot.bottom - y} />
       {/each}
       {#each plot.faults as { title, label }, index (index)}
@@ -59,8 +60,11 @@
         {/each}
         <path class="stale" d={stale.map(({ x, y, height }) => `M${x} ${y}v${height}`).join('')} />
       {/each}
-      {#each marks as { result, d } (result)}<path class={result} {d} />{/each}
-      <path class="gap" d={plot.gaps.map(({ x, width: long }) => `M${x} ${plot.bottom + 2}h${long}`).join('')} />
+      {#each pathsByResult as { result, d } (result)}<path class={result} {d} />{/each}
+      <path
+        class="gap"
+        d={plot.gaps.map(({ x, width: gapWidth }) => `M${x} ${plot.bottom + 2}h${gapWidth}`).join('')}
+      />
       {#each plot.ticks as { x, y, label } (label)}<text {x} {y} text-anchor="middle">{label}</text>{/each}
     </svg>
   {/if}

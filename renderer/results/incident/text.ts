@@ -4,13 +4,16 @@ import type { ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
 const words = resultWords.incident;
-const ranks = { danger: 0, warn: 1, none: 2 } as const;
+const severityRanks = { danger: 0, warn: 1, none: 2 } as const;
 
 const sumMs = (headlines: StoredIncident['headlines']): number => headlines.reduce((sum, { ms }) => sum + ms, 0);
 
-/** Finds the most severe headline and, among equally severe ones, the one that was shown longest. */
+/**
+ * Finds the most severe headline and, among equally severe ones, the one that was shown longest. A headline's `ground`
+ * is its background colour, and so its severity. `ms` is how long it was shown.
+ */
 const findWorstHeadline = (headlines: StoredIncident['headlines']) =>
-  headlines.toSorted((a, b) => ranks[a.ground] - ranks[b.ground] || b.ms - a.ms)[0];
+  headlines.toSorted((a, b) => severityRanks[a.ground] - severityRanks[b.ground] || b.ms - a.ms)[0];
 
 /** Describes an incident's cause. Warnings after the first fault are left out, because they mostly follow from it. */
 function describeCause([first, ...later]: StoredIncident['faults']): string {
@@ -33,8 +36,9 @@ export const incidentText: ResultKindFormatter<StoredIncident> = {
     return worst?.ground === 'danger' ? worst.text : '';
   },
   lead: ({ isRepaired, isReplaced, until }) => {
-    const end = isRepaired ? words.repaired : isReplaced === true ? words.replaced : words.open;
-    return `${end(formatTimeOfDay(until))} ${words.notMeasured}`;
+    const describeUnrepairedEnd = isReplaced === true ? words.replaced : words.open;
+    const describeEnd = isRepaired ? words.repaired : describeUnrepairedEnd;
+    return `${describeEnd(formatTimeOfDay(until))} ${words.notMeasured}`;
   },
   figures: ({ faults, headlines }) => {
     const redMs = sumMs(headlines.filter(({ ground }) => ground === 'danger'));

@@ -18,6 +18,12 @@
 
   const text = proofWords.proof;
   const nodes = $derived([...new Set([...proof.nodes, ...proof.skipped.map(({ node }) => node)])]);
+  /** Returns the mark and the text of a node that has no result: it is being tested, is pending, or was not tested. */
+  function describeUntestedNode(isCurrent: boolean, isPending: boolean, skipReason: string | undefined) {
+    if (isCurrent) return { mark: 'run', text: text.runs } as const;
+    if (isPending) return { mark: 'todo', text: text.waits } as const;
+    return { mark: 'stopped', text: text.notTried(skipReason) } as const;
+  }
 </script>
 
 <table aria-label={text.table}>
@@ -32,13 +38,14 @@
   {#each nodes as node (node)}
     {@const trial = proof.trials.find((one) => one.node === node)}
     {#if trial === undefined}
-      {@const why = proof.skipped.find((one) => one.node === node)?.why}
-      {@const waits = isRunning && why === undefined}
-      {@const isNow = waits && proof.current === node}
-      <tbody class:now={isNow}>
+      {@const skipReason = proof.skipped.find((one) => one.node === node)?.why}
+      {@const isPending = isRunning && skipReason === undefined}
+      {@const isCurrent = isPending && proof.current === node}
+      {@const status = describeUntestedNode(isCurrent, isPending, skipReason)}
+      <tbody class:now={isCurrent}>
         <tr>
-          <th scope="row"><span><Mark kind={isNow ? 'run' : waits ? 'todo' : 'stopped'} />{node}</span></th>
-          <td colspan="3" class="sub">{isNow ? text.runs : waits ? text.waits : text.notTried(why)}</td>
+          <th scope="row"><span><Mark kind={status.mark} />{node}</span></th>
+          <td colspan="3" class="sub">{status.text}</td>
         </tr>
       </tbody>
     {:else}

@@ -14,6 +14,7 @@ export const judgementMarks: Readonly<Record<ProofJudgement, MarkKind>> = {
 };
 
 function getTitle(proof: StoredProof): string {
+  // `no-first-write` means that writes failed even before the kill, so the node was not killed.
   const killed = proof.trials.filter(({ happened }) => happened !== 'no-first-write');
   if (proof.judgement === 'right' && killed.length > 0) return words.right(proof.trials.length);
   return summariseProof(proof)?.replace(/\.$/, '') ?? '';
@@ -21,8 +22,8 @@ function getTitle(proof: StoredProof): string {
 
 function formatLongestOutage({ trials }: StoredProof): string {
   const seconds = Math.max(0, ...trials.map(({ secondsWithoutWrites }) => secondsWithoutWrites));
-  const hasNoEnd = trials.some(({ happened }) => happened === 'no-writes' || happened === 'no-first-write');
-  return `${hasNoEnd ? '> ' : ''}${seconds.toFixed(1)} s`;
+  const hasUnendedOutage = trials.some(({ happened }) => happened === 'no-writes' || happened === 'no-first-write');
+  return `${hasUnendedOutage ? '> ' : ''}${seconds.toFixed(1)} s`;
 }
 
 /** Formats a stored proof for the Results page. */

@@ -17,8 +17,11 @@
   }
   let { counts, results, lab }: Props = $props();
 
-  const isOverlappingIncident = (one: ResultEntry) =>
-    one.kind === 'incident' && one.lab === counts.lab && one.at <= counts.until && one.figures.until >= counts.at;
+  const isOverlappingIncident = (result: ResultEntry) =>
+    result.kind === 'incident' &&
+    result.lab === counts.lab &&
+    result.at <= counts.until &&
+    result.figures.until >= counts.at;
   const lines = $derived(
     results
       .filter(isOverlappingIncident)

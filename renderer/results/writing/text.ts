@@ -3,6 +3,7 @@ import { formatTimeOfDay, formatObservedDuration, formatPreciseDuration } from '
 import type { ResultOutcome, ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
+// Some texts are shared with experiments and drills.
 const { writing: words, experiment, drill } = resultWords;
 
 function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWriting): ResultOutcome {
@@ -17,9 +18,9 @@ function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWritin
 export const writingText: ResultKindFormatter<StoredWriting> = {
   answer: (counts, hasStopped = false) => {
     const { mark, title } = describeOutcome(counts);
-    return counts.hasEnded || hasStopped
-      ? { mark, title }
-      : { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
+    if (counts.hasEnded || hasStopped) return { mark, title };
+    // The client is still writing, so it is too early for a check mark.
+    return { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
   },
   subject: () => '',
   lead: ({ at, until, hasEnded, lost, atRisk, unchecked, problem }, hasStopped) =>

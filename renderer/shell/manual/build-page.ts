@@ -21,38 +21,46 @@ const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
  */
 export function buildManualPage(markdown: string): BuiltManualPage {
   const pieces = convertNode(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
-  const tags = listManualElements(pieces);
-  const [title = ''] = getText(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
-  return { title, listed: listContentsGroups(tags), sections: listSections(tags), json: JSON.stringify(pieces) };
+  const elements = listManualElements(pieces);
+  // The title is the first heading, up to a colon. Only headings have an anchor.
+  const [title = ''] = getText(elements.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
+  return {
+    title,
+    listed: listContentsGroups(elements),
+    sections: listSections(elements),
+    json: JSON.stringify(pieces),
+  };
 }
 
 /** Lists the elements in the first cell of each table row. */
-const inFirstCells = (tags: readonly ManualElement[]): readonly ManualElement[] =>
-  listManualElements(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
+const listFirstCellElements = (elements: readonly ManualElement[]): readonly ManualElement[] =>
+  listManualElements(elements.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
 
 /**
  * Reads the table of contents. A row whose first cell is bold starts a group, and rows whose first cell is empty add
- * their links to it. Any other row ends the group.
+ * their links to that group. Any other row ends the group.
  */
-function listContentsGroups(tags: readonly ManualElement[]): readonly ManualContentsGroup[] {
+function listContentsGroups(elements: readonly ManualElement[]): readonly ManualContentsGroup[] {
   const groups: { title: string; urls: string[] }[] = [];
-  let urls: string[] | undefined;
-  for (const row of tags.filter(({ tag }) => tag === 'tr')) {
-    const [cell, inside] = listManualElements(row.children.slice(0, 1));
-    if (inside?.tag === 'strong') groups.push({ title: getText(inside), urls: (urls = []) });
-    else if (cell?.tag === 'th' || getText(cell ?? '') !== '') urls = undefined;
-    urls?.push(...listManualElements(row.children).flatMap(({ url }) => url ?? []));
+  let currentGroupUrls: string[] | undefined;
+  for (const row of elements.filter(({ tag }) => tag === 'tr')) {
+    const [cell, cellContent] = listManualElements(row.children.slice(0, 1));
+    if (cellContent?.tag === 'strong') {
+      currentGroupUrls = [];
+      groups.push({ title: getText(cellContent), urls: currentGroupUrls });
+    } else if (cell?.tag === 'th' || getText(cell ?? '') !== '') currentGroupUrls = undefined;
+    currentGroupUrls?.push(...listManualElements(row.children).flatMap(({ url }) => url ?? []));
   }
   return groups;
 }
 
 /** Splits a page at its headings, and collects the search keywords of each section from its tables. */
-function listSections(tags: readonly ManualElement[]): readonly ManualSection[] {
-  const starts = tags.flatMap((tag, at) =>
+function listSections(elements: readonly ManualElement[]): readonly ManualSection[] {
+  const headings = elements.flatMap((tag, at) =>
     tag.anchor === undefined ? [] : [{ heading: getText(tag), anchor: tag.anchor, at }],
   );
-  return starts.map(({ heading, anchor, at }, index) => {
-    const keys = inFirstCells(tags.slice(at, starts[index + 1]?.at)).filter(({ tag }) => tag === 'code');
+  return headings.map(({ heading, anchor, at }, index) => {
+    const keys = listFirstCellElements(elements.slice(at, headings[index + 1]?.at)).filter(({ tag }) => tag === 'code');
     return { heading, anchor, keys: keys.map(getText).join(' ') };
   });
 }

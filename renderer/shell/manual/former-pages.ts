@@ -1,7 +1,7 @@
 /**
- * The pages of earlier releases of the manual whose text is part of another page: the old file, its title, and the
- * heading that has the text. Released versions and their users refer to the old names, so the command palette finds the
- * heading by both.
+ * The pages of earlier releases of the manual that have been merged into other pages. Each entry has the old file name,
+ * the old title, and the heading under which the text is now. Released versions and their users refer to the old names,
+ * so the command palette finds the heading by the old file name and title.
  */
 export const formerPages: readonly (readonly [file: string, title: string, now: string])[] = [
   ['app.md', 'A tour of the screen', 'app.md#the-app'],

@@ -13,8 +13,8 @@ export function buildManualSectionActions(
 ): readonly PaletteAction[] {
   return pages.flatMap(({ path, title, sections }) =>
     sections.flatMap(({ heading, anchor, keys }, index): PaletteAction[] => {
-      const also = [keys, ...listFormerPageNames(path, anchor)].join(' ');
-      return index === 0 && also === ''
+      const keywords = [keys, ...listFormerPageNames(path, anchor)].join(' ');
+      return index === 0 && keywords === ''
         ? []
         : [
             {
@@ -22,7 +22,7 @@ export function buildManualSectionActions(
               id: `manual:${path}:${index}`,
               group: words.palette.groups.help,
               title: words.manual.page(index === 0 ? heading : `${title}, ${heading}`),
-              also,
+              also: keywords,
               lookUp: true,
               run: () => open(path, anchor),
             },

@@ -35,6 +35,7 @@ export interface ManualContentsGroup {
 export interface BuiltManualPage {
   /** The first heading, up to a colon. */
   readonly title: string;
+  /** The groups of the page's table of contents, if it has one. */
   readonly listed: readonly ManualContentsGroup[];
   readonly sections: readonly ManualSection[];
   /** The page's content, a list of {@link ManualPiece}, as JSON, which is not parsed until the page is opened. */
