@@ -102,8 +102,8 @@ export class PastViewState {
       this.#pendingRequest = null;
       const { at, asked } = request;
       const response = await this.#fetchView(asked).then(
-        (seen) => ({ at, asked: Math.max(asked, seen.from ?? asked), seen, failed: false }),
-        () => ({ at, asked, seen: { view: null, from: null, until: 0 }, failed: true }),
+        (seen): PastViewResponse => ({ at, asked: Math.max(asked, seen.from ?? asked), seen, failed: false }),
+        (): PastViewResponse => ({ at, asked, seen: { view: null, from: null, until: 0 }, failed: true }),
       );
       if (this.#cursor !== null) this.#response = response;
     }

@@ -10,8 +10,8 @@
   import { getWalkthrough } from './context.ts';
 
   /**
-   * A `quorate` command in a walkthrough step, with a button that runs it. Nodes do not have Quorate, so it is shown as
-   * a description of what it does, not as something to type.
+   * A `quorate` command in a walkthrough step, with a button that runs it. Nodes do not have Quorate, so the command
+   * cannot be typed there, and is shown as a description of its effect.
    */
   interface Props {
     command: CommandBlock;

@@ -28,7 +28,8 @@
   const text = words.walkthrough;
   const doneSteps = $derived(card.progress?.done ?? 0);
   const finished = $derived(isWalkthroughFinished(card));
-  const buttonLabel = $derived(isWalkthroughInProgress(card) ? text.resume : finished ? text.again : text.start);
+  const startLabel = $derived(finished ? text.again : text.start);
+  const buttonLabel = $derived(isWalkthroughInProgress(card) ? text.resume : startLabel);
 </script>
 
 <li class={form === 'row' ? 'listed' : form}>

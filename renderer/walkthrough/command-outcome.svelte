@@ -20,6 +20,7 @@
   const text = words.walkthrough;
 
   const currentStep = $derived(walkthrough.view?.at ?? 0);
+  // `view.values` are the values that this command takes from earlier commands. `shown` is null while one is missing.
   const missingEarlierValue = $derived(view.values.find(({ shown, step }) => shown === null && step < currentStep));
   const isStuck = $derived(view.state === 'failed' || missingEarlierValue !== undefined);
   const notes = $derived(

@@ -24,6 +24,9 @@
 
   const view = $derived(walkthrough.view?.commands[command.id]);
   const progress = $derived(view?.state ?? 'todo');
+  /**
+   * The command cannot run while the walkthrough changes the lab, or while a value from an earlier command is missing.
+   */
   const isBlocked = $derived(walkthrough.isWorking || view?.values.some(({ shown }) => shown === null) === true);
   const line = $derived(view?.line ?? command.text);
   const status = $derived(progress === 'done' && command.fails ? 'failedAsMeant' : progress);

@@ -33,11 +33,16 @@
   let body = $state<HTMLElement | null>(null);
   const isLast = $derived(view.at === view.steps.length - 1);
   const isBusy = $derived(view.work !== null);
+  /**
+   * Whether "Do it for me" is offered. A step with checks is finished when they are met, and any other step when all
+   * its commands are done.
+   */
   const canSolve = $derived.by(() => {
     const commands = Object.values(view.commands);
     const hasChecks = Object.keys(view.checks).length > 0;
     return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
   });
+  // `view.at` is the index of the current step, and `view.missed` has those of earlier steps that were not done.
   const missedText = $derived(text.missed(view.missed.map((index) => index + 1)));
   const pageKey = $derived(view.end === null ? view.step.id : '');
   const title = $derived(view.end === null ? view.step.title : text.end);

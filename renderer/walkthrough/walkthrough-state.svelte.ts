@@ -37,8 +37,8 @@ export class WalkthroughState {
   #isOpen = $state(true);
   #pointed = $state.raw<PointerTarget | null>(null);
   /**
-   * The step, and the terminal of "Do it for me", for which a terminal was last shown. It is shown only once, so that
-   * the learner can switch to another.
+   * What a terminal was last shown for: the id of a step, and the terminal in which "Do it for me" was typing. A
+   * terminal is shown only once for each, so that the learner can switch to another.
    */
   readonly #terminalShownFor = { step: '', typing: '' };
   /** The ids of the runs that the walkthrough started. The pane shows their progress, so they get no card. */
@@ -98,7 +98,7 @@ export class WalkthroughState {
     writeStored(this.storage, this.lab.name, 'walkthrough', isOpen);
   }
 
-  /** The part of the lab that the hovered or focused words refer to, or null. */
+  /** The part of the lab that the hovered or focused words of the step's text refer to, or null. */
   get pointed(): PointerTarget | null {
     return this.#pointed;
   }
@@ -133,10 +133,10 @@ export class WalkthroughState {
     const view = this.#view;
     if (view === null || view.waiting || view.end !== null) return;
     const { work, step, firstNode } = view;
-    const typing = work?.terminal;
-    const terminalKey = typing === undefined ? '' : `${typing.node} ${typing.key ?? ''}`;
-    if (typing !== undefined && terminalKey !== this.#terminalShownFor.typing)
-      untrack(() => this.parts.showShell(typing.node, typing.key));
+    const typingTerminal = work?.terminal;
+    const terminalKey = typingTerminal === undefined ? '' : `${typingTerminal.node} ${typingTerminal.key ?? ''}`;
+    if (typingTerminal !== undefined && terminalKey !== this.#terminalShownFor.typing)
+      untrack(() => this.parts.showShell(typingTerminal.node, typingTerminal.key));
     this.#terminalShownFor.typing = terminalKey;
     // A jump restarts its step, so that step's terminal must be shown again.
     if (work?.kind === 'jump') this.#terminalShownFor.step = '';
@@ -164,8 +164,9 @@ export class WalkthroughState {
   /** Whether an action needs confirmation, because it can break something. */
   needsConfirmation(action: LabAction): boolean {
     const { live } = this.lab;
-    const comeback = findComebackRemedy(action, live);
-    if (live !== null && comeback !== null && findRemedySecondPrimaryRisk(live, comeback, []) !== null) return true;
+    const comebackRemedy = findComebackRemedy(action, live);
+    if (live !== null && comebackRemedy !== null && findRemedySecondPrimaryRisk(live, comebackRemedy, []) !== null)
+      return true;
     return action.verb === 'node'
       ? isDisruptiveAction(action.action)
       : !['add-member', 'capture', 'heal'].includes(action.verb);
@@ -175,16 +176,18 @@ export class WalkthroughState {
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
     const resolved = resolveActionNode(action, this.lab.live);
-    const comeback = resolved && findComebackRemedy(resolved, this.lab.live);
-    const checked =
-      comeback && (await new RemedyRunner(this.shell).check(this.lab.name, comeback, this.getActionTitle(action)));
-    if (checked === 'no') return;
-    const mustConfirm = checked !== 'agreed' && this.needsConfirmation(resolved ?? action);
-    if (
-      mustConfirm &&
-      !(await this.shell.questions.ask(this.#buildQuestion(resolved ?? action, id, resolved && this.lab.live)))
-    )
-      return;
+    // An action that brings nodes back can create a second primary. The check then asks the user.
+    const comebackRemedy = resolved && findComebackRemedy(resolved, this.lab.live);
+    const riskDecision =
+      comebackRemedy &&
+      (await new RemedyRunner(this.shell).check(this.lab.name, comebackRemedy, this.getActionTitle(action)));
+    if (riskDecision === 'no') return;
+    const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolved ?? action);
+    if (mustConfirm) {
+      // If the action's node could not be resolved, nothing can be forecast.
+      const viewForForecast = resolved === null ? null : this.lab.live;
+      if (!(await this.shell.questions.ask(this.#buildQuestion(resolved ?? action, id, viewForForecast)))) return;
+    }
     this.lab.past.returnToLive();
     await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
@@ -193,14 +196,15 @@ export class WalkthroughState {
   #buildQuestion(action: LabAction, id: string, view: LabView | null): ConfirmationQuestion {
     if (action.verb === 'node' && isDisruptiveAction(action.action) && action.node !== null && view !== null)
       return buildFaultConfirmation(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
-    const info = action.verb === 'do' ? this.lab.recipe?.actions.find((one) => one.id === action.id) : undefined;
-    const command = [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
-    const promotion = view && buildPromotionQuestion(view, action, info?.promotes, this.getActionTitle(action));
-    if (promotion !== null) return { ...promotion, facts: [command] };
+    const recipeAction =
+      action.verb === 'do' ? this.lab.recipe?.actions.find((one) => one.id === action.id) : undefined;
+    const commandFact = [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
+    const promotion = view && buildPromotionQuestion(view, action, recipeAction?.promotes, this.getActionTitle(action));
+    if (promotion !== null) return { ...promotion, facts: [commandFact] };
     return {
       title: `${this.getActionTitle(action)}?`,
-      lead: info?.help ?? text.actionLead[action.verb],
-      facts: [...(info?.loses === undefined ? [] : [[text.loses, info.loses] as const]), command],
+      lead: recipeAction?.help ?? text.actionLead[action.verb],
+      facts: [...(recipeAction?.loses === undefined ? [] : [[text.loses, recipeAction.loses] as const]), commandFact],
       keep: words.common.cancel,
       go: text.act,
       danger: true,

@@ -148,14 +148,19 @@ export class CanvasState {
     // The depth must not depend on the current zoom or selection, because the zoom that fits everything depends on the
     // depth. If there are too many faulty links to draw, those of the first faulty link's node serve as a sample.
     this.#faultLineDepth = $derived.by(() => {
-      const { layout, places } = this;
+      const { layout, places: positions } = this;
       const sampleNode = lab.faults.others[0]?.from ?? '';
       const drawnLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
       if (drawnLinks.length === 0 || partition !== null || layout.base === 'cell') return 0;
       const depthAt = (zoom: number): number => {
-        const drawnBox = { width: layout.box.width, height: layout.box.height / zoom };
-        const arrows = layout.links === undefined ? [] : routeReplicationArrows(links, places, drawnBox, layout.links);
-        return getFaultLineDepth(drawnLinks, { layout, places, drawnBox, inverse: 1 / zoom, arrows }, hasHostFrames);
+        const nodeWorldSize = { width: layout.box.width, height: layout.box.height / zoom };
+        const arrows =
+          layout.links === undefined ? [] : routeReplicationArrows(links, positions, nodeWorldSize, layout.links);
+        return getFaultLineDepth(
+          drawnLinks,
+          { layout, places: positions, drawnBox: nodeWorldSize, inverse: 1 / zoom, arrows },
+          hasHostFrames,
+        );
       };
       // Fault lines below the nodes reduce the zoom that fits. The lines keep their spacing on the screen, so at that
       // smaller zoom they need more world units. Two iterations approximate the result.
@@ -171,10 +176,10 @@ export class CanvasState {
     this.box = $derived.by(() => {
       // Above 100 %, a node in the layout's own form is magnified with the canvas, so its size is the one at 100 %.
       const isMagnified = this.form === this.layout.base && this.zoom > 1;
-      const { base, box, room } = this.layout;
-      const size = getNodeScreenSize(this.form, { base, pitch: room }, isMagnified ? 1 : this.zoom);
+      const { base: baseForm, box: nodeSize, room: spacePerNode } = this.layout;
+      const size = getNodeScreenSize(this.form, { base: baseForm, pitch: spacePerNode }, isMagnified ? 1 : this.zoom);
       // A layout can make its nodes narrower than their form usually is.
-      return this.form === base ? { ...size, width: Math.min(size.width, box.width) } : size;
+      return this.form === baseForm ? { ...size, width: Math.min(size.width, nodeSize.width) } : size;
     });
     this.inverse = $derived(this.zoom < 1 || this.form !== this.layout.base ? 1 / this.zoom : 1);
     this.drawnBox = $derived({ width: this.box.width * this.inverse, height: this.box.height * this.inverse });
@@ -203,14 +208,16 @@ export class CanvasState {
    * than the layout has reserved.
    */
   #placeBoard(): PlacedBoard {
-    const { bounds, base, box, pitch, columns, rows } = this.layout;
+    const { bounds, base: baseForm, box: nodeSize, pitch, columns, rows } = this.layout;
     // If the nodes are cards in one row, the board lists each node's own objects in a stack below that node.
-    const hasStacks = rows.length === 1 && (base === 'card' || base === 'small') && !this.arranged;
+    const hasStacks = rows.length === 1 && (baseForm === 'card' || baseForm === 'small') && !this.arranged;
     const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], hasStacks);
     const zoom = this.#getFitZoom(this.#faultLineDepth);
-    const width = hasStacks ? (columns - 1) * pitch.width + box.width : this.#usableSize.width / zoom - 2 * sideMargin;
-    const neededHeightPx = getBoardHeight(board, { stackWidthPx: box.width * zoom, boardWidthPx: width * zoom });
-    const preferredBottom = this.floor + (neededHeightPx + 8 + box.height / 2) / zoom - box.height / 2;
+    const width = hasStacks
+      ? (columns - 1) * pitch.width + nodeSize.width
+      : this.#usableSize.width / zoom - 2 * sideMargin;
+    const neededHeightPx = getBoardHeight(board, { stack: nodeSize.width * zoom, all: width * zoom });
+    const preferredBottom = this.floor + (neededHeightPx + 8 + nodeSize.height / 2) / zoom - nodeSize.height / 2;
     const reservedBottom = bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical;
     const screenBottom = bounds.y + this.#usableSize.height / zoom;
     const bottom = Math.max(reservedBottom, Math.min(preferredBottom, screenBottom));
@@ -264,10 +271,10 @@ export class CanvasState {
 
   /** Returns the viewport that shows everything, centred, with a zoom of at most 100 %. */
   fit(): { x: number; y: number; zoom: number } {
-    const { bounds, box } = this.layout;
+    const { bounds, box: nodeSize } = this.layout;
     const xs = [...this.places.values()].map((at) => at.x);
     const ys = [...this.places.values()].map((at) => at.y);
-    const paddedHalfSize = { x: box.width / 2 + sideMargin, y: box.height / 2 + 24 };
+    const paddedHalfSize = { x: nodeSize.width / 2 + sideMargin, y: nodeSize.height / 2 + 24 };
     const left = Math.min(bounds.x, ...xs.map((x) => x - paddedHalfSize.x));
     const top = Math.min(bounds.y, ...ys.map((y) => y - paddedHalfSize.y));
     const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + paddedHalfSize.x));

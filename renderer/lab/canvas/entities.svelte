@@ -42,16 +42,16 @@
 
 {#if canvas.board !== null && chipKeys.length > 0}
   {@const { stacks, shared, left, width, bottom } = canvas.board}
-  {@const { inverse, layout } = canvas}
-  {@const top = canvas.floor + (canvas.box.height * inverse - layout.box.height) / 2 + 8 * inverse}
+  {@const { inverse: contentScale, layout } = canvas}
+  {@const top = canvas.floor + (canvas.box.height * contentScale - layout.box.height) / 2 + 8 * contentScale}
   <div
     class="board nopan nowheel"
     role="group"
     aria-label={words.title}
-    style="left:{left}px;top:{top}px;width:{width / inverse}px;height:{Math.max(0, bottom - top) / inverse}px"
+    style="left:{left}px;top:{top}px;width:{width / contentScale}px;height:{Math.max(0, bottom - top) / contentScale}px"
     style:--gap="{chipSize.gap}px"
   >
-    <div class="own part" style:column-gap="{(layout.pitch.width - layout.box.width) / inverse}px">
+    <div class="own part" style:column-gap="{(layout.pitch.width - layout.box.width) / contentScale}px">
       {#each stacks as chips, index (index)}{@render grid(chips, chipSize.minStackedWidth)}{/each}
     </div>
     <div class="tray part">{@render grid(shared, chipSize.minSharedWidth)}</div>

@@ -20,7 +20,7 @@ export interface FlowNodeInputs {
  * redraws every new object. Nodes with problems are stacked above the others, and selected nodes above all.
  */
 export function buildFlowNodes(
-  { cards, places, selected, box }: FlowNodeInputs,
+  { cards, places: positions, selected, box }: FlowNodeInputs,
   before: readonly CardNode[],
 ): CardNode[] {
   const previousById = new Map(before.map((node) => [node.id, node]));
@@ -30,7 +30,7 @@ export function buildFlowNodes(
     const node: CardNode = {
       id: card.name,
       type: 'card',
-      position: places.get(card.name) ?? { x: 0, y: 0 },
+      position: positions.get(card.name) ?? { x: 0, y: 0 },
       data: { card },
       width: box.width,
       height: box.height,

@@ -56,10 +56,10 @@
 
   $effect(() => {
     const { cards, nodes: selected } = lab;
-    const { places } = canvas;
+    const { places: positions } = canvas;
     const { box } = canvas.layout;
     nodes = buildFlowNodes(
-      { cards, places, selected, box },
+      { cards, places: positions, selected, box },
       untrack(() => nodes),
     );
   });

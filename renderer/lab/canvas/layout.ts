@@ -154,11 +154,16 @@ interface ReservedSpace {
   readonly arcs: boolean;
 }
 
-function measureGrid(count: number, form: NodeForm, columns: number, { above, below, arcs }: ReservedSpace): BoxSize {
+function measureGrid(
+  count: number,
+  form: NodeForm,
+  columns: number,
+  { above, below, arcs: hasTunnelArcs }: ReservedSpace,
+): BoxSize {
   const rows = Math.max(1, Math.ceil(count / columns));
   const pitch = formPitch[form];
   const box = formBox[form];
-  const arcHeight = arcs ? getRowArcHeight(form, Math.min(columns, count)) : 0;
+  const arcHeight = hasTunnelArcs ? getRowArcHeight(form, Math.min(columns, count)) : 0;
   const heightBelowNodes = below === 0 ? margin.below : arcHeight + below + margin.belowLogical;
   return {
     width: (columns - 1) * pitch.width + box.width + 2 * (sideMargin + getTrunkWidth(rows)),

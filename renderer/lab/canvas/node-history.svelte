@@ -12,17 +12,17 @@
     whole: boolean;
   }
   let { history, whole }: Props = $props();
-  const { name, term, position, rank, tone, label } = $derived(history);
+  const { name: counterName, term, position: logPosition, rank: comparison, tone, label } = $derived(history);
   /**
    * The lag or the log position, if there is room for it. Without it, the counter's name and value take one line each.
    */
-  const detail = $derived(whole ? (rank ?? position) : null);
+  const detail = $derived(whole ? (comparison ?? logPosition) : null);
 </script>
 
 <NodeCell
   of="history"
   tone={whole ? tone : 'plain'}
-  name={detail === null ? name : `${name} ${term}`}
+  name={detail === null ? counterName : `${counterName} ${term}`}
   word={detail ?? term}
   title={label}
 />

@@ -99,7 +99,7 @@
         </span>
       </p>
     {/if}
-    <!-- `drill.left` is a sentence on what the drill could not clean up. -->
+    <!-- `drill.left` says why the canary's rows could not be removed. -->
     {#if drill.left !== null}<p class="error"><Mark kind="warn" />{drill.left}</p>{/if}
     <div class="actions">
       {#if drills.isUnderWay}

@@ -36,7 +36,7 @@ function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected
       return { text: words.isDown(node), tone: 'fault' };
     case 'down':
       return { text: words.states.down, tone: 'fault' };
-    // Only the ports of workloads have a state.
+    // A port that no single chassis binds, such as a router port, has no state.
     case null:
       return isUnconnected && (type === 'router' || type === 'switch')
         ? { text: words.notConnected, tone: 'fault' }

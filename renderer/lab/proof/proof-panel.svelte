@@ -51,6 +51,7 @@
   {#if run.error !== undefined}
     <div class="failure" role="alert">
       <p><b><RichText text={run.error.message} /></b></p>
+      <!-- The lab could not be restored after the proof, so its snapshot was kept. -->
       {#if run.state === 'kept'}
         <p>{text.notBack}</p>
         <Button small kind="primary" onclick={() => void new SnapshotTasks(shell).finishRestore(run.lab)}>

@@ -1,4 +1,7 @@
-/** The label of an event on the flight recorder's time axis. `danger` marks bad news. */
+/**
+ * A mark: the label of an event on the flight recorder's time axis. `words` is its text, and `danger` is set for bad
+ * news.
+ */
 export interface RecorderMark {
   readonly at: number;
   readonly words: string;
@@ -63,14 +66,14 @@ export function selectFittingMarks<T extends RecorderMark>(
   width: number,
 ): readonly T[] {
   const taken: [number, number][] = [];
-  const fits = (mark: T): boolean => {
+  const selected = new Set<T>();
+  const byPriority = [...marks].reverse().sort((a, b) => Number(b.danger) - Number(a.danger));
+  for (const mark of byPriority) {
     const x = getMarkCentre(mark, position, width);
     const half = getMarkHalfWidth(mark);
-    if (taken.some(([left, right]) => x + half > left && x - half < right)) return false;
+    if (taken.some(([left, right]) => x + half > left && x - half < right)) continue;
     taken.push([x - half, x + half]);
-    return true;
-  };
-  const byPriority = [...marks].reverse().sort((a, b) => Number(b.danger) - Number(a.danger));
-  const selected = new Set(byPriority.filter(fits));
+    selected.add(mark);
+  }
   return marks.filter((mark) => selected.has(mark));
 }

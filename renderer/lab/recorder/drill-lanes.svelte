@@ -3,7 +3,10 @@
   import { labWords } from '../words.ts';
   import type { RecorderWindow } from './window.svelte.ts';
 
-  /** The flight recorder's lanes for a drill: a tick for each write of its canary, and for each ping. */
+  /**
+   * The flight recorder's lanes (the rows of its timeline) for a drill: a tick for each write of its canary, and for
+   * each ping.
+   */
   interface Props {
     view: RecorderWindow;
     drill: DrillView;
@@ -12,19 +15,19 @@
 
   /** The lane of the writes, then that of the pings if the drill sends any. */
   const lanes = $derived.by(() => {
-    const { at, writes, canary, path } = drill;
+    const { at: faultAt, writes, canary, path: pings } = drill;
     const listVisible = (ticks: readonly DrillSample[]) =>
       ticks.flatMap(({ ms, ok }) => {
-        if (at === null || ok === null || at + ms < view.from || at + ms > view.to) return [];
-        return [{ at: at + ms, ok }];
+        if (faultAt === null || ok === null || faultAt + ms < view.from || faultAt + ms > view.to) return [];
+        return [{ at: faultAt + ms, ok }];
       });
     const writeLane = {
       title: labWords.drill.ticksLabel(writes.acknowledged, writes.failed),
       ticks: listVisible(canary.ticks),
     };
-    if (path === null) return [writeLane];
-    const { from, to, answered, sent } = path;
-    return [writeLane, { title: labWords.drill.pings(from, to, answered, sent), ticks: listVisible(path.ticks) }];
+    if (pings === null) return [writeLane];
+    const { from, to, answered, sent } = pings;
+    return [writeLane, { title: labWords.drill.pings(from, to, answered, sent), ticks: listVisible(pings.ticks) }];
   });
 </script>
 

@@ -10,8 +10,11 @@ const words = labWords.recorder;
 const snapshotResumeMs = 15_000;
 
 /**
- * A period in a lane of the flight recorder. `lead`: a database had the same leader, or an address stayed on the same
- * node. `gap`: it had none, or several. `held`: a gap caused only by a snapshot. `fault`: the same links were faulty.
+ * A bar: one period in a lane, which is a row of the flight recorder's timeline.
+ * `lead`: a database had the same leader, or an address stayed on the same node.
+ * `gap`: there was no such node, or several.
+ * `held`: a gap caused only by a snapshot.
+ * `fault`: the same links were faulty.
  */
 export interface LaneBar {
   readonly kind: 'lead' | 'gap' | 'held' | 'fault';
@@ -50,7 +53,7 @@ export function listLaneSubjects(
   const { databases, entities, logical } = view;
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return [
-    ...databases.map(({ id, title, traits }) => ({ id, title, none: getRolePhrases({ traits }).none })),
+    ...databases.map(({ id, title, traits }): LaneSubject => ({ id, title, none: getRolePhrases({ traits }).none })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
     ...listGatewaySubjects(logical, events),
     ...(hasLinkLane(events) ? [{ id: 'links', title: labWords.links.lane }] : []),
@@ -76,6 +79,7 @@ function listGatewaySubjects(
     id: `gateway ${port}`,
     title: words.gateway(owners.get(port) ?? port),
   }));
+  // An `on` event reports where a gateway is. It is a move only if the gateway was on a node before.
   const moves = events.filter(({ action, attributes }) => action === 'on' && attributes['was'] !== '');
   const getLastMoveIndex = ({ id }: LaneSubject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
   const chosen = subjects.toSorted((a, b) => getLastMoveIndex(b) - getLastMoveIndex(a)).slice(0, maxGatewayLanes);
@@ -93,33 +97,38 @@ export function buildRecorderLanes(
   isSaving = false,
 ): readonly RecorderLane[] {
   const snapshots = listSnapshotRuns(events);
+  // A gap is due to a snapshot if it starts during the snapshot and ends soon after. An ongoing gap counts while
+  // `isSaving`.
   const isSnapshotGap = (bar: LaneBar) =>
     bar.kind === 'gap' &&
     snapshots.some(
       ({ from, to }) =>
         bar.from >= from && bar.from <= to && (bar.to ?? (isSaving ? to : Infinity)) <= to + snapshotResumeMs,
     );
-  return subjects.map(({ id, title, none }) => {
+  return subjects.map(({ id, title, none: noPrimaryLabel }) => {
     const bars: LaneBar[] = [];
-    const close = (at: number): void => {
-      const last = bars.at(-1);
-      if (last?.to === null) bars[bars.length - 1] = { ...last, to: at };
+    const closeOpenBar = (at: number): void => {
+      const lastBar = bars.at(-1);
+      if (lastBar?.to === null) bars[bars.length - 1] = { ...lastBar, to: at };
     };
     let leader = '';
     for (const event of events) {
-      if (event.type === 'recorder') close(Date.parse(event.timestamp));
+      if (event.type === 'recorder') closeOpenBar(Date.parse(event.timestamp));
       if (event.actor_id !== id) continue;
-      if (event.action === 'heal') close(Date.parse(event.timestamp));
-      const last = bars.at(-1);
+      if (event.action === 'heal') closeOpenBar(Date.parse(event.timestamp));
+      const lastBar = bars.at(-1);
       if (event.action === 'leader' || event.action === 'active') leader = event.attributes['node'] ?? '';
-      const isReelected = event.action === 'term' && last?.to === null && last.kind === 'lead' && leader !== '';
-      const next = findStartedBar(
+      // A new term under the same leader starts a new bar, so treat it as an election of that leader.
+      const isReelected = event.action === 'term' && lastBar?.to === null && lastBar.kind === 'lead' && leader !== '';
+      const newBar = findStartedBar(
         isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: leader } } : event,
-        none,
+        noPrimaryLabel,
       );
-      if (next === null || (last?.to === null && last.kind === next.kind && last.label === next.label)) continue;
-      close(next.from);
-      bars.push(next);
+      if (newBar === null) continue;
+      const continuesOpenBar = lastBar?.to === null && lastBar.kind === newBar.kind && lastBar.label === newBar.label;
+      if (continuesOpenBar) continue;
+      closeOpenBar(newBar.from);
+      bars.push(newBar);
     }
     return {
       id,
@@ -133,7 +142,7 @@ export function buildRecorderLanes(
  * Returns the bar that an event starts. Null for events that do not change who leads, where an address is, or which
  * links are faulty.
  */
-function findStartedBar(event: LabEvent, none: string | undefined): LaneBar | null {
+function findStartedBar(event: LabEvent, noPrimaryLabel: string | undefined): LaneBar | null {
   const { type, action, attributes } = event;
   const bar = (kind: LaneBar['kind'], label: string): LaneBar => ({
     kind,
@@ -143,8 +152,10 @@ function findStartedBar(event: LabEvent, none: string | undefined): LaneBar | nu
   });
   if (type === 'link') return action === 'heal' ? null : bar('fault', event.actor_name);
   if (type === 'entity') {
-    // Only the action `on` has the nodes in `is`. When an entity is added, `is` holds its state.
-    const nodes = action === 'on' ? attributes['is'] : action === 'removed' ? '' : attributes['on'];
+    // The event `on` lists the entity's nodes in the attribute `is`. Other events list them in the attribute `on`, and
+    // use `is` for the entity's state.
+    const listedNodes = attributes[action === 'on' ? 'is' : 'on'];
+    const nodes = action === 'removed' ? '' : listedNodes;
     if (nodes === undefined) return null;
     return nodes === '' ? bar('gap', words.onNoNode) : bar(nodes.includes(',') ? 'gap' : 'lead', nodes);
   }
@@ -156,6 +167,6 @@ function findStartedBar(event: LabEvent, none: string | undefined): LaneBar | nu
   }
   if (action === 'quorum') return bar('lead', words.quorum);
   if (action === 'split') return bar('gap', words.split(attributes['nodes'] ?? ''));
-  const label = (action === 'none-active' ? none : undefined) ?? words.nobody[action];
+  const label = (action === 'none-active' ? noPrimaryLabel : undefined) ?? words.nobody[action];
   return label === undefined ? null : bar('gap', label);
 }

@@ -25,7 +25,10 @@ const badActions = new Set([
   'split',
 ]);
 
-/** Returns the label of an event on the axis, or null for events that the lanes already show. */
+/**
+ * Returns the label of an event on the flight recorder's axis, or null for events that the rows below the axis already
+ * show.
+ */
 function findEventLabel(event: LabEvent): string | null {
   const { type, action, actor_name: name, attributes } = event;
   if (type === 'node') return words.nodeDid(name, words.node[action] ?? action);
@@ -78,10 +81,12 @@ export function describeLabEvent(
 }
 
 /**
- * Builds the labels on the flight recorder's axis. The engine reports a node's exit as several events (`kill`, `die`,
- * sometimes `stop`), so of those within a second only the first gets a label. If the node was first seen to be
- * unresponsive, the cause replaces that label. A normal stop is also reported as `kill`, followed by `stop`. What a
- * snapshot or a restore does to the nodes gets no label; only the run itself gets one, at its end.
+ * Builds the marks: the labels of events on the flight recorder's axis. Related events share one mark:
+ * - The engine reports a node's exit as several events (`kill`, `die`, sometimes `stop`). Of those within a second,
+ *   only the first gets a mark.
+ * - If the node was first seen to be unresponsive (`silent`), the cause replaces that mark.
+ * - A normal stop is reported as `kill` followed by `stop`, and is marked as a stop.
+ * - A snapshot or a restore gets one mark, at its end. What it does to the nodes gets none.
  */
 export function buildRecorderMarks(events: readonly LabEvent[]): readonly RecorderMark[] {
   const marks: RecorderMark[] = [];
@@ -96,27 +101,29 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
     const label = isStop(events, index) ? words.nodeDid(event.actor_name, words.stopped) : findEventLabel(event);
     if (label === null) continue;
     const at = time(event);
-    const silence =
+    const endedFault =
       event.type === 'node' && event.action === 'answers' ? lastFaultByNode.get(event.actor_name) : undefined;
     // Merge a brief unresponsive period into one neutral label. Two labels would not fit, and only the red one would be
     // kept.
-    if (silence?.isSilence === true && at - silence.at < briefSilenceMs) {
-      marks[silence.index] = {
-        at: silence.at,
-        words: words.wasSilent(event.actor_name, at - silence.at),
+    if (endedFault?.isSilence === true && at - endedFault.at < briefSilenceMs) {
+      marks[endedFault.index] = {
+        at: endedFault.at,
+        words: words.wasSilent(event.actor_name, at - endedFault.at),
         danger: false,
       };
       lastFaultByNode.delete(event.actor_name);
       continue;
     }
     if (event.type === 'node' && ['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(event.action)) {
-      const before = lastFaultByNode.get(event.actor_name);
+      const previousFault = lastFaultByNode.get(event.actor_name);
       const isSilence = event.action === 'silent';
       // On a busy machine, a node is found unresponsive seconds after the cause, so allow more time in that case.
-      if (before !== undefined && at - before.at < (isSilence && !before.isSilence ? briefSilenceMs : 1000)) {
-        if (!before.isSilence || isSilence) continue;
-        marks[before.index] = { at: before.at, words: label, danger: true };
-        lastFaultByNode.set(event.actor_name, { ...before, isSilence });
+      const mergeWindowMs = isSilence && previousFault?.isSilence === false ? briefSilenceMs : 1000;
+      if (previousFault !== undefined && at - previousFault.at < mergeWindowMs) {
+        const explainsSilence = previousFault.isSilence && !isSilence;
+        if (!explainsSilence) continue;
+        marks[previousFault.index] = { at: previousFault.at, words: label, danger: true };
+        lastFaultByNode.set(event.actor_name, { ...previousFault, isSilence });
         continue;
       }
       lastFaultByNode.set(event.actor_name, { at, index: marks.length, isSilence });
@@ -128,6 +135,7 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
       const markIndex: number =
         lastLinkMark !== null && at - lastLinkMark.at < changeSettleMs ? lastLinkMark.index : marks.length;
       const danger = event.action !== 'heal';
+      // A fault keeps the time at which its burst began, and a heal takes the time of the last event.
       marks[markIndex] = { at: danger ? (marks[markIndex]?.at ?? at) : at, words: label, danger };
       lastLinkMark = { at, index: markIndex };
       continue;
@@ -165,14 +173,14 @@ function isStop(events: readonly LabEvent[], index: number): boolean {
 }
 
 /**
- * The time within which events count as one step, e.g. `kill`, `die` and `silent` of one node. Within this time after
- * an engine event, a view that reflects it has been recorded too.
+ * The time within which events count as one burst, e.g. `kill`, `die` and `silent` of one node. Within this time after
+ * an engine event, a view that reflects the event has been recorded too.
  */
 export const eventBurstMs = 400;
 
 /**
- * Finds the time of the previous or next step (a burst of events), for moving the recorder's cursor. Going forward past
- * the last step returns null, which means live. Going back from the first returns `from`.
+ * Finds the time of the previous or next burst of events, for moving the recorder's cursor. Going forward past the last
+ * burst returns null, which means live. Going back from the first returns `from`.
  * @param from the cursor's time, or null for live
  */
 export function findAdjacentEventTime(
@@ -180,14 +188,14 @@ export function findAdjacentEventTime(
   from: number | null,
   direction: -1 | 1,
 ): number | null {
-  const steps: number[] = [];
+  const burstTimes: number[] = [];
   for (const event of events) {
-    const last = steps.at(-1);
+    const last = burstTimes.at(-1);
     if (event.type === 'recorder' || (last !== undefined && time(event) - last < eventBurstMs)) continue;
-    steps.push(time(event));
+    burstTimes.push(time(event));
   }
-  if (direction === -1) return steps.filter((at) => from === null || at < from).at(-1) ?? from;
-  return from === null ? null : (steps.find((at) => at > from) ?? null);
+  if (direction === -1) return burstTimes.filter((at) => from === null || at < from).at(-1) ?? from;
+  return from === null ? null : (burstTimes.find((at) => at > from) ?? null);
 }
 
 /** Lists the events within `reachMs` of a time or, if there are none, the last event before it. */

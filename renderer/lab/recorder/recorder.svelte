@@ -15,8 +15,8 @@
   import { buildWriteLanes } from './write-lanes.ts';
 
   /**
-   * The flight recorder in the dock: a timeline of the lab's events, with lanes for leaders, link faults and writes.
-   * Moving its cursor shows the lab as it was at that time.
+   * The flight recorder in the dock: a timeline with marks (labels) for the lab's events, and lanes (rows) for leaders,
+   * link faults and writes. Moving its cursor shows the lab as it was at that time.
    */
   interface Props {
     /** The drill that is shown, if any. Its canary's writes get a lane below the databases. */
@@ -27,7 +27,7 @@
   const lab = getLab();
   const writing = getWriting();
   const words = labWords.recorder;
-  const past = labWords.past;
+  const pastWords = labWords.past;
 
   const lanes = $derived(
     lab.live === null
@@ -35,8 +35,8 @@
       : buildRecorderLanes(lab.events, listLaneSubjects(lab.live, lab.events), lab.live.saving !== undefined),
   );
   const incidentState = getIncident();
-  const labels = $derived(buildRecorderMarks(lab.events));
-  const marks = $derived(addFaultNumbers(labels, incidentState.incident?.faults ?? []));
+  const unnumberedMarks = $derived(buildRecorderMarks(lab.events));
+  const marks = $derived(addFaultNumbers(unnumberedMarks, incidentState.incident?.faults ?? []));
   const firstEventAt = $derived(lab.events[0] === undefined ? null : Date.parse(lab.events[0].timestamp));
   /**
    * The time span to show. A drill is shown on a scale of seconds instead of minutes, so that single writes are
@@ -52,16 +52,16 @@
    * two clock ticks would not line up with the marks.
    */
   const windowInput = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
-  const view = new RecorderWindow(() => windowInput);
-  const writes = $derived.by(() => {
+  const timeWindow = new RecorderWindow(() => windowInput);
+  const writeLanes = $derived.by(() => {
     const spans = writing.view?.spans ?? [];
-    if (!writing.isOn && !spans.some(({ to }) => to >= view.from)) return [];
-    return buildWriteLanes(spans, lab.events, view);
+    if (!writing.isOn && !spans.some(({ to }) => to >= timeWindow.from)) return [];
+    return buildWriteLanes(spans, lab.events, timeWindow);
   });
   const cursorEvents = $derived(
-    lab.past.cursor === null ? [] : listEventsNear(lab.events, lab.past.cursor, view.spanMs / 150),
+    lab.past.cursor === null ? [] : listEventsNear(lab.events, lab.past.cursor, timeWindow.spanMs / 150),
   );
-  const isQuiet = $derived(writes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
+  const isQuiet = $derived(writeLanes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
 
   function step(direction: -1 | 1): void {
     const to = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
@@ -74,12 +74,12 @@
   <div class="names">
     <div class="head">
       {#if lab.past.cursor === null}<span class="live">{words.live}</span>
-      {:else}<button class="back" onclick={() => lab.past.returnToLive()} title={past.backKey}>
-          {past.backFrom(lab.past.cursor)}
+      {:else}<button class="back" onclick={() => lab.past.returnToLive()} title={pastWords.backKey}>
+          {pastWords.backFrom(lab.past.cursor)}
         </button>{/if}
     </div>
     {#each lanes as lane (lane.id)}<span class="cut lane" title={lane.title}>{lane.title}</span>{/each}
-    {#each writes as { title } (title)}<span class="cut lane" {title}>{title}</span>{/each}
+    {#each writeLanes as { title } (title)}<span class="cut lane" {title}>{title}</span>{/each}
     {#if drill !== null}
       {@const name = labWords.drill.lane(drill.database)}
       <span class="cut lane" title={name}>{name}</span>
@@ -89,7 +89,16 @@
       {/if}
     {/if}
   </div>
-  <Tracks {view} {lanes} {writes} {drill} {marks} under={cursorEvents} {step} start={firstEventAt}>
+  <Tracks
+    view={timeWindow}
+    {lanes}
+    writes={writeLanes}
+    {drill}
+    {marks}
+    under={cursorEvents}
+    {step}
+    start={firstEventAt}
+  >
     {#if lab.live?.concealed}<p class="empty">{words.concealed}</p>
     {:else if isQuiet}
       <p class="empty">
@@ -99,10 +108,14 @@
     {/if}
   </Tracks>
   <div class="zoom">
-    <Button kind="quiet" small icon={ZoomIn} name={words.zoomIn} onclick={() => view.zoom(0.5)} />
-    <Button kind="quiet" small icon={ZoomOut} name={words.zoomOut} onclick={() => view.zoom(2)} />
+    <Button kind="quiet" small icon={ZoomIn} name={words.zoomIn} onclick={() => timeWindow.zoom(0.5)} />
+    <Button kind="quiet" small icon={ZoomOut} name={words.zoomOut} onclick={() => timeWindow.zoom(2)} />
   </div>
-  {#if lab.past.cursor !== null}<Under at={lab.past.cursor} x={view.x(lab.past.cursor)} events={cursorEvents} />{/if}
+  {#if lab.past.cursor !== null}<Under
+      at={lab.past.cursor}
+      x={timeWindow.x(lab.past.cursor)}
+      events={cursorEvents}
+    />{/if}
 </section>
 
 <style>

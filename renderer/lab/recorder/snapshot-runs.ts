@@ -15,6 +15,7 @@ export function findSnapshotLabel({ action, attributes }: LabEvent): string | nu
   const name = attributes['snapshot'];
   if (name === undefined || (action === 'end' && attributes['state'] !== 'done')) return null;
   const isEnd = action === 'end';
+  // A walkthrough takes a snapshot at the start of each of its steps, and names it after the step.
   const step = parseSnapshotStep(name);
   if (step !== null) return (attributes['kind'] === 'take-snapshot' ? words.stepBegins : words.backToStep)(step);
   if (attributes['kind'] === 'take-snapshot') return (isEnd ? words.snapshot : words.taking)(name);
@@ -44,11 +45,11 @@ export function listSnapshotRuns(
  * @param lagMs how late the engine's events may be
  */
 export function collectSnapshotEvents(events: readonly LabEvent[], lagMs: number): ReadonlySet<LabEvent> {
-  const parts = new Set<LabEvent>();
+  const snapshotEvents = new Set<LabEvent>();
   for (const { start, from, to } of listSnapshotRuns(events)) {
-    if (to !== Infinity) parts.add(start);
+    if (to !== Infinity) snapshotEvents.add(start);
     for (const event of events)
-      if (event.type !== 'run' && time(event) >= from && time(event) <= to + lagMs) parts.add(event);
+      if (event.type !== 'run' && time(event) >= from && time(event) <= to + lagMs) snapshotEvents.add(event);
   }
-  return parts;
+  return snapshotEvents;
 }

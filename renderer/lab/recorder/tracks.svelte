@@ -16,8 +16,9 @@
   import type { WriteLane as Writes } from './write-lanes.ts';
 
   /**
-   * The time axis and the lanes of the flight recorder. It acts as a slider: dragging or the arrow keys move the cursor
-   * through the lab's past, and the wheel zooms.
+   * The time axis of the flight recorder with its marks (the labels of events), and the lanes below it: rows in which
+   * bars show who led when. It acts as a slider: dragging or the arrow keys move the cursor through the lab's past, and
+   * the wheel zooms.
    */
   interface Props {
     view: RecorderWindow;

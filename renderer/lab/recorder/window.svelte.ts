@@ -20,33 +20,31 @@ export interface RecorderWindowInput {
 export class RecorderWindow {
   /** The width of the tracks in CSS pixels. */
   width = $state(800);
-  /**
-   * The span that the user has zoomed to. If null, the window shows everything up to five minutes, or more if the last
-   * event is older than that.
-   */
+  /** The span that the user has zoomed to, or null for the automatic span. */
   #chosenSpanMs = $state<number | null>(null);
 
-  constructor(private readonly shown: () => RecorderWindowInput) {}
+  constructor(private readonly getInput: () => RecorderWindowInput) {}
 
-  /** The visible span, in milliseconds. */
+  /**
+   * The visible span, in milliseconds. The automatic span covers the whole recording, up to five minutes. It grows
+   * beyond that only to keep the last event in view.
+   */
   get spanMs(): number {
-    const { since, minSpanMs, present, marks } = this.shown();
+    const { since, minSpanMs, present, marks } = this.getInput();
     const maxSpanMs = Math.max(5 * minuteMs, (present - (marks.at(-1)?.at ?? present)) * 1.1);
-    return (
-      this.#chosenSpanMs ??
-      Math.min(maxSpanMs, Math.max(minSpanMs, since === null ? minSpanMs : (present - since) * 1.04))
-    );
+    const recordedSpanMs = since === null ? minSpanMs : (present - since) * 1.04;
+    return this.#chosenSpanMs ?? Math.min(maxSpanMs, Math.max(minSpanMs, recordedSpanMs));
   }
   /** The time at the right edge. It is the present, unless the cursor would then be outside the window. */
   get to(): number {
-    const { cursor, present } = this.shown();
+    const { cursor, present } = this.getInput();
     return cursor !== null && cursor < present - this.spanMs ? cursor + this.spanMs * 0.2 : present;
   }
   get from(): number {
     return this.to - this.spanMs;
   }
   get endsNow(): boolean {
-    return this.to === this.shown().present;
+    return this.to === this.getInput().present;
   }
 
   /** Maps a time to a fraction of the width: 0 at the left edge, 1 at the right. */
@@ -60,7 +58,8 @@ export class RecorderWindow {
   /** Maps a fraction of the width to a time. Returns null at the present, which means live. */
   at(fraction: number): number | null {
     const at = this.from + fraction * this.spanMs;
-    return at >= this.to - this.spanMs * 0.005 && this.endsNow ? null : at;
+    const isAtRightEdge = at >= this.to - this.spanMs * 0.005;
+    return isAtRightEdge && this.endsNow ? null : at;
   }
 
   /** Zooms the window. @param factor the factor by which the visible span grows */
@@ -71,7 +70,7 @@ export class RecorderWindow {
   /** The labels that fit without overlapping. */
   get visibleMarks(): readonly RecorderMark[] {
     const { from, to } = this;
-    const marks = this.shown().marks.filter((mark) => mark.at >= from && mark.at <= to);
+    const marks = this.getInput().marks.filter((mark) => mark.at >= from && mark.at <= to);
     return selectFittingMarks(marks, this.x, this.width);
   }
 

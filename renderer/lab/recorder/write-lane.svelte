@@ -4,10 +4,16 @@
   import type { RecorderWindow } from './window.svelte.ts';
   import { tickKinds, assignWriteTicks, type TimeRange } from './write-ticks.ts';
 
-  /** A lane of the flight recorder for Keep writing, with a symbol per write: acknowledged, at risk, failed or lost. */
+  /**
+   * A lane (a row) of the flight recorder for Keep writing, with a tick (a small symbol) per write: acknowledged, at
+   * risk, failed or lost.
+   */
   interface Props {
     view: RecorderWindow;
-    /** The writes of one side of a partition, or all writes if there is none. */
+    /**
+     * The writes of one side of a partition, or all writes if there is no partition. A span is a period in which all
+     * writes had the same outcome.
+     */
     spans: readonly WriteSpan[];
     /** The periods to shade, in which this lane stood for one side of a partition. */
     asSide: readonly TimeRange[];

@@ -5,11 +5,12 @@ import { writingWords as words } from '../writing/words.ts';
 import type { TimeRange } from './write-ticks.ts';
 
 /**
- * A lane of the flight recorder with Keep writing's writes on one side of a partition. The first lane also has the
- * writes made while there is no partition.
+ * A lane (a row of the flight recorder) with Keep writing's writes on one side of a partition. The first lane also has
+ * the writes made while there is no partition.
  */
 export interface WriteLane {
   readonly title: string;
+  /** The lane's writes. A span is a period in which all writes had the same outcome. */
   readonly spans: readonly WriteSpan[];
   /** The periods in which the first lane stood for one side of a partition. Empty for the other lanes. */
   readonly asSide: readonly TimeRange[];
@@ -49,13 +50,16 @@ export function buildWriteLanes(
       }));
   });
   const hasWrites = (period: TimeRange) => allSpans.some((span) => overlap(span, period));
-  const asSide = periods.filter((period) => period.sides > 0 && overlap(period, visible) && hasWrites(period));
+  const partitionedPeriods = periods.filter(
+    (period) => period.sides > 0 && overlap(period, visible) && hasWrites(period),
+  );
   const lanes = new Set([0, ...spans.filter((span) => overlap(span, visible)).map(({ lane }) => lane)]);
+  const firstLaneTitle = partitionedPeriods.length > 0 ? words.firstLane : words.lane;
   return [...lanes]
     .toSorted((a, b) => a - b)
     .map((lane) => ({
-      title: lane > 0 ? words.sideLane(lane) : asSide.length > 0 ? words.firstLane : words.lane,
+      title: lane > 0 ? words.sideLane(lane) : firstLaneTitle,
       spans: spans.filter((span) => span.lane === lane),
-      asSide: lane === 0 ? asSide : [],
+      asSide: lane === 0 ? partitionedPeriods : [],
     }));
 }

@@ -6,8 +6,8 @@ import { labWords } from '../words.ts';
 const words = labWords.beliefs;
 
 /**
- * Which node leads a database, according to one node. This is a cell of the side panel's table "Leader according to
- * each node".
+ * A belief: which node leads a database, according to one node. It fills one cell of the side panel's table "Leader
+ * according to each node".
  */
 export interface LeaderBelief {
   readonly node: string;
@@ -69,46 +69,45 @@ function formatLeaderName(named: string, replica: Replica): string | null {
 /** Builds the cell for a leaderless database, in which a server only knows whether it belongs to the group. */
 function buildGroupBelief(replica: Replica): LeaderBelief {
   const { node, kind, term, observedAt } = replica;
-  const cell = { node, observedAt, asks: false, leader: null };
+  const belief = { node, observedAt, leader: null };
   if (!isResponding(replica))
-    return { ...cell, state: getUnresponsiveState(replica), names: null, term: null, disagrees: false };
+    return { ...belief, state: getUnresponsiveState(replica), names: null, term: null, asks: false, disagrees: false };
   const disagrees = kind === 'candidate';
-  const names = replica.votes === false ? null : disagrees ? words.outside : words.inside;
-  return { ...cell, state: 'answers', names, term, disagrees };
+  const membershipText = disagrees ? words.outside : words.inside;
+  const text = replica.votes === false ? null : membershipText;
+  return { ...belief, state: 'answers', names: text, term, asks: false, disagrees };
 }
 
 /** Lists each replica's opinion of who leads the database, in the order of the replicas. */
 export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief[] {
   if (database.traits.leaderless === true) return database.replicas.map(buildGroupBelief);
-  const votes = hasVotes(database);
+  const usesQuorum = hasVotes(database);
   const { leaders, leader: quorumLeader } = getQuorum(database);
-  // Prefer the leader that `quorumOf` reports. Terms do not always decide, e.g. between the coordinators on both sides
+  // Prefer the leader that `getQuorum` reports. Terms do not always decide, e.g. between the coordinators on both sides
   // of a cut, and then the reachable one counts.
   const leader =
     database.replicas.find((replica) => replica.node === quorumLeader && isResponding(replica)) ??
     findClaimant(database);
-  return database.replicas.map((replica) => {
-    const answers = isResponding(replica);
+  return database.replicas.map((replica): LeaderBelief => {
+    const responds = isResponding(replica);
     const believedLeader = getBelievedLeader(replica);
-    // Without votes, a replica is wrong if it is out of sync or one of several primaries. With votes, it is wrong if it
-    // names another leader, or is a voter while it names no leader or there is none.
-    const isWrong = !votes
-      ? getReplicationStatus(replica, database)?.state === 'outOfSync' ||
-        (leaders.length > 1 && leaders.includes(replica.node))
-      : leader === null
-        ? votes && replica.votes !== false
-        : believedLeader !== ''
-          ? believedLeader !== leader.node
-          : votes && replica.votes !== false;
+    // With votes, a replica is wrong if it names another leader. If it names none, or there is none, it is wrong unless
+    // it is a non-voter.
+    const isWrongWithVotes =
+      leader !== null && believedLeader !== '' ? believedLeader !== leader.node : replica.votes !== false;
+    // Without votes, a replica is wrong if it is out of sync or one of several primaries.
+    const isOutOfSync = !usesQuorum && getReplicationStatus(replica, database)?.state === 'outOfSync';
+    const isOneOfSeveralPrimaries = leaders.length > 1 && leaders.includes(replica.node);
+    const isWrong = usesQuorum ? isWrongWithVotes : isOutOfSync || isOneOfSeveralPrimaries;
     return {
       node: replica.node,
-      state: answers ? 'answers' : getUnresponsiveState(replica),
-      names: answers ? formatLeaderName(believedLeader, replica) : null,
-      leader: answers && believedLeader !== '' ? believedLeader : null,
-      term: answers ? replica.term : null,
-      asks: answers && replica.kind === 'candidate',
+      state: responds ? 'answers' : getUnresponsiveState(replica),
+      names: responds ? formatLeaderName(believedLeader, replica) : null,
+      leader: responds && believedLeader !== '' ? believedLeader : null,
+      term: responds ? replica.term : null,
+      asks: responds && replica.kind === 'candidate',
       observedAt: replica.observedAt,
-      disagrees: answers && isWrong,
+      disagrees: responds && isWrong,
     };
   });
 }
@@ -123,8 +122,8 @@ function explainReplication(database: DatabaseView): string | null {
   const { state, leaders } = getQuorum(database);
   if (state === 'split') return labWords.sync.split(leaders);
   const outOfSync = database.replicas.flatMap((replica) => {
-    const following = getReplicationStatus(replica, database);
-    return following?.state === 'outOfSync' ? [labWords.sync.nodeAstray(replica.node, following.why)] : [];
+    const status = getReplicationStatus(replica, database);
+    return status?.state === 'outOfSync' ? [labWords.sync.nodeAstray(replica.node, status.why)] : [];
   });
   const [unreachablePrimary] = leaders;
   const problem =
@@ -146,28 +145,29 @@ function explainGroup(database: DatabaseView, outside: readonly string[]): strin
  * responded yet.
  */
 export function explainDisagreement(database: DatabaseView): string | null {
-  const cells = listLeaderBeliefs(database).filter((cell) => cell.state !== 'none');
-  const responding = cells.filter((cell) => cell.state === 'answers');
-  const disagreeing = responding.filter((cell) => cell.disagrees);
-  if (cells.some((cell) => cell.state === 'asking')) return null;
-  if (responding.length === 0) return cells.length === 0 ? null : words.nobodyAnswers(database.short);
+  const beliefs = listLeaderBeliefs(database).filter((belief) => belief.state !== 'none');
+  const responding = beliefs.filter((belief) => belief.state === 'answers');
+  const disagreeing = responding.filter((belief) => belief.disagrees);
+  if (beliefs.some((belief) => belief.state === 'asking')) return null;
+  if (responding.length === 0) return beliefs.length === 0 ? null : words.nobodyAnswers(database.short);
   if (!hasVotes(database)) return explainReplication(database);
   if (database.traits.leaderless === true) return explainGroup(database, listNodes(disagreeing));
   if (disagreeing.length === 0) return null;
-  const claims = responding.filter((cell) => cell.leader === cell.node);
-  const winner = claims.find((cell) => !cell.disagrees);
-  if (winner !== undefined) return explainOutdatedNodes(disagreeing, claims, winner);
-  const candidates = responding.filter((cell) => cell.asks);
-  const stale = responding.filter((cell) => cell.leader !== null && cell.leader !== cell.node);
-  const staleLeader = stale[0]?.leader ?? null;
+  const claimants = responding.filter((belief) => belief.leader === belief.node);
+  const winner = claimants.find((belief) => !belief.disagrees);
+  if (winner !== undefined) return explainOutdatedNodes(disagreeing, claimants, winner);
+  // No node leads. Some still name the former leader, and some are candidates in an election.
+  const candidates = responding.filter((belief) => belief.asks);
+  const staleBeliefs = responding.filter((belief) => belief.leader !== null && belief.leader !== belief.node);
+  const staleLeader = staleBeliefs[0]?.leader ?? null;
   const sentences: string[] = [];
   if (staleLeader !== null) {
-    const isUnresponsive = cells.some((cell) => cell.node === staleLeader && cell.state !== 'answers');
-    const believers = stale.filter((cell) => cell.leader === staleLeader).map((cell) => cell.node);
+    const isUnresponsive = beliefs.some((belief) => belief.node === staleLeader && belief.state !== 'answers');
+    const believers = staleBeliefs.filter((belief) => belief.leader === staleLeader).map((belief) => belief.node);
     sentences.push(words.stillNames(believers, staleLeader, isUnresponsive));
   }
   if (candidates.length > 0) {
-    const highestTerm = Math.max(...candidates.map((cell) => cell.term ?? 0));
+    const highestTerm = Math.max(...candidates.map((belief) => belief.term ?? 0));
     sentences.push(words.ask(listNodes(candidates), highestTerm));
   }
   const { needed } = getQuorum(database);
@@ -175,18 +175,18 @@ export function explainDisagreement(database: DatabaseView): string | null {
   return sentences.join(' ');
 }
 
-const listNodes = (cells: readonly LeaderBelief[]): readonly string[] => cells.map((cell) => cell.node);
+const listNodes = (beliefs: readonly LeaderBelief[]): readonly string[] => beliefs.map((belief) => belief.node);
 
 /**
  * Explains a disagreement in which there is a leader (`winner`), but other nodes claim to lead or name an outdated one.
  */
 function explainOutdatedNodes(
   disagreeing: readonly LeaderBelief[],
-  claims: readonly LeaderBelief[],
+  claimants: readonly LeaderBelief[],
   winner: LeaderBelief,
 ): string {
   const term = formatTerm(winner.term);
-  if (claims.length > 1) return words.claims(listNodes(claims), `${winner.node}${term}`);
+  if (claimants.length > 1) return words.claims(listNodes(claimants), `${winner.node}${term}`);
   const first = disagreeing[0];
   const namedLeader = first === undefined || first.leader === null ? null : `${first.names}${formatTerm(first.term)}`;
   return words.behind(listNodes(disagreeing), namedLeader, words.leads(winner.node, term));

@@ -16,7 +16,7 @@
      * Lists only the objects on this node, with their state there. By default, all objects are listed with their nodes.
      */
     node?: string;
-    /** Lists only the objects of this kind. */
+    /** Lists only the objects of this kind. This is used for the backends of a load balancer. */
     kind?: string;
   }
   let { entities, node, kind }: Props = $props();
@@ -33,6 +33,10 @@
   const isCompact = $derived(node !== undefined && shown.length > 4);
   const isStale = $derived(!entities.answers && entities.observedAt !== null);
   const keys = $derived(new Map([...indexEntitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])));
+  const title = $derived.by(() => {
+    if (kind !== undefined) return words.traffic;
+    return node === undefined ? words.title : words.onNode(node);
+  });
   const getKey = (entity: EntityView): string => keys.get(entity) ?? '';
   const getState = ({ on, state }: EntityView): string | null => on.find((one) => one.node === node)?.state ?? state;
   const hasDifferingStates = ({ on, state }: EntityView): boolean =>
@@ -70,10 +74,7 @@
 {/snippet}
 
 {#if shown.length > 0 || node === undefined}
-  <Section
-    title={kind !== undefined ? words.traffic : node === undefined ? words.title : words.onNode(node)}
-    old={isStale}
-  >
+  <Section {title} old={isStale}>
     {#snippet note()}
       {#if isStale && entities.observedAt !== null}{labWords.past.lastKnown(entities.observedAt, null)}
       {:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}

@@ -30,6 +30,7 @@
   };
   const formatTitle = ({ title, on, with: settings }: FollowUp): string =>
     pageWords.options.nextAction(title, on, settings);
+  // `left` means skipped.
   const isUnfinished = ({ state }: FollowUp): boolean => state !== 'done' && state !== 'left';
 </script>
 

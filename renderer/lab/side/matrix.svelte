@@ -27,13 +27,26 @@
       .map((node) => ({ node, cells: beliefsByDatabase.map((cells) => cells.get(node) ?? null) }))
       .filter((row) => row.cells.some((cell) => cell !== null && cell.state !== 'none'));
   });
-  const sentences = $derived(databases.map(explainDisagreement).filter((sentence) => sentence !== null));
+  const disagreements = $derived(databases.map(explainDisagreement).filter((sentence) => sentence !== null));
   const isUnresponsive = (cells: readonly (LeaderBelief | null)[]): boolean =>
     cells.every((cell) => cell === null || ['silent', 'gone', 'asking'].includes(cell.state));
   const isAwaitingResponse = (cells: readonly (LeaderBelief | null)[]): boolean =>
     cells.some((cell) => cell?.state === 'asking');
+  /** Returns the time of the node's newest response, or null if it has never responded. */
   const getLastSeenAt = (cells: readonly (LeaderBelief | null)[]): number | null =>
-    cells.reduce<number | null>((last, cell) => Math.max(last ?? 0, cell?.observedAt ?? 0) || null, null);
+    Math.max(0, ...cells.map((cell) => cell?.observedAt ?? 0)) || null;
+
+  function describeUnresponsiveNode(cells: readonly (LeaderBelief | null)[]): string {
+    if (isAwaitingResponse(cells)) return words.asking;
+    const lastSeenAt = getLastSeenAt(cells);
+    return lastSeenAt === null ? words.never : words.noResponseFor(lab.nowFine - lastSeenAt);
+  }
+
+  const explanation = $derived.by(() => {
+    if (disagreements.length > 0) return disagreements.join(' ');
+    if (rows.some((row) => isAwaitingResponse(row.cells))) return words.asking;
+    return rows.length === 0 ? words.noCopyResponds : words.agree;
+  });
 </script>
 
 <div class="scroll">
@@ -51,14 +64,7 @@
             <button onclick={() => lab.selectNode(row.node)} title={words.select(row.node)}>{row.node}</button>
           </th>
           {#if isUnresponsive(row.cells)}
-            {@const lastSeenAt = getLastSeenAt(row.cells)}
-            <td class="off" colspan={databases.length}>
-              {isAwaitingResponse(row.cells)
-                ? words.asking
-                : lastSeenAt === null
-                  ? words.never
-                  : words.noResponseFor(lab.nowFine - lastSeenAt)}
-            </td>
+            <td class="off" colspan={databases.length}>{describeUnresponsiveNode(row.cells)}</td>
           {:else}
             {#each row.cells as cell, index (databases[index]?.id)}
               {#if cell === null || cell.state === 'none'}<td class="dim">{words.cell.none}</td>
@@ -82,11 +88,7 @@
   </table>
 </div>
 {#if !unexplained}
-  <p>
-    {#if sentences.length > 0}{sentences.join(
-        ' ',
-      )}{:else if rows.some( (row) => isAwaitingResponse(row.cells) )}{words.asking}{:else if rows.length === 0}{words.noCopyResponds}{:else}{words.agree}{/if}
-  </p>
+  <p>{explanation}</p>
 {/if}
 
 <style>

@@ -39,6 +39,7 @@
     <tbody>
       {#each members as member (member.name)}
         {@const node = findNode(member)}
+        {@const respondsText = node?.answers.answers ? words.answersNow : words.answersNot}
         {@const memberFacts = hasFacts ? listDistinctMemberFacts(member, members) : []}
         <tr class:old={!member.answers}>
           <td class="name">
@@ -62,7 +63,7 @@
             {/if}
           </td>
           {#if hasFacts}
-            <td>{node === undefined ? '' : node.answers.answers ? words.answersNow : words.answersNot}</td>
+            <td>{node === undefined ? '' : respondsText}</td>
           {/if}
         </tr>
         {#if memberFacts.length > 0}

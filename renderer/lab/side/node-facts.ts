@@ -23,12 +23,12 @@ export interface ReplicaRow {
 
 /** Lists a node's replicas, one row for each database that it has a replica of. */
 export function listReplicaRows(view: LabView, node: string): readonly ReplicaRow[] {
-  return view.databases.flatMap((database) => {
+  return view.databases.flatMap((database): ReplicaRow[] => {
     const replica = database.replicas.find((one) => one.node === node);
     if (replica === undefined) return [];
-    const cell = listLeaderBeliefs(database).find((one) => one.node === node);
-    const names = database.traits.leaderless === true ? null : (cell?.names ?? null);
-    return [{ database, replica, disagrees: cell?.disagrees === true, names }];
+    const belief = listLeaderBeliefs(database).find((one) => one.node === node);
+    const believedLeader = database.traits.leaderless === true ? null : (belief?.names ?? null);
+    return [{ database, replica, disagrees: belief?.disagrees === true, names: believedLeader }];
   });
 }
 
@@ -60,14 +60,15 @@ function describeServiceState(node: NodeView, rows: readonly ReplicaRow[]): stri
 /** Lists everything that the product reports about a member, for the side panel. */
 export function listMemberFacts({ status, message, role, address, facts = [] }: MemberView): readonly Fact[] {
   const { columns } = labWords.lab;
-  const fact = (name: string, value: string | null | undefined, plain: boolean): readonly Fact[] =>
-    value === null || value === undefined || value === '' ? [] : [{ name, value, plain }];
+  // A `plain` value is prose, and any other value is shown as code.
+  const fact = (name: string, value: string | null | undefined, style = { plain: true }): readonly Fact[] =>
+    value === null || value === undefined || value === '' ? [] : [{ name, value, ...style }];
   return [
-    ...fact(columns.status, status, true),
-    ...fact(columns.message, message, true),
-    ...fact(columns.role, role, true),
-    ...fact(columns.address, address, false),
-    ...facts.flatMap(({ label, value }) => fact(label, value, true)),
+    ...fact(columns.status, status),
+    ...fact(columns.message, message),
+    ...fact(columns.role, role),
+    ...fact(columns.address, address, { plain: false }),
+    ...facts.flatMap(({ label, value }) => fact(label, value)),
   ];
 }
 

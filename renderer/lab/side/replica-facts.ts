@@ -6,7 +6,10 @@ import { labWords } from '../words.ts';
 import type { Fact } from './facts.svelte';
 
 const words = labWords.replica;
-const formatYesNo = (value: boolean | null): string | null => (value === null ? null : value ? words.yes : words.no);
+function formatYesNo(value: boolean | null): string | null {
+  if (value === null) return null;
+  return value ? words.yes : words.no;
+}
 
 /**
  * Lists a replica's fields for the side panel, under the names that the product uses. Unknown fields are omitted, so
@@ -19,6 +22,7 @@ export function listReplicaFacts(
 ): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
   const findNodeByServerId = (id: string | null): string | undefined =>
     replica.servers.find((server) => server.id === id)?.node ?? undefined;
+  // A fact is a name with a value. `plain` marks the value as prose rather than code, and `aside` adds dimmed text.
   const fact = (name: string, value: string | number | null, extra: Partial<Fact> = {}): readonly Fact[] =>
     value === null || value === '' ? [] : [{ name, value: String(value), ...extra }];
   const votedFor = findNodeByServerId(replica.vote);
@@ -63,16 +67,16 @@ function listSyncFacts(replica: Replica, database: DatabaseView): readonly Fact[
   const { sync } = replica;
   if (sync === undefined) return [];
   const syncWords = labWords.sync;
-  const following = getReplicationStatus(replica, database);
+  const status = getReplicationStatus(replica, database);
   const behind = formatReplicationLag(sync) ?? syncWords.notMeasured;
-  const connection =
-    sync.connected === null ? labWords.side.unknown : sync.connected ? syncWords.seen : syncWords.notSeen;
+  const knownConnection = sync.connected ? syncWords.seen : syncWords.notSeen;
+  const connection = sync.connected === null ? labWords.side.unknown : knownConnection;
   return [
     { name: syncWords.from, value: sync.from, ...(sync.node === null ? {} : { aside: sync.node }) },
     { name: syncWords.connection, value: connection, plain: true },
     {
       name: syncWords.behind,
-      value: following?.state === 'outOfSync' ? syncWords.outOfSync(following.why) : behind,
+      value: status?.state === 'outOfSync' ? syncWords.outOfSync(status.why) : behind,
       plain: true,
     },
     ...(sync.exclude.length === 0 ? [] : [{ name: syncWords.exclude, value: sync.exclude.join(', ') }]),

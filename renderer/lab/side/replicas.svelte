@@ -22,7 +22,7 @@
   const words = labWords.node.columns;
   /** A column is omitted if no replica has a value for it. Server ids take the place of terms if there are none. */
   const hasTerm = $derived(rows.some(({ replica }) => replica.term !== null));
-  const withId = $derived(hasTerm ? undefined : rows.find(({ replica }) => replica.serverId !== null));
+  const rowWithServerId = $derived(hasTerm ? undefined : rows.find(({ replica }) => replica.serverId !== null));
   /** Returns a column's heading: the product's own term if all databases use the same, otherwise a generic one. */
   function getHeading(column: 'leader' | 'term'): string {
     const [first, ...others] = new Set(rows.map(({ database }) => database.traits.words[column]));
@@ -35,8 +35,11 @@
   <thead>
     <tr>
       <th scope="col">{words.database}</th><th scope="col">{words.role}</th>
-      {#if hasTerm}<th scope="col" class="n">{getHeading('term')}</th>{:else if withId}<th scope="col" class="n">
-          {withId.database.traits.words.id}
+      {#if hasTerm}<th scope="col" class="n">{getHeading('term')}</th>{:else if rowWithServerId}<th
+          scope="col"
+          class="n"
+        >
+          {rowWithServerId.database.traits.words.id}
         </th>{/if}
       {#if hasIndex}<th scope="col" class="n">{words.index}</th>{/if}<th scope="col">{getHeading('leader')}</th>
     </tr>
@@ -58,7 +61,7 @@
             />{formatReplicaRole(replica, row.database)}
           </span>
         </td>
-        {#if hasTerm || withId}<td class="n">
+        {#if hasTerm || rowWithServerId}<td class="n">
             {replica.answers ? ((hasTerm ? replica.term : replica.serverId) ?? '') : ''}
           </td>{/if}
         {#if hasIndex}<td class="n">{replica.answers ? (replica.index ?? '') : ''}</td>{/if}

@@ -35,12 +35,12 @@
       : [{ name: words.made, value: words.madeAt(view.createdAt, lab.now), plain: true }]),
   ]);
   /** The multi-line settings, except those that are also listed among the lab's files. */
-  const texts = $derived(
+  const multilineSettings = $derived(
     parameters.flatMap((one) => {
       const value = view.request.settings[one.key];
-      const isLong = one.type === 'text' && one.lines === true && typeof value === 'string' && value !== '';
+      const isMultiline = one.type === 'text' && one.lines === true && typeof value === 'string' && value !== '';
       if (made.documents.some(({ setting }) => setting === one.key)) return [];
-      return isLong ? [{ title: one.title, text: value }] : [];
+      return isMultiline ? [{ title: one.title, text: value }] : [];
     }),
   );
 
@@ -55,12 +55,13 @@
 
   function toFact(key: string, parameter: Parameter | undefined, value: Setting): Fact {
     const unit = parameter?.type === 'integer' && parameter.unit !== '' ? ` ${parameter.unit}` : '';
-    const text = typeof value === 'boolean' ? (value ? words.yes : words.no) : String(value);
+    let text = String(value);
+    if (typeof value === 'boolean') text = value ? words.yes : words.no;
     return { name: parameter?.title ?? key, value: `${text}${unit}`, plain: true };
   }
 </script>
 
 <Section title={words.settings} note={view.recipeTitle} folded>
   <Facts {facts} />
-  {#each texts as { title, text } (title)}<SettingText {title} {text} />{/each}
+  {#each multilineSettings as { title, text } (title)}<SettingText {title} {text} />{/each}
 </Section>

@@ -17,7 +17,7 @@
 
   /**
    * The side panel for a selected database: which leader each node reports, the quorum or the replication, the client
-   * check, and how to connect.
+   * check (whether a client could write), and how to connect.
    */
   interface Props {
     view: LabView;
@@ -28,45 +28,43 @@
   const lab = getLab();
   const words = labWords.side;
   const quorum = $derived(getQuorum(database));
-  const quorumFacts = $derived.by((): readonly Fact[] => [
-    { name: words.voters, value: [...quorum.members].sort().join(', ') || words.unknown, plain: true },
-    { name: words.answer, value: [...quorum.voting].sort().join(', ') || words.nobody, plain: true },
-    { name: words.needed, value: quorum.needed === 0 ? words.unknown : String(quorum.needed), plain: true },
-    // Omit the term if replicas respond without one, because the product then has no terms.
-    ...(quorum.term === null && database.replicas.some(({ answers }) => answers)
-      ? []
-      : [
-          {
-            name: capitaliseFirstLetter(database.traits.words.term),
-            value: quorum.term === null ? words.unknown : String(quorum.term),
-            plain: true,
-          },
-        ]),
-    ...(database.electionTimer === null
-      ? []
-      : [{ name: words.electionTimer, value: words.ms(database.electionTimer), plain: true }]),
-  ]);
-  const sync = labWords.sync;
+  const { votes: usesQuorum, members: allVoters, voting: respondingVoters, needed: neededVotes } = $derived(quorum);
+
+  /** Builds a name and value for the panel. The value is shown as prose, not as code. */
+  const proseFact = (name: string, value: string): Fact => ({ name, value, plain: true });
+
+  const quorumFacts = $derived.by((): readonly Fact[] => {
+    const termName = capitaliseFirstLetter(database.traits.words.term);
+    const termText = quorum.term === null ? words.unknown : String(quorum.term);
+    // If replicas respond without a term, the product has no terms.
+    const hasNoTerms = quorum.term === null && database.replicas.some(({ answers }) => answers);
+    return [
+      proseFact(words.voters, [...allVoters].sort().join(', ') || words.unknown),
+      proseFact(words.answer, [...respondingVoters].sort().join(', ') || words.nobody),
+      proseFact(words.needed, neededVotes === 0 ? words.unknown : String(neededVotes)),
+      ...(hasNoTerms ? [] : [proseFact(termName, termText)]),
+      ...(database.electionTimer === null ? [] : [proseFact(words.electionTimer, words.ms(database.electionTimer))]),
+    ];
+  });
+  /** Only labs from a recipe folder have a recipe version. Their client check is the recipe's probe, not a write. */
+  const isBuiltInRecipe = $derived(view.request.recipeVersion === undefined);
+  const syncWords = labWords.sync;
   const roleFacts = $derived.by((): readonly Fact[] => [
-    {
-      name: capitaliseFirstLetter(database.traits.words.leader),
-      value: quorum.leaders.join(', ') || words.nobody,
-      plain: true,
-    },
-    { name: sync.backups, value: listFailoverReadyNodes(database).join(', ') || words.nobody, plain: true },
-    { name: sync.promotion, value: describePromoter(database), plain: true },
+    proseFact(capitaliseFirstLetter(database.traits.words.leader), quorum.leaders.join(', ') || words.nobody),
+    proseFact(syncWords.backups, listFailoverReadyNodes(database).join(', ') || words.nobody),
+    proseFact(syncWords.promotion, describePromoter(database)),
   ]);
   const replicationFacts = $derived.by((): readonly Fact[] =>
     database.replicas.flatMap((replica) => {
-      const following = getReplicationStatus(replica, database);
-      if (following === null || replica.sync === undefined) return [];
-      const { from, node, exclude } = replica.sync;
-      const behind = formatReplicationLag(replica.sync);
-      const lagText = behind === null ? sync.lagNotMeasured : sync.behindWords(behind);
+      const status = getReplicationStatus(replica, database);
+      if (status === null || replica.sync === undefined) return [];
+      const { from, node: sourceNode, exclude: excludedTables } = replica.sync;
+      const lag = formatReplicationLag(replica.sync);
+      const lagText = lag === null ? syncWords.lagNotMeasured : syncWords.behindWords(lag);
       const syncText =
-        following.state === 'outOfSync' ? sync.outOfSync(following.why) : sync.follows(node ?? from, lagText);
-      const exclusions = exclude.length === 0 ? '' : `; ${sync.without(exclude.join(', '))}`;
-      return [{ name: replica.node, value: `${syncText}${exclusions}`, plain: true }];
+        status.state === 'outOfSync' ? syncWords.outOfSync(status.why) : syncWords.follows(sourceNode ?? from, lagText);
+      const exclusions = excludedTables.length === 0 ? '' : `; ${syncWords.without(excludedTables.join(', '))}`;
+      return [proseFact(replica.node, `${syncText}${exclusions}`)];
     }),
   );
 </script>
@@ -75,10 +73,10 @@
 <Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}>
   <Matrix databases={[database]} />
 </Section>
-{#if quorum.votes}
+{#if usesQuorum}
   <Section title={words.votes}><Facts facts={quorumFacts} /></Section>
 {:else}
-  <Section title={sync.title} note={database.traits.lagSource ?? ''}>
+  <Section title={syncWords.title} note={database.traits.lagSource ?? ''}>
     <Facts facts={[...roleFacts, ...replicationFacts]} />
   </Section>
 {/if}
@@ -87,12 +85,8 @@
   <Section title={words.client.title} note={words.client.note}>
     <Facts
       facts={[
-        {
-          name: view.request.recipeVersion === undefined ? words.client.write : words.client.probe,
-          value: words.client.result(works),
-          plain: true,
-        },
-        { name: words.client.from, value: from, plain: true },
+        proseFact(isBuiltInRecipe ? words.client.write : words.client.probe, words.client.result(works)),
+        proseFact(words.client.from, from),
         { name: words.client.to, value: address },
       ]}
     />
@@ -101,6 +95,7 @@
 <Connections connections={(view.connections ?? []).filter(({ port }) => port === database.ports?.clients)} />
 {#if view.databases.length > 1}
   <Section title={words.all} note={String(view.databases.length)} folded>
+    <!-- `unexplained` omits the sentence below the table that explains disagreements about the leader. -->
     <Matrix databases={view.databases} unexplained />
   </Section>
 {/if}

@@ -30,8 +30,8 @@
     ...entity.facts.map(({ label, value }) => ({ name: label, value, plain: true })),
   ]);
   /**
-   * The object's nodes. A node's own trouble overrides the object's state, because the product may still list an object
-   * on a node that is down.
+   * The object's nodes. A fault of the node is shown instead of the object's state, because the product may still list
+   * an object on a node that is down.
    */
   const nodeRows = $derived(
     entity.on.map(({ node, state }) => {

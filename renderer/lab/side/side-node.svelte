@@ -43,14 +43,16 @@
 
   const lab = getLab();
   const words = labWords.node;
-  const rows = $derived(lab.view === null ? [] : listReplicaRows(lab.view, node.name));
+  const replicaRows = $derived(lab.view === null ? [] : listReplicaRows(lab.view, node.name));
   const chosenRow = $derived(
-    rows.find((row) => row.database.id === lab.database) ?? rows.find((row) => row.replica.kind !== 'none'),
+    replicaRows.find((row) => row.database.id === lab.database) ??
+      replicaRows.find((row) => row.replica.kind !== 'none'),
   );
+  /** The product's record of this node as a member, but only if it has facts or a message to show. */
   const member = $derived(
     lab.view?.members.find(({ name, facts, message }) => name === node.name && (facts ?? message) !== undefined),
   );
-  const services = $derived(lab.view === null ? [] : listServiceFacts(lab.view, node, rows));
+  const services = $derived(lab.view === null ? [] : listServiceFacts(lab.view, node, replicaRows));
   const consoleCommands = $derived(
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
   );
@@ -69,9 +71,9 @@
 
 <BadLinks node={node.name} />
 
-{#if rows.length > 0}
+{#if replicaRows.length > 0}
   <Section title={words.replicas}>
-    <Replicas node={node.name} {rows} chosen={chosenRow?.database.id} />
+    <Replicas node={node.name} rows={replicaRows} chosen={chosenRow?.database.id} />
   </Section>
 {/if}
 

@@ -38,7 +38,7 @@
   const pastAt = $derived(lab.past.shown);
   const node = $derived(view?.nodes.find((one) => one.name === lab.node));
   const database = $derived(view?.databases.find((one) => one.id === lab.database));
-  const link = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.link));
+  const tunnel = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.link));
   const replication = $derived(lab.links.find(({ key }) => key === lab.link));
   const entity = $derived(
     lab.entity === null ? undefined : indexEntitiesByKey(view?.entities?.entities ?? []).get(lab.entity),
@@ -61,8 +61,8 @@
     <SideNodes {view} />
   {:else if database !== undefined}
     <SideDatabase {view} {database} />
-  {:else if link !== undefined}
-    <SideLink {view} {link} />
+  {:else if tunnel !== undefined}
+    <SideLink {view} link={tunnel} />
   {:else if replication !== undefined}
     <SideReplication link={replication} {onTry} />
   {:else if entity !== undefined && view.entities !== null}

@@ -24,14 +24,12 @@ export function listStreamFacts(stream: ReplicationStream, isPast: boolean): rea
   const downstream = database.replicas.filter(
     (one) => one !== replica && one.answers && one.sync?.node === replica.node,
   );
+  const formatMode = (mode: string) => (isUp ? describeMode(stream, mode) : words.was(mode));
   const isCascading = isUp && sync.cascades === true && downstream.length > 0;
   const lag = formatReplicationLag(sync) ?? (isPast ? words.notRecorded : labWords.sync.notMeasured);
   return [
     ...fact(words.state, why === '' ? words.states[state] : `${words.states[state]}: ${why}`),
-    ...fact(
-      words.mode,
-      sync.mode === undefined ? undefined : isUp ? describeMode(stream, sync.mode) : words.was(sync.mode),
-    ),
+    ...fact(words.mode, sync.mode === undefined ? undefined : formatMode(sync.mode)),
     ...fact(labWords.sync.behind, isUp ? lag : undefined),
     ...fact(words.amongCopies, replica.answers && sync.lacks !== undefined ? words.rank(sync.lacks) : undefined),
     ...fact(words.replay, replica.answers && sync.paused === true ? words.paused : undefined),

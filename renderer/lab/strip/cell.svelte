@@ -18,6 +18,7 @@
   const lab = getLab();
   const words = labWords.strip;
   const isChosen = $derived(lab.database === cell.id && lab.nodes.length === 0);
+  /** Whether all nodes respond, but none has a replica of this database. */
   const isEmpty = $derived(
     lab.view?.databases
       .find(({ id }) => id === cell.id)
@@ -31,25 +32,30 @@
     return cell.quorum.state === 'unknown' ? 'unknown' : 'standby';
   });
 
-  const leader = $derived.by(() => {
+  // `cell.ground` is the cell's background colour, which shows how bad the state is.
+  const meterTone = $derived.by(() => {
+    if (cell.ground === 'danger') return 'danger';
+    return cell.quorum.state === 'unknown' ? 'dimmed' : 'plain';
+  });
+  const leaderText = $derived.by(() => {
     if (cell.leader !== '') return cell.leader;
     if (isEmpty) return words.nobodyHolds;
     if (cell.traits.leaderless === true && cell.quorum.state !== 'unknown') return words.leaderless;
     return cell.quorum.asking ? words.askingFor : words.noResponse;
   });
   /**
-   * Whether the visible text names the leader. It does if there is a quorum, which the meter already shows. The other
-   * text is then only for screen readers.
+   * Whether the leader is shown instead of the status text (`cell.words`). That is so while there is a quorum, which
+   * the meter already shows. The text that is not shown remains for screen readers.
    */
   const isAboutLeader = $derived(cell.quorum.votes && cell.quorum.state !== 'lost' && cell.leader !== '');
-  const [visibleText, hiddenText] = $derived(isAboutLeader ? [leader, cell.words] : [cell.words, leader]);
+  const [visibleText, hiddenText] = $derived(isAboutLeader ? [leaderText, cell.words] : [cell.words, leaderText]);
 </script>
 
 <button
   class="cell {cell.ground}"
   data-database={cell.id}
   aria-pressed={isChosen}
-  title={[`${cell.title} (${cell.traits.label})`, cell.words, leader].join('\n')}
+  title={[`${cell.title} (${cell.traits.label})`, cell.words, leaderText].join('\n')}
   onclick={() => lab.selectDatabase(isChosen ? null : cell.id)}
 >
   {#if cell.quorum.votes && cell.quorum.voters > 0}
@@ -58,7 +64,7 @@
       answering={cell.quorum.answering}
       needed={cell.quorum.needed}
       led={cell.quorum.leader !== null}
-      tone={cell.ground === 'danger' ? 'danger' : cell.quorum.state === 'unknown' ? 'dimmed' : 'plain'}
+      tone={meterTone}
     />
   {:else}
     <span class="copies"><Glyph kind={glyphKind} size={28} /></span>

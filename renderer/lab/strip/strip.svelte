@@ -26,15 +26,17 @@
   const view = $derived(lab.view);
   // Only an election shows a running time, so read the clock only then. Otherwise the headline changes only with the
   // view.
-  const electing = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
+  const isElecting = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
   const verdict = $derived.by((): LabVerdict | null => {
-    const current = view === null ? null : computeVerdict(view, electing ? lab.nowFine : view.at);
+    const current = view === null ? null : computeVerdict(view, isElecting ? lab.nowFine : view.at);
     if (step === undefined || current?.mark === 'ok') return current;
+    // During a deploy, a headline that is not green is shown only if it reports a real fault.
     if (view !== null && current?.mark !== 'run' && hasFaultDuringDeploy(view)) return current;
     return formingVerdict(words.run.starting, step, current?.cells ?? []);
   });
   const isPast = $derived(lab.past.shown !== null);
 
+  /** The order of the cells' background colours (`ground`), worst first. */
   const rank = { danger: 0, warn: 1, none: 2 } as const;
   const shownCells = $derived.by((): readonly StripCell[] => {
     const cells = verdict?.cells ?? [];

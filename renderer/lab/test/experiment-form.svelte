@@ -36,7 +36,7 @@
   const words = test.experiment;
   /** Draws a seed that is short enough to pass on easily. */
   const drawSeed = () => Math.floor(Math.random() * 100_000);
-  /** The shipped experiment that is listed first, because it best answers the test sheet's question. */
+  /** The shipped experiment that is listed first, because it best shows which writes are lost. */
   const defaultExperiment = 'split-brain';
 
   const shipped = trackLatestResponse(() => client.call('experiment.list', { lab }));
@@ -49,17 +49,19 @@
   /** The source for which the user has allowed erasing data. Choosing another source resets that permission. */
   let forcedSource = $state.raw<ExperimentSource | null>(null);
 
-  const cards = $derived(
+  const shippedExperiments = $derived(
     shipped.value?.toSorted((a, b) => Number(b.name === defaultExperiment) - Number(a.name === defaultExperiment)) ??
       [],
   );
+  /** The selected option: what the user has `picked`, or else the preset or first shipped experiment. */
   const chosen = $derived.by(() => {
     if (picked !== null || shipped.value === null) return picked;
-    const first = cards.find(({ name }) => name === asked.shipped) ?? cards[0];
+    const first = shippedExperiments.find(({ name }) => name === asked.shipped) ?? shippedExperiments[0];
     return first === undefined ? 'seed' : { shipped: first.name };
   });
   const source = $derived.by((): ExperimentSource | null => {
-    if (chosen !== 'seed') return chosen === 'file' ? file : chosen;
+    if (chosen === 'file') return file;
+    if (chosen !== 'seed') return chosen;
     return seed !== null && Number.isInteger(seed) && seed >= 0 && seed <= maxSeed ? { seed } : null;
   });
   const preview = trackLatestResponse(() =>
@@ -69,14 +71,16 @@
   const error = $derived((chosen === 'file' ? fileFailure.error : null) ?? preview.error ?? shipped.error);
   const command = $derived.by(() => {
     if (source === null || preview.value?.problems.length !== 0) return null;
-    const sourceArguments =
-      'seed' in source
-        ? ['--seed', String(source.seed)]
-        : ['shipped' in source ? source.shipped : `./${source.fileName}`];
+    const sourceArguments = formatSourceArguments(source);
     return ['experiment', lab, ...sourceArguments, ...(force ? ['--force'] : [])];
   });
 
   const existingOutage = $derived(describeExistingOutage(view));
+
+  function formatSourceArguments(experiment: ExperimentSource): readonly string[] {
+    if ('seed' in experiment) return ['--seed', String(experiment.seed)];
+    return ['shipped' in experiment ? experiment.shipped : `./${experiment.fileName}`];
+  }
 
   function describeForecast(fault: FirstFault): string {
     const sentences =
@@ -85,11 +89,11 @@
   }
 
   async function readFile(): Promise<void> {
-    const next = (await chooseFile('application/yaml', ['.yaml', '.yml', '.json'], false))?.file;
-    if (next === undefined) return;
+    const chosenFile = (await chooseFile('application/yaml', ['.yaml', '.yml', '.json'], false))?.file;
+    if (chosenFile === undefined) return;
     file = null;
-    if (next.size > maxUserFileBytes) throw new Error(pageWords.home.fileTooLarge(maxUserFileBytes / 1024));
-    file = { content: toBase64(new Uint8Array(await next.arrayBuffer())), fileName: next.name };
+    if (chosenFile.size > maxUserFileBytes) throw new Error(pageWords.home.fileTooLarge(maxUserFileBytes / 1024));
+    file = { content: toBase64(new Uint8Array(await chosenFile.arrayBuffer())), fileName: chosenFile.name };
   }
 
   async function start(): Promise<void> {
@@ -101,7 +105,7 @@
   {#snippet choices()}
     <div role="radiogroup" aria-label={words.source}>
       <h3>{words.source}</h3>
-      {#each cards as { name, title } (name)}
+      {#each shippedExperiments as { name, title } (name)}
         <Choice
           group="experiment"
           {title}

@@ -25,12 +25,14 @@ export async function sendFiles(
   try {
     for (const { path, file } of picked) {
       let offset = 0;
+      // A folder has no `file`. Like an empty file, it is sent as one empty chunk.
       do {
         const bytes = file === null ? new Uint8Array() : await readFileChunk(file, path, offset);
         const newEntry = offset === 0 ? { entry: { path, size: file?.size ?? null } } : {};
         await client.call('upload.write', { id, ...newEntry, base64: toBase64(bytes) }, callbacks.signal);
         offset += uploadLimits.chunkBytes;
-        callbacks.onProgress((sentBytes += bytes.length));
+        sentBytes += bytes.length;
+        callbacks.onProgress(sentBytes);
       } while (offset < (file?.size ?? 0));
     }
     callbacks.signal.throwIfAborted();

@@ -74,10 +74,10 @@ export class UploadState {
       const target = { lab: this.lab, node: this.node, folder: this.#folder, names: listPickedNames(this.#picked) };
       const acknowledgedNames = this.#existing;
       this.#sentBytes = 0;
-      const replace = [...(await this.client.call('upload.existing', target, signal))];
-      this.#existing = replace;
-      if (replace.some((name) => !acknowledgedNames.includes(name))) return false;
-      await sendFiles(this.client, { ...target, replace }, this.#picked, {
+      const namesToReplace = [...(await this.client.call('upload.existing', target, signal))];
+      this.#existing = namesToReplace;
+      if (namesToReplace.some((name) => !acknowledgedNames.includes(name))) return false;
+      await sendFiles(this.client, { ...target, replace: namesToReplace }, this.#picked, {
         onProgress: (bytes) => (this.#sentBytes = bytes),
         onArrived: () => (this.#stage = 'placing'),
         signal,

@@ -4,10 +4,11 @@ import { formatList } from '../../../shared/text/sentences.ts';
 import { formatCountWithNoun } from '../../lib/format.ts';
 import type { DisruptiveAction } from '../breaking/disruptive-action.ts';
 
+/** Chooses the form of a verb for the number of databases in its subject. */
 const conjugate = (databases: number, one: string, many: string) => (databases === 1 ? one : many);
 const are = (number: number) => (number === 1 ? 'is' : 'are');
-const canTakeOver = (backups: number, words: RolePhrases) =>
-  `${backups === 0 ? `no ${words.backup}` : words.backups(backups)} can take over`;
+const canTakeOver = (standbyCount: number, phrases: RolePhrases) =>
+  `${standbyCount === 0 ? `no ${phrases.backup}` : phrases.backups(standbyCount)} can take over`;
 
 /**
  * The texts of the Break menu and of the confirmations for actions on nodes, including the forecasts of what they do to
@@ -112,8 +113,8 @@ export const breakWords = {
     addQuestion: (lab: string) => `Add a node to ${lab}?`,
     addGo: 'Add node',
     adds: 'Quorate creates one more node and joins it to the cluster.',
-    grows: (databases: readonly string[], voters: number, lose: number) =>
-      `${formatList(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${formatCountWithNoun(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(lose)}.`,
+    grows: (databases: readonly string[], voters: number, canLose: number) =>
+      `${formatList(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${formatCountWithNoun(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(canLose)}.`,
     mayVote: (product: string) => `${product} decides whether the node gets a vote.`,
     copies: (databases: readonly string[], backup: string) =>
       `The node becomes a ${backup} of ${formatList(databases)}.`,
@@ -133,6 +134,7 @@ export const breakWords = {
     replaceItem: 'Replace…',
     removeItem: 'Remove from the cluster…',
 
+    // The following forecasts complete a sentence whose subject names some databases. `databases` is their number.
     keeps: (databases: number, remaining: number, voters: number, elects: boolean) =>
       `${conjugate(databases, 'keeps', 'keep')} quorum (${String(remaining)} of ${String(voters)})${elects ? ` and ${conjugate(databases, 'elects', 'elect')} a new leader` : ''}`,
     loses: (databases: number, remaining: number, voters: number, needed: number) =>
@@ -143,13 +145,13 @@ export const breakWords = {
     stops: (databases: number, maybe: boolean) =>
       maybe ? 'may stop taking writes, or lose some' : `${conjugate(databases, 'stops', 'stop')} taking writes`,
     noEffect: (why: string) => `Changes no longer take effect: ${why}`,
-    keepsActive: (databases: number, backups: number, words: RolePhrases) =>
-      `${conjugate(databases, 'keeps its', 'keep their')} ${words.missing}, and ${canTakeOver(backups, words)}`,
+    keepsActive: (databases: number, standbyCount: number, phrases: RolePhrases) =>
+      `${conjugate(databases, 'keeps its', 'keep their')} ${phrases.missing}, and ${canTakeOver(standbyCount, phrases)}`,
     /** @param by who promotes a standby, e.g. `Pacemaker`, or null if the user has to */
-    losesActive: (databases: number, by: string | null, backups: number, words: RolePhrases) => {
-      if (backups === 0)
-        return `${conjugate(databases, 'loses its', 'lose their')} ${words.missing}, and ${canTakeOver(0, words)}`;
-      const who = backups === 1 ? `the ${words.backup}` : `one of the ${words.backups(backups)}`;
+    losesActive: (databases: number, by: string | null, standbyCount: number, phrases: RolePhrases) => {
+      if (standbyCount === 0)
+        return `${conjugate(databases, 'loses its', 'lose their')} ${phrases.missing}, and ${canTakeOver(0, phrases)}`;
+      const who = standbyCount === 1 ? `the ${phrases.backup}` : `one of the ${phrases.backups(standbyCount)}`;
       return `${conjugate(databases, 'takes', 'take')} no writes until ${by === null ? 'you promote' : `${by} promotes`} ${who}`;
     },
     theDrill: 'the drill',
@@ -157,13 +159,13 @@ export const breakWords = {
     already: (why: string) => `Writes already fail: ${why}.`,
     noClient: 'Clients can no longer reach the databases',
     leads: (node: string, databases: readonly string[]) => `${node} leads ${formatList(databases)}.`,
-    isActive: (node: string, words: RolePhrases) => `${node} is ${words.theActive}.`,
+    isActive: (node: string, phrases: RolePhrases) => `${node} is ${phrases.theActive}.`,
     notCounted: 'No database counts its vote.',
     noAnswer: (databases: readonly string[]) => `No response yet from ${formatList(databases)}.`,
     onlyVoter: (node: string, databases: readonly string[]) => `${node} is the only voter of ${formatList(databases)}.`,
     endsQuorum: (databases: readonly string[]) =>
       `${formatList(databases)} ${databases.length > 1 ? 'lose' : 'loses'} quorum: writes stop until a majority responds again.`,
-    shrinks: (databases: readonly string[], voters: number, after: number, lose: number) =>
-      `${formatList(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(after)} and can then lose ${String(lose)}.`,
+    shrinks: (databases: readonly string[], voters: number, after: number, canLose: number) =>
+      `${formatList(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(after)} and can then lose ${String(canLose)}.`,
   },
 } as const;

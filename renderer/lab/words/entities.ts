@@ -20,8 +20,10 @@ export const entityWords = {
     traffic: 'Traffic goes to',
     onNode: (node: string) => `On ${node}`,
     details: 'Details',
-    onAll: (nodes: number) =>
-      nodes === 1 ? 'its only node' : nodes === 2 ? 'both nodes' : `all ${String(nodes)} nodes`,
+    onAll: (nodes: number) => {
+      if (nodes === 1) return 'its only node';
+      return nodes === 2 ? 'both nodes' : `all ${String(nodes)} nodes`;
+    },
     onNone: 'on no node',
     notKnown: 'location unknown',
     holds: (what: string, at: number | null) => `has ${what}${at === null ? '' : ` as of ${formatTimeOfDay(at)}`}`,

@@ -51,6 +51,7 @@ export const linkWords = {
       seconds: 'Heal after (s)',
       untilHealed: 'until healed',
     },
+    /** Formats a field's validation error. It drops the unit from the title, so `Delay (ms)` becomes `Delay`. */
     wrong: (title: string, why: string) => `${title.replace(/ \(.*/, '')} ${why}.`,
 
     form: {

@@ -19,10 +19,13 @@
     const { state, waitsFor, pause } = view;
     if (state === 'starting' || state === 'stopping') return { text: words[state] };
     if (waitsFor !== null) return { text: isWide ? words.waits[waitsFor] : words.waiting, tip: words.waits[waitsFor] };
+    // `pause` is the latest period without an acknowledged write. Its `to` is null while it continues.
     if (pause === null) return null;
     if (pause.to !== null) return { text: words.stopped(pause.to - pause.from), tip: words.stoppedTip };
-    const failing = view.clients.some(({ writes }) => writes === 'acknowledged') ? words.failingOnSide : words.failing;
-    return { text: failing(Math.max(0, lab.present - pause.from)), tip: words.stoppedTip, isBad: true };
+    const formatFailing = view.clients.some(({ writes }) => writes === 'acknowledged')
+      ? words.failingOnSide
+      : words.failing;
+    return { text: formatFailing(Math.max(0, lab.present - pause.from)), tip: words.stoppedTip, isBad: true };
   });
   const counts = $derived(
     view === null

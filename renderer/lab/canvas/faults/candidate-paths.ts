@@ -31,17 +31,17 @@ const insets = [0.24, 0.14, 0.06, 0.42];
 export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: RoutingSpace): readonly OrthogonalPath[] {
   // The helpers expect `from` to be the upper node.
   if (from.y > to.y) return listCandidatePaths(to, from, space).map((path) => path.toReversed());
-  const { box } = space;
+  const { box: nodeSize } = space;
   const xDirection = to.x < from.x ? -1 : 1;
   const ends = insets.map((inset) => ({
-    start: from.x + xDirection * inset * box.width,
-    end: to.x - xDirection * inset * box.width,
+    start: from.x + xDirection * inset * nodeSize.width,
+    end: to.x - xDirection * inset * nodeSize.width,
   }));
   return [
-    ...(Math.abs(to.x - from.x) < box.width ? listStackedPaths(from, to, space) : []),
+    ...(Math.abs(to.x - from.x) < nodeSize.width ? listStackedPaths(from, to, space) : []),
     ...ends.flatMap(({ start, end }) => [
       ...listBracketPaths({ x: start, y: from.y }, { x: end, y: to.y }, space),
-      ...listStepPaths({ x: start, y: from.y }, { x: end, y: to.y }, to.x - xDirection * (box.width / 2), space),
+      ...listStepPaths({ x: start, y: from.y }, { x: end, y: to.y }, to.x - xDirection * (nodeSize.width / 2), space),
     ]),
     ...listCornerPaths(from, to, space),
   ];
@@ -54,9 +54,9 @@ export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: Rout
 function listBracketPaths(
   from: WorldPoint,
   to: WorldPoint,
-  { box, scale, above, lastRow, arcs }: RoutingSpace,
+  { box: nodeSize, scale, above: heightAboveRow, lastRow: lastRowY, arcs: arcHeight }: RoutingSpace,
 ): readonly OrthogonalPath[] {
-  const halfHeight = box.height / 2;
+  const halfHeight = nodeSize.height / 2;
   // `side` is -1 to leave both nodes at the top, and 1 to leave them at the bottom. `y` is the horizontal part's level.
   const bracket = (side: 1 | -1, y: number): OrthogonalPath => [
     { x: from.x, y: from.y + side * halfHeight },
@@ -64,11 +64,11 @@ function listBracketPaths(
     { x: to.x, y },
     { x: to.x, y: to.y + side * halfHeight },
   ];
-  const firstLaneY = to.y + halfHeight + (to.y >= lastRow ? arcs : 0) + 14 * scale;
+  const firstLaneY = to.y + halfHeight + (to.y >= lastRowY ? arcHeight : 0) + 14 * scale;
   return [
-    ...(above >= 26 * scale ? [bracket(-1, from.y - halfHeight - above / 2 - scale)] : []),
+    ...(heightAboveRow >= 26 * scale ? [bracket(-1, from.y - halfHeight - heightAboveRow / 2 - scale)] : []),
     // Between rows of compact nodes there is space for a line, but not for a label.
-    ...(to.y < lastRow ? [bracket(1, to.y + halfHeight + 7 * scale)] : []),
+    ...(to.y < lastRowY ? [bracket(1, to.y + halfHeight + 7 * scale)] : []),
     ...[0, 1, 2, 3].map((lane) => bracket(1, firstLaneY + lane * lanePitchPx * scale)),
   ];
 }
@@ -81,10 +81,10 @@ function listStepPaths(
   from: WorldPoint,
   to: WorldPoint,
   edge: number,
-  { box, scale }: RoutingSpace,
+  { box: nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
-  const start = { x: from.x, y: from.y + box.height / 2 };
-  const end = { x: to.x, y: to.y - box.height / 2 };
+  const start = { x: from.x, y: from.y + nodeSize.height / 2 };
+  const end = { x: to.x, y: to.y - nodeSize.height / 2 };
   const gap = end.y - start.y;
   if (gap <= 0) return [];
   const clearance = Math.min(gap / 2, 14 * scale);
@@ -105,20 +105,24 @@ function listStepPaths(
 }
 
 /** Lists the paths for a node directly above the other: straight down, or around at the right. */
-function listStackedPaths(from: WorldPoint, to: WorldPoint, { box, scale }: RoutingSpace): readonly OrthogonalPath[] {
+function listStackedPaths(
+  from: WorldPoint,
+  to: WorldPoint,
+  { box: nodeSize, scale }: RoutingSpace,
+): readonly OrthogonalPath[] {
   const middle = (from.x + to.x) / 2;
-  const halfOverlap = (box.width - Math.abs(to.x - from.x)) / 2;
+  const halfOverlap = (nodeSize.width - Math.abs(to.x - from.x)) / 2;
   const straight = [-0.5, 0.5].map((part) => [
-    { x: middle + part * halfOverlap, y: from.y + box.height / 2 },
-    { x: middle + part * halfOverlap, y: to.y - box.height / 2 },
+    { x: middle + part * halfOverlap, y: from.y + nodeSize.height / 2 },
+    { x: middle + part * halfOverlap, y: to.y - nodeSize.height / 2 },
   ]);
   const aroundRight = [8, 20].map((distance) => {
-    const x = Math.max(from.x, to.x) + box.width / 2 + distance * scale;
+    const x = Math.max(from.x, to.x) + nodeSize.width / 2 + distance * scale;
     return [
-      { x: from.x + box.width / 2, y: from.y },
+      { x: from.x + nodeSize.width / 2, y: from.y },
       { x, y: from.y },
       { x, y: to.y },
-      { x: to.x + box.width / 2, y: to.y },
+      { x: to.x + nodeSize.width / 2, y: to.y },
     ];
   });
   return [...straight, ...aroundRight];
@@ -128,13 +132,20 @@ function listStackedPaths(from: WorldPoint, to: WorldPoint, { box, scale }: Rout
  * Lists the L-shaped paths for nodes that are offset in both directions, as in a tree: out of the top or bottom of one,
  * and into the side of the other.
  */
-function listCornerPaths(from: WorldPoint, to: WorldPoint, { box, scale }: RoutingSpace): readonly OrthogonalPath[] {
-  if (Math.abs(to.x - from.x) < box.width) return [];
+function listCornerPaths(
+  from: WorldPoint,
+  to: WorldPoint,
+  { box: nodeSize, scale }: RoutingSpace,
+): readonly OrthogonalPath[] {
+  if (Math.abs(to.x - from.x) < nodeSize.width) return [];
   const corner = (leaves: WorldPoint, enters: WorldPoint): readonly OrthogonalPath[] => {
     const [xDirection, yDirection] = [Math.sign(enters.x - leaves.x), Math.sign(enters.y - leaves.y)];
-    const start = { x: leaves.x + xDirection * 0.22 * box.width, y: leaves.y + (yDirection * box.height) / 2 };
-    const y = enters.y + yDirection * 0.3 * box.height;
-    const end = { x: enters.x - (xDirection * box.width) / 2, y };
+    const start = {
+      x: leaves.x + xDirection * 0.22 * nodeSize.width,
+      y: leaves.y + (yDirection * nodeSize.height) / 2,
+    };
+    const y = enters.y + yDirection * 0.3 * nodeSize.height;
+    const end = { x: enters.x - (xDirection * nodeSize.width) / 2, y };
     const isFirstSegmentTooShort = (y - start.y) * yDirection < 12 * scale;
     return isFirstSegmentTooShort ? [] : [[start, { x: start.x, y }, end]];
   };

@@ -131,7 +131,7 @@ function getPathCost(
   path: OrthogonalPath,
   label: FaultLineRoute<unknown>['label'],
   occupied: OccupiedAreas,
-  { box, scale, lastRow }: RoutingSpace,
+  { box: nodeSize, scale, lastRow: lastRowY }: RoutingSpace,
 ): number {
   const isHorizontal = ({ left, right, top, bottom }: WorldRect) => right - left > bottom - top;
   const collisionCosts = getSegmentRects(path, scale).flatMap((part) => [
@@ -142,7 +142,7 @@ function getPathCost(
       .map((line) => (isHorizontal(line) === isHorizontal(part) ? costs.runsAlongLine : costs.crossesLine)),
   ]);
   // Penalise depth: a line below the nodes makes the picture taller, and so everything smaller.
-  const depth = Math.max(0, getBoundingRect(path).bottom - lastRow - box.height / 2);
+  const depth = Math.max(0, getBoundingRect(path).bottom - lastRowY - nodeSize.height / 2);
   let labelCost = 0;
   if (label === null) labelCost = costs.noLabel;
   else if (!label.hasText) labelCost = costs.labelWithoutText;

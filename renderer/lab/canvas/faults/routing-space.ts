@@ -21,30 +21,32 @@ export interface CanvasGeometry {
  * @param hasFrames whether host frames with their names take the space above the nodes
  */
 export function getRoutingSpace(
-  { layout, places, drawnBox: box, inverse: scale }: CanvasGeometry,
+  { layout, places: positions, drawnBox: nodeSize, inverse: scale }: CanvasGeometry,
   hasFrames: boolean,
 ): RoutingSpace {
   // Above a row, a line must fit between the nodes and the bus (the line of a network). Host frames and replication
   // arrows use that space too, and compact nodes (tiles) leave none.
   const isSpaceAboveTaken = hasFrames || layout.base === 'tile' || layout.links?.shape === 'row';
   return {
-    box,
+    box: nodeSize,
     scale,
-    above: isSpaceAboveTaken ? 0 : getBusOffset(layout.base) - Math.max(box.height, formBox[layout.base].height) / 2,
-    lastRow: Math.max(...[...places.values()].map(({ y }) => y)),
+    above: isSpaceAboveTaken
+      ? 0
+      : getBusOffset(layout.base) - Math.max(nodeSize.height, formBox[layout.base].height) / 2,
+    lastRow: Math.max(...[...positions.values()].map(({ y }) => y)),
     arcs: layout.base === 'tile' ? 0 : getLayoutArcHeight(layout),
   };
 }
 
 /** Lists the rectangles of the replication labels, which the lines of faulty links must avoid. */
-export function listReplicationLabelRects({ arrows, inverse }: CanvasGeometry): readonly WorldRect[] {
+export function listReplicationLabelRects({ arrows, inverse: contentScale }: CanvasGeometry): readonly WorldRect[] {
   return arrows.map(({ label: { x, y, width } }) =>
     getBoundingRect(
       [
         { x, y },
         { x: x + width, y },
       ],
-      { width: 0, height: (arrowLabelHeightPx / 2) * inverse },
+      { width: 0, height: (arrowLabelHeightPx / 2) * contentScale },
     ),
   );
 }

@@ -19,9 +19,11 @@
 
   const logical = $derived(canvas.places.size === 0 ? undefined : lab.view?.logical);
   const pills = $derived.by(() => {
-    const { layout, places, floor } = canvas;
+    const { layout, places: positions, floor: lowerLayerTop } = canvas;
     const isRunning = (node: string) => lab.cards.get(node)?.state === 'running';
-    return logical === undefined ? [] : buildPortPills({ layout, places, floor, runs: isRunning }, logical);
+    return logical === undefined
+      ? []
+      : buildPortPills({ layout, places: positions, floor: lowerLayerTop, runs: isRunning }, logical);
   });
   const isStale = $derived(logical?.nb.answers === false);
   /** The number of characters of the summary that fit next to the button. */

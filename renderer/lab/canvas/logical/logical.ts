@@ -43,11 +43,11 @@ const drawsPorts = (layout: CanvasLayout): boolean =>
 /**
  * Returns the y coordinate of the summary. Ports keep their size on the screen, so it is kept one line below them at
  * any zoom.
- * @param floor the y coordinate at which the tunnel arcs end
+ * @param lowerLayerTop the y coordinate at which the tunnel arcs end
  * @param scale world units per CSS pixel
  */
-export const getLogicalSummaryY = (floor: number, scale: number): number =>
-  floor + Math.max(offsetBelowArcs.summary, offsetBelowArcs.ports + 22 * scale);
+export const getLogicalSummaryY = (lowerLayerTop: number, scale: number): number =>
+  lowerLayerTop + Math.max(offsetBelowArcs.summary, offsetBelowArcs.ports + 22 * scale);
 
 /** The layout of the nodes under which the ports are drawn. */
 export interface PortLayoutContext {
@@ -63,17 +63,17 @@ export interface PortLayoutContext {
  * down, because OVN keeps it bound and still reports it as up.
  */
 export function buildPortPills(
-  { layout, places, floor, runs }: PortLayoutContext,
+  { layout, places: positions, floor: lowerLayerTop, runs: isRunning }: PortLayoutContext,
   logical: LogicalView,
 ): readonly PortPillModel[] {
   if (!drawsPorts(layout)) return [];
   const downText = networkWords.states['node-down'];
   const maxPills = layout.base === 'card' ? 2 : 1;
-  const y = floor + offsetBelowArcs.ports;
-  return [...places].flatMap(([node, at]) => {
+  const y = lowerLayerTop + offsetBelowArcs.ports;
+  return [...positions].flatMap(([node, at]) => {
     // In OVN, the port of a workload has an empty type.
     const nodePorts = logical.ports.filter((port) => port.node === node && port.type === '');
-    const isOff = (port: LogicalPortView) => port.up === false || !runs(node);
+    const isOff = (port: LogicalPortView) => port.up === false || !isRunning(node);
     const downCount = nodePorts.filter(isOff).length;
     const pills =
       nodePorts.length > maxPills
@@ -97,8 +97,8 @@ export function buildPortPills(
 }
 
 /** Returns the distance between two ports of a node, in world units. */
-export const getPortPillPitch = ({ base, pitch }: CanvasLayout): number =>
-  Math.min(180, pitch.width / (base === 'card' ? 2 : 1));
+export const getPortPillPitch = ({ base: baseForm, pitch }: CanvasLayout): number =>
+  Math.min(180, pitch.width / (baseForm === 'card' ? 2 : 1));
 
 /**
  * Summarises the logical network, e.g. `2 switches: ls0, web · 1 router: edge`. Names are dropped until the text fits

@@ -18,7 +18,7 @@ export function describeOvnService(name: string, view: LabView, node: string): s
     const tunnels = view.tunnels.filter((one) => one.from === node || one.to === node);
     return words.tunnels(tunnels.filter((one) => one.state === 'up').length, tunnels.length);
   }
-  // The central service runs OVN's databases. The database `cluster` is not one of them, and is left out.
+  // The central service runs OVN's databases. The database `cluster` belongs to MicroOVN itself, and is left out.
   const roles = (name === 'central' ? view.databases : []).flatMap((database) => {
     const replica = database.replicas.find((one) => one.node === node && one.kind !== 'none');
     return replica === undefined || database.id === 'cluster'

@@ -56,11 +56,11 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
   links: readonly Link[],
   positions: ReadonlyMap<string, WorldPoint>,
   box: BoxSize,
-  { shape, clear, outAt }: LinkRouting,
+  { shape, clear: labelClearance, outAt: linkOffsetX }: LinkRouting,
 ): readonly ReplicationArrow<Link>[] {
   const lanes = assignArrowLanes(links, positions);
   const half = { x: box.width / 2, y: box.height / 2 };
-  const startOffsetX = Math.min(outAt, half.x - 4);
+  const startOffsetX = Math.min(linkOffsetX, half.x - 4);
   return links.flatMap((link): ReplicationArrow<Link>[] => {
     const from = link.from === null ? undefined : positions.get(link.from);
     const to = positions.get(link.to);
@@ -77,15 +77,15 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
     const tip = { x: to.x - half.x + 10 + incoming.indexOf(link) * widthPerArrow, y: to.y - half.y };
     const label = {
       x: tip.x + 6,
-      y: tip.y - clear - arrowLabelSpace / 2 + 2,
+      y: tip.y - labelClearance - arrowLabelSpace / 2 + 2,
       width: widthPerArrow - 9,
       is: 'beside',
     } as const;
     // Without a known source, draw a short arrow that comes from above.
     if (from === undefined)
-      return [{ link, points: [{ x: tip.x, y: tip.y - clear - arrowLabelHeightPx }, tip], label }];
+      return [{ link, points: [{ x: tip.x, y: tip.y - labelClearance - arrowLabelHeightPx }, tip], label }];
     const start = { x: from.x + startOffsetX, y: from.y - half.y };
-    const y = Math.min(start.y, tip.y) - clear - arrowLabelSpace - (lanes.get(link.from ?? '') ?? 0) * laneGap;
+    const y = Math.min(start.y, tip.y) - labelClearance - arrowLabelSpace - (lanes.get(link.from ?? '') ?? 0) * laneGap;
     return [{ link, points: [start, { x: start.x, y }, { x: tip.x, y }, tip], label }];
   });
 }

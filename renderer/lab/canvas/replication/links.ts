@@ -67,7 +67,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
       });
     }
   }
-  return [...byKey].flatMap(([key, { from, to, streams }]) => {
+  return [...byKey].flatMap(([key, { from, to, streams }]): ReplicationLink[] => {
     const [worst] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
     if (worst === undefined) return [];
     const { state } = worst;

@@ -109,9 +109,9 @@ export function buildNetworkDiagram(
   { trace, found, selected }: DiagramHighlights,
 ): NetworkDiagram {
   const { hops: outbound = [], answer: reply = [] } = trace ?? {};
-  const hops = [...outbound, ...reply].flatMap((hop, index) => {
+  const hops = [...outbound, ...reply].flatMap((hop, index): (TraceHop & DiagramHop)[] => {
     const isReply = index >= outbound.length;
-    return isReply && hop !== findStoppingHop(reply) ? [] : { ...hop, number: index + 1, isAnswer: isReply };
+    return isReply && hop !== findStoppingHop(reply) ? [] : [{ ...hop, number: index + 1, isAnswer: isReply }];
   });
   const context = { network, hops, found: new Set(found), selected };
   return {
@@ -223,7 +223,7 @@ function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readon
   if (rows.length <= maxPortRows) return rows;
   const shownRows = new Set(rows.filter(({ id, step }) => step !== null || id === context.selected));
   const candidateRows = [
-    ...rows.filter(({ isFound }) => isFound),
+    ...rows.filter(({ isFound: isSearchMatch }) => isSearchMatch),
     ...rows.filter(({ status }) => status.tone === 'fault'),
   ];
   for (const row of candidateRows) if (shownRows.size < maxPortRows) shownRows.add(row);
@@ -235,11 +235,9 @@ function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readon
     name,
     summarisePortProblems(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))),
   );
-  const isFound = hidden.some(({ port }) => context.found.has(port.id));
-  return [
-    ...rows.filter((row) => shownRows.has(row)),
-    ...(hidden.length === 0 ? [] : [{ ...hiddenPortsRow, isFound }]),
-  ];
+  const isSearchMatch = hidden.some(({ port }) => context.found.has(port.id));
+  const lastRow: DiagramRow = { ...hiddenPortsRow, isFound: isSearchMatch };
+  return [...rows.filter((row) => shownRows.has(row)), ...(hidden.length === 0 ? [] : [lastRow])];
 }
 
 function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {

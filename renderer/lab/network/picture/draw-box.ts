@@ -59,9 +59,9 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
  * Returns the header's detail text, replaced by a note if the reply of a trace stops here. The box's size does not
  * depend on it, so that a trace does not change the layout.
  */
-function getDetail({ step, detail }: DiagramBox): NetworkObjectStatus {
-  if (step?.isAnswer !== true) return detail;
-  return step.state === 'dropped'
+function getDetail({ step: hop, detail }: DiagramBox): NetworkObjectStatus {
+  if (hop?.isAnswer !== true) return detail;
+  return hop.state === 'dropped'
     ? { text: words.answerDropped, tone: 'fault' }
     : { text: words.answerUnknown, tone: 'plain' };
 }
@@ -71,13 +71,13 @@ function getDetail({ step, detail }: DiagramBox): NetworkObjectStatus {
  */
 function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number): SvgShape {
   const parts = hasRows ? [] : [box, ...box.rows];
-  const isPassed = parts.some(({ step }) => step?.state === 'passed');
+  const isPassed = parts.some(({ step: hop }) => hop?.state === 'passed');
   const hasFault =
     !hasRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault');
   // Do not colour a faulty box red if the trace passes it, because that would suggest that the packet was dropped here.
-  const isFaulty = parts.some(({ step }) => step?.state === 'dropped') || (hasFault && !isPassed);
-  const isHighlighted = isPassed || parts.some(({ isFound }) => isFound);
-  const isUnknown = parts.some(({ step }) => step?.state === 'unknown');
+  const isFaulty = parts.some(({ step: hop }) => hop?.state === 'dropped') || (hasFault && !isPassed);
+  const isHighlighted = isPassed || parts.some(({ isFound: isSearchMatch }) => isSearchMatch);
+  const isUnknown = parts.some(({ step: hop }) => hop?.state === 'unknown');
   let [fill, stroke] = ['surface', 'edge'];
   if (isFaulty) [fill, stroke] = ['danger-soft', 'danger-line'];
   else if (isUnknown) [fill, stroke] = ['warn-soft', 'warn'];
@@ -132,7 +132,7 @@ function getColumns(x: number, scale: number) {
 }
 
 function drawSwitchHead(
-  { name, detail, step, isFound }: DiagramBox,
+  { name, detail, step: hop, isFound: isSearchMatch }: DiagramBox,
   head: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
@@ -146,15 +146,15 @@ function drawSwitchHead(
   const fits =
     columns.text + estimateTextWidth(title, font) + gap + estimateTextWidth(detail.text, detailFont) <= rightEdge;
   return [
-    ...(isFound ? [rectShape(inset(head, 3, 3), 5, 'accent-soft')] : []),
-    ...drawMark(step, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
+    ...(isSearchMatch ? [rectShape(inset(head, 3, 3), 5, 'accent-soft')] : []),
+    ...drawMark(hop, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
     textShape(title, { x: columns.text, y }, font, 'ink'),
     ...(fits ? [textShape(detail.text, { x: rightEdge, y }, detailFont, colourByTone[detail.tone], 'end')] : []),
   ];
 }
 
 function drawRouterHead(
-  { name, detail, step, isFound }: DiagramBox,
+  { name, detail, step: hop, isFound: isSearchMatch }: DiagramBox,
   head: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
@@ -173,9 +173,9 @@ function drawRouterHead(
     truncateMiddle(detail.text, detailFont, textWidth);
   const lineOffset = 7 + 2.5 * scale;
   return [
-    ...(isFound ? [rectShape(inset(head, 3, 3), 21, 'accent-soft')] : []),
+    ...(isSearchMatch ? [rectShape(inset(head, 3, 3), 21, 'accent-soft')] : []),
     { tag: 'circle', attributes: { cx: disc.x, cy: y, r: 18, fill: toPaint('hover') } },
-    ...drawMark(step, 'router', disc, 20, 'ink-2'),
+    ...drawMark(hop, 'router', disc, 20, 'ink-2'),
     textShape(truncateMiddle(name, font, textWidth), { x, y: y - lineOffset }, font, 'ink'),
     textShape(text, { x, y: y + lineOffset }, detailFont, colourByTone[detail.tone]),
   ];
@@ -210,7 +210,7 @@ function drawRows(
     : widthLeftOfStatus;
 
   return rows.map((row, index) => {
-    const { id, name, address, status, step } = row;
+    const { id, name, address, status, step: hop } = row;
     const rowRect = {
       ...bounds,
       y: bounds.y + boxMeasures.head[kind] + index * boxMeasures.row + 1,
@@ -219,12 +219,12 @@ function drawRows(
     const { y } = getRectCentre(rowRect);
     const isSummaryRow = id === null;
     let highlight: 'danger' | 'accent' | null = null;
-    if (step?.state === 'dropped') highlight = 'danger';
-    else if (step?.state === 'passed') highlight = 'accent';
-    const font = step === null ? plain : bold;
+    if (hop?.state === 'dropped') highlight = 'danger';
+    else if (hop?.state === 'passed') highlight = 'accent';
+    const font = hop === null ? plain : bold;
     const widthBesideStatus = rightEdge - columns.text - estimateTextWidth(getStatusText(row), plain) - gap;
     // If both do not fit, the name of the deciding ACL takes the place of the number of ACLs.
-    const hidesStatus = isSummaryRow && step !== null && estimateTextWidth(name, font) > widthBesideStatus;
+    const hidesStatus = isSummaryRow && hop !== null && estimateTextWidth(name, font) > widthBesideStatus;
     const summaryTitleWidth = hidesStatus ? rightEdge - columns.text : widthBesideStatus;
     const maxTitleWidth = isSummaryRow ? summaryTitleWidth : maxNameWidth;
     const title = estimateTextWidth(name, font) > maxTitleWidth ? (row.shortName ?? name) : name;
@@ -233,9 +233,9 @@ function drawRows(
     const addressAt = { x: columns.text + maxNameWidth + gap, y };
     const searchBackground = row.isFound ? [background] : [];
     const shapes = [
-      ...(step !== null && highlight !== null ? [{ ...background, hop: step.number }] : searchBackground),
+      ...(hop !== null && highlight !== null ? [{ ...background, hop: hop.number }] : searchBackground),
       ...drawMark(
-        isSummaryRow ? null : step,
+        isSummaryRow ? null : hop,
         row.icon,
         { x: columns.icon, y },
         columns.size,

@@ -21,13 +21,13 @@ import { truncateMiddle, estimateTextWidth } from './text.ts';
  */
 export function drawDiagramLine(
   line: DiagramLine,
-  { points, own, label: bounds }: DiagramLinePath,
+  { points, own: unsharedPoints, label: bounds }: DiagramLinePath,
   scale: number,
 ): DiagramFigure {
   const strokeScale = Math.min(scale, 8);
   const wholePath = roundedPath(points);
   // Lines can run together for a stretch. Only a traced line is drawn whole; otherwise each draws its unshared part.
-  const unsharedPath = roundedPath(own);
+  const unsharedPath = roundedPath(unsharedPoints);
   const hasTexts = scale <= maxLabelScale;
   const plainAttributes = {
     d: unsharedPath,

@@ -18,12 +18,12 @@ export interface PlacedFigure {
 /** Lists the figures of a laid-out diagram in drawing order: the lines, then the boxes. */
 export function listPlacedFigures({ diagram, layout }: LaidOutDiagram): readonly PlacedFigure[] {
   const lines = diagram.lines.flatMap((line): PlacedFigure | [] => {
-    const place = layout.lines.get(line.id);
-    if (place === undefined) return [];
-    const { points, own, label } = place;
+    const linePath = layout.lines.get(line.id);
+    if (linePath === undefined) return [];
+    const { points, own: unsharedPoints, label } = linePath;
     const isTraced = line.leaves.some((hop) => hop !== null);
     const bounds = getEnclosingRect([
-      ...(isTraced ? points : own),
+      ...(isTraced ? points : unsharedPoints),
       label,
       { x: label.x + label.width, y: label.y + label.height },
     ]);
@@ -32,7 +32,7 @@ export function listPlacedFigures({ diagram, layout }: LaidOutDiagram): readonly
       kind: 'line',
       bounds,
       ids: line.ports,
-      draw: (scale) => drawDiagramLine(line, place, scale),
+      draw: (scale) => drawDiagramLine(line, linePath, scale),
     };
   });
   const boxes = diagram.boxes.flatMap((box): PlacedFigure | [] => {

@@ -87,8 +87,13 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   const getRank = (id: string) => (depths.get(id) ?? 0) * order.length + getIndex(id);
   const edges = diagram.lines
     .map((line) => {
-      const isTurned = getRank(line.from) > getRank(line.to);
-      return { line, isTurned, source: isTurned ? line.to : line.from, target: isTurned ? line.from : line.to };
+      const isReversed = getRank(line.from) > getRank(line.to);
+      return {
+        line,
+        isTurned: isReversed,
+        source: isReversed ? line.to : line.from,
+        target: isReversed ? line.from : line.to,
+      };
     })
     .toSorted((a, b) => getIndex(a.source) - getIndex(b.source) || getIndex(a.target) - getIndex(b.target));
   const layerSizes: number[] = [];
@@ -114,7 +119,7 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
         labels: [{ text: '.', ...measureLineLabel(line) }],
       })),
     },
-    turned: edges.filter(({ isTurned }) => isTurned).map(({ line }) => line.id),
+    turned: edges.filter(({ isTurned: isReversed }) => isReversed).map(({ line }) => line.id),
     alone: diagram.boxes.filter(({ id }) => !indexById.has(id)).map(sized),
   };
 }
@@ -185,7 +190,12 @@ export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): 
   const unsharedParts = findUnsharedParts(edges.map(({ points }) => points));
   const lines = edges.map(({ id, points, label }) => {
     const directed = (path: readonly DiagramPoint[]) => (reversedIds.has(id) ? path.toReversed() : path);
-    return [id, { points: directed(points), own: directed(unsharedParts.get(points) ?? points), label }] as const;
+    const linePath: DiagramLinePath = {
+      points: directed(points),
+      own: directed(unsharedParts.get(points) ?? points),
+      label,
+    };
+    return [id, linePath] as const;
   });
   return {
     width: Math.ceil(Math.max(graph.width, ...unconnected.map(([, { x, width }]) => x + width))),

@@ -14,8 +14,12 @@ export const diagramFonts = {
 } as const;
 
 /**
- * The dimensions of a box in the diagram, in world units. `text` is the offset at which a row's text starts, and `foot`
- * is the padding below the last row.
+ * The dimensions of a box (a switch or router) in the diagram, in world units.
+ * `head` and `row`: the heights of the header and of a row.
+ * `foot`: the padding below the last row.
+ * `side`: the padding at the left and right.
+ * `text`: the offset at which a row's text starts.
+ * `gap`: the space between two texts.
  */
 export const boxMeasures = { head: { switch: 34, router: 54 }, row: 24, foot: 3, side: 12, text: 36, gap: 10 } as const;
 

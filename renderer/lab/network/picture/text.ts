@@ -22,6 +22,7 @@ const widths: readonly (readonly [RegExp, number])[] = [
 ];
 const asciiWidths = Array.from({ length: 128 }, (_, code) => lookUpEmWidth(String.fromCharCode(code)));
 
+// Characters below U+0530 (Latin, Greek and Cyrillic) are narrow. Those of all other scripts are assumed to be wide.
 function lookUpEmWidth(character: string): number {
   return widths.find(([pattern]) => pattern.test(character))?.[1] ?? (character < '\u0530' ? 0.9 : 1.25);
 }
@@ -51,6 +52,7 @@ export function truncateMiddle(text: string, font: DiagramFont, maxWidth: number
   let [start, end] = ['', ''];
   let remainingWidth = maxWidth - estimateTextWidth('…', font);
   if (remainingWidth < 0) return '';
+  // Take characters from the start and from the end in turn, until the width is used up.
   for (let turn = 0; ; turn++) {
     const next = (turn % 2 === 0 ? characters.shift() : characters.pop()) ?? '';
     remainingWidth -= estimateTextWidth(next, font);

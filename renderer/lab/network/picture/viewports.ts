@@ -7,16 +7,16 @@ export const diagramZoomRange = { least: 0.01, most: 3 } as const;
 
 /**
  * Returns the viewport that centres a rectangle of the diagram (in world units) on the screen at a given zoom.
- * @param free the part of the screen that no control covers, in CSS pixels
+ * @param freeArea the part of the screen that no control covers, in CSS pixels
  */
-export function getCentredViewport(world: DiagramRect, free: DiagramRect, zoom: number): Viewport {
-  const [from, to] = [getRectCentre(world), getRectCentre(free)];
+export function getCentredViewport(worldRect: DiagramRect, freeArea: DiagramRect, zoom: number): Viewport {
+  const [from, to] = [getRectCentre(worldRect), getRectCentre(freeArea)];
   return { zoom, x: Math.round(to.x - from.x * zoom), y: Math.round(to.y - from.y * zoom) };
 }
 
 /** Returns the zoom at which a rectangle of the diagram fills the free part of the screen, but at most 100 %. */
-export function getFittingZoom(world: DiagramRect, free: DiagramRect): number {
-  const zoom = Math.min(1, free.width / world.width, free.height / world.height);
+export function getFittingZoom(worldRect: DiagramRect, freeArea: DiagramRect): number {
+  const zoom = Math.min(1, freeArea.width / worldRect.width, freeArea.height / worldRect.height);
   // Close to 100 %, shrink the margins instead of zooming out, because text is sharpest at 100 %.
   return zoom > 0.97 ? 1 : Math.max(diagramZoomRange.least, zoom);
 }
@@ -44,17 +44,21 @@ export const isWithinRect = (inner: DiagramRect, outer: DiagramRect): boolean =>
  */
 export function getAnchoredViewport(
   viewport: Viewport,
-  free: DiagramRect,
+  freeArea: DiagramRect,
   before: DiagramLayout,
   after: DiagramLayout,
 ): Viewport {
-  const middle = getRectCentre(screenToWorldRect(free, viewport));
-  let best = { distance: Infinity, x: 0, y: 0 };
+  const middle = getRectCentre(screenToWorldRect(freeArea, viewport));
+  let nearestBoxShift = { distance: Infinity, x: 0, y: 0 };
   for (const [id, oldBox] of before.boxes) {
     const newBox = after.boxes.get(id);
     const distance = Math.hypot(getRectCentre(oldBox).x - middle.x, getRectCentre(oldBox).y - middle.y);
-    if (newBox !== undefined && distance < best.distance)
-      best = { distance, x: oldBox.x - newBox.x, y: oldBox.y - newBox.y };
+    if (newBox !== undefined && distance < nearestBoxShift.distance)
+      nearestBoxShift = { distance, x: oldBox.x - newBox.x, y: oldBox.y - newBox.y };
   }
-  return { ...viewport, x: viewport.x + best.x * viewport.zoom, y: viewport.y + best.y * viewport.zoom };
+  return {
+    ...viewport,
+    x: viewport.x + nearestBoxShift.x * viewport.zoom,
+    y: viewport.y + nearestBoxShift.y * viewport.zoom,
+  };
 }

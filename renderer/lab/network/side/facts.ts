@@ -5,7 +5,7 @@ import { getChassisLabel, getPortStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
 
 const words = networkWords.side;
-const names = words.facts;
+const labels = words.facts;
 
 /**
  * A name and a value, in the form that side/facts.svelte displays. `plain` marks prose, as opposed to a value from OVN.
@@ -16,23 +16,24 @@ interface Fact {
   readonly plain?: boolean;
 }
 
-const plain = (name: string, value: string): Fact => ({ name, value, plain: true });
+const proseFact = (name: string, value: string): Fact => ({ name, value, plain: true });
 
 /** Lists the single-valued properties of a switch, router or port for the side panel. Empty ones are omitted. */
 export function listNetworkObjectFacts(network: IndexedNetwork, object: NetworkObject): readonly Fact[] {
   const specificFacts = object.port === null ? listOwnerFacts(object) : listPortFacts(network, object);
   const { id, name, alias } = getNorthboundRow(object);
-  const inOvn = { name: names.inOvn, value: alias === undefined ? '' : name };
-  return [...specificFacts, inOvn, { name: names.id, value: id }].filter(({ value }) => value !== '');
+  const inOvn = { name: labels.inOvn, value: alias === undefined ? '' : name };
+  return [...specificFacts, inOvn, { name: labels.id, value: id }].filter(({ value }) => value !== '');
 }
 
 function listOwnerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
-  if (kind === 'switch') return [{ name: names.subnets, value: owner.subnets.join(' ') }];
+  if (kind === 'switch') return [{ name: labels.subnets, value: owner.subnets.join(' ') }];
   const { enabled, pinnedTo } = owner;
   const node = pinnedTo === null ? '' : getChassisLabel(pinnedTo);
+  const nodeProblem = pinnedTo?.runs === false ? words.nodeDown(node) : '';
   return [
-    plain(names.state, !enabled ? networkWords.states.disabled : pinnedTo?.runs === false ? words.nodeDown(node) : ''),
-    plain(names.pinnedTo, node),
+    proseFact(labels.state, enabled ? nodeProblem : networkWords.states.disabled),
+    proseFact(labels.pinnedTo, node),
   ];
 }
 
@@ -41,22 +42,24 @@ function listPortFacts(network: IndexedNetwork, owned: OwnedPort): readonly Fact
   const status = getPortStatus(network, owned);
   if (kind === 'router')
     return [
-      plain(names.state, status.text),
-      { name: names.addresses, value: port.networks.join(' ') },
-      { name: names.mac, value: port.mac },
+      proseFact(labels.state, status.text),
+      { name: labels.addresses, value: port.networks.join(' ') },
+      { name: labels.mac, value: port.mac },
     ];
   const node = port.boundTo === null ? '' : getChassisLabel(port.boundTo);
   const stateLabel = port.state === null ? '' : networkWords.states[port.state];
-  const state = port.state === 'node-down' ? words.nodeDown(node) : status.tone === 'fault' ? status.text : stateLabel;
+  const statusText = status.tone === 'fault' ? status.text : stateLabel;
+  const state = port.state === 'node-down' ? words.nodeDown(node) : statusText;
+  // The IP and MAC addresses get their own facts only if the configured addresses do not already show them.
   const configuredAddresses = port.addresses.join(' ').split(' ');
   return [
-    plain(names.state, state),
-    plain(names.boundTo, node),
-    plain(names.type, port.type === '' ? names.workload : port.type),
-    { name: names.addresses, value: port.addresses.join(', ') },
-    { name: names.ips, value: port.ips.every((ip) => configuredAddresses.includes(ip)) ? '' : port.ips.join(' ') },
-    { name: names.mac, value: port.mac === null || configuredAddresses.includes(port.mac) ? '' : port.mac },
-    { name: names.security, value: port.portSecurity.join(', ') },
+    proseFact(labels.state, state),
+    proseFact(labels.boundTo, node),
+    proseFact(labels.type, port.type === '' ? labels.workload : port.type),
+    { name: labels.addresses, value: port.addresses.join(', ') },
+    { name: labels.ips, value: port.ips.every((ip) => configuredAddresses.includes(ip)) ? '' : port.ips.join(' ') },
+    { name: labels.mac, value: port.mac === null || configuredAddresses.includes(port.mac) ? '' : port.mac },
+    { name: labels.security, value: port.portSecurity.join(', ') },
   ];
 }
 
@@ -68,8 +71,8 @@ export function listRelatedObjects(network: IndexedNetwork, { kind, owner, port 
   if (port === null) return [];
   const peer = network.peers.get(port.id);
   return [
-    { id: owner.id, role: names[kind], name: getRowTitle(owner) },
-    ...(peer === undefined ? [] : [{ id: peer.port.id, role: names.peer, name: getRowTitle(peer.port) }]),
+    { id: owner.id, role: labels[kind], name: getRowTitle(owner) },
+    ...(peer === undefined ? [] : [{ id: peer.port.id, role: labels.peer, name: getRowTitle(peer.port) }]),
     ...(kind === 'switch' ? listTrunkRelatives(network, port) : []),
   ];
 }
@@ -81,7 +84,7 @@ function listTrunkRelatives({ switches }: IndexedNetwork, port: SwitchPort) {
     .filter(({ trunk }) => trunk?.parent === port.name)
     .toSorted((a, b) => (a.trunk?.tag ?? 0) - (b.trunk?.tag ?? 0));
   return [
-    ...parent.map((one) => ({ id: one.id, role: names.childOf(port.trunk?.tag ?? 0), name: getRowTitle(one) })),
-    ...children.map((one) => ({ id: one.id, role: names.child(one.trunk?.tag ?? 0), name: getRowTitle(one) })),
+    ...parent.map((one) => ({ id: one.id, role: labels.childOf(port.trunk?.tag ?? 0), name: getRowTitle(one) })),
+    ...children.map((one) => ({ id: one.id, role: labels.child(one.trunk?.tag ?? 0), name: getRowTitle(one) })),
   ];
 }

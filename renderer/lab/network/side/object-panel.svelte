@@ -36,16 +36,16 @@
   const words = networkWords.side;
   let showsFlows = $state(false);
 
-  const shown = $derived(network.shown);
-  const object = $derived(shown?.objects.get(id));
+  const shownNetwork = $derived(network.shown);
+  const object = $derived(shownNetwork?.objects.get(id));
   const isLive = $derived(lab.past.shown === null);
   const hops = $derived((isLive && network.trace.current?.hops) || []);
   const addWorkload = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
   /** The nodes on which the object's gateways are active. Breaking one of them makes a gateway fail over. */
   const gatewayNodes = $derived.by(() => {
     if (object?.kind !== 'router') return [];
-    const places = (object.port === null ? object.owner.ports : [object.port]).map(({ activeOn }) => activeOn);
-    return [...new Set(places.flatMap((place) => (place?.runs === true ? (place.node ?? []) : [])))];
+    const activeChassis = (object.port === null ? object.owner.ports : [object.port]).map(({ activeOn }) => activeOn);
+    return [...new Set(activeChassis.flatMap((chassis) => (chassis?.runs === true ? (chassis.node ?? []) : [])))];
   });
   /** The node on which to run the commands. Any member that can reach OVN's databases will do. */
   const node = $derived(
@@ -53,9 +53,11 @@
   );
 </script>
 
-{#if shown === null || object === undefined}
-  <PanelHead title={shown === null ? networkWords.view.unknown : words.goneTitle} onClose={() => lab.deselect()}>
-    {#if shown !== null}<p class="sub">{lab.past.shown === null ? words.gone : words.notThen(lab.past.shown)}</p>{/if}
+{#if shownNetwork === null || object === undefined}
+  <PanelHead title={shownNetwork === null ? networkWords.view.unknown : words.goneTitle} onClose={() => lab.deselect()}>
+    {#if shownNetwork !== null}<p class="sub">
+        {lab.past.shown === null ? words.gone : words.notThen(lab.past.shown)}
+      </p>{/if}
   </PanelHead>
 {:else}
   {@const { kind, port } = object}
@@ -63,7 +65,7 @@
   {@const kindLabel = networkWords.kinds[port === null ? kind : (`${kind}Port` as const)]}
   <PanelHead
     title={name}
-    note={shown.northbound.answers ? kindLabel : `${kindLabel} · ${words.lastKnown}`}
+    note={shownNetwork.northbound.answers ? kindLabel : `${kindLabel} · ${words.lastKnown}`}
     onClose={() => lab.deselect()}
   >
     {#if isLive}
@@ -73,13 +75,14 @@
           {#if kind === 'switch' && addWorkload !== undefined}
             <Button
               small
-              onclick={() => actions.openDialog(addWorkload, null, { switch: getNbctlReference(shown, object) })}
+              onclick={() => actions.openDialog(addWorkload, null, { switch: getNbctlReference(shownNetwork, object) })}
             >
               {words.addWorkload}
             </Button>
           {/if}
         {/if}
         {#each [['from', words.traceFrom], ['to', words.traceTo]] as const as [end, title] (end)}
+          <!-- Offer the button only if this object can be that end of a trace. -->
           {#if network.trace.ends[end].some((group) => group.ports.some((one) => one.id === id))}
             <Button
               small
@@ -100,21 +103,21 @@
   </PanelHead>
   {#snippet details()}
     <Section title={words.details}>
-      {#each listRelatedObjects(shown, object) as other (other.id)}
+      {#each listRelatedObjects(shownNetwork, object) as other (other.id)}
         <p class="link">
           <span class="dim">{other.role}</span><button onclick={() => network.select(other.id)}>{other.name}</button>
         </p>
       {/each}
-      <Facts facts={listNetworkObjectFacts(shown, object)} />
+      <Facts facts={listNetworkObjectFacts(shownNetwork, object)} />
     </Section>
   {/snippet}
   {#if port !== null}{@render details()}{/if}
-  {#each buildNetworkTables(shown, object) as table, index (`${index} ${table.title} ${table.note}`)}<Table
+  {#each buildNetworkTables(shownNetwork, object) as table, index (`${index} ${table.title} ${table.note}`)}<Table
       {table}
       {hops}
     />{/each}
   {#if isLive && node !== undefined}
-    <TryCommands {node} commands={listInspectCommands(shown, object, lab.recipe)} {onTry} />
+    <TryCommands {node} commands={listInspectCommands(shownNetwork, object, lab.recipe)} {onTry} />
   {/if}
   {#if port === null}{@render details()}{/if}
   {#if showsFlows}<FlowsDialog {id} {name} onClose={() => (showsFlows = false)} />{/if}

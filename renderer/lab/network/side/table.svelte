@@ -43,10 +43,10 @@
 <Section title={table.title} note={table.note ?? ''}>
   <ul>
     {#each rows as row, index (index)}
-      {@const { opens } = row}
+      {@const { opens: selectsId } = row}
       <li class={getRowTraceMark(row, hops)}>
-        {#if opens === undefined}<div>{@render content(row)}</div>
-        {:else}<button onclick={() => network.select(opens)}>{@render content(row)}</button>{/if}
+        {#if selectsId === undefined}<div>{@render content(row)}</div>
+        {:else}<button onclick={() => network.select(selectsId)}>{@render content(row)}</button>{/if}
       </li>
     {/each}
   </ul>

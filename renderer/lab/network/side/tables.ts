@@ -75,17 +75,18 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
       natTable(network, owner.nat),
       balancerTable(network, owner.loadBalancers),
     ];
-  const names = new Set((port === null ? owner.ports : [port]).map(({ name }) => name));
-  const groups = network.portGroups.filter((group) => group.ports.some((name) => names.has(name)));
+  // The object is a switch, or (if `port` is set) one of its ports.
+  const portNames = new Set((port === null ? owner.ports : [port]).map(({ name }) => name));
+  const groups = network.portGroups.filter((group) => group.ports.some((name) => portNames.has(name)));
   const acls = filterByIds(network.acls, owner.acls);
-  const rules = [aclTable(acls, getRowTitle(owner)), groupTable(network, groups), addressSetTable(network, acls)];
+  const ruleTables = [aclTable(acls, getRowTitle(owner)), groupTable(network, groups), addressSetTable(network, acls)];
   if (port === null)
     return [
       portTable(
         network,
         owner.ports.map((one) => ({ kind, owner, port: one })),
       ),
-      ...rules,
+      ...ruleTables,
       balancerTable(network, owner.loadBalancers),
     ];
   const options = Object.entries(port.options).map(([key, value]) => ({ cells: [dim(key), mono(value)] }));
@@ -95,7 +96,7 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
   const natRules = network.routers
     .filter((router) => routers.includes(router))
     .flatMap((router) => router.nat.filter(({ logicalIp }) => port.ips.includes(logicalIp)));
-  return [{ title: words.options, rows: options }, natTable(network, natRules), ...rules];
+  return [{ title: words.options, rows: options }, natTable(network, natRules), ...ruleTables];
 }
 
 function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): NetworkTable {
@@ -103,10 +104,10 @@ function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): N
     const { kind, port } = owned;
     const status = getPortStatus(network, owned);
     const peer = network.peers.get(port.id);
-    const isPlain = status.tone === 'plain' && peer !== undefined;
+    const showsPeer = status.tone === 'plain' && peer !== undefined;
     const addresses = kind === 'switch' ? port.ips : port.networks;
-    const last = isPlain ? dim(`→ ${getRowTitle(peer.owner)}`) : status;
-    return { opens: port.id, cells: [{ text: getRowTitle(port) }, mono(addresses.join(' ')), last] };
+    const statusCell = showsPeer ? dim(`→ ${getRowTitle(peer.owner)}`) : status;
+    return { opens: port.id, cells: [{ text: getRowTitle(port) }, mono(addresses.join(' ')), statusCell] };
   });
   return { title: words.ports, rows };
 }
@@ -116,11 +117,9 @@ function gatewayTable({ southbound, ports }: IndexedNetwork, { name, gateways, a
   const title = portTitle(ports, name);
   const rows = gateways.map((one): NetworkTableRow => {
     const isActive = southbound.answers && one.runs && one.chassis === activeOn?.chassis;
-    const role: NetworkTableCell = !one.runs
-      ? { text: one.node === null ? roles.missing : roles.down, tone: 'fault' }
-      : isActive
-        ? { text: roles.active, tone: 'leads' }
-        : { text: southbound.answers ? roles.standby : roles.unknown };
+    let role: NetworkTableCell = { text: southbound.answers ? roles.standby : roles.unknown };
+    if (!one.runs) role = { text: one.node === null ? roles.missing : roles.down, tone: 'fault' };
+    else if (isActive) role = { text: roles.active, tone: 'leads' };
     const bfd: NetworkTableCell = { text: words.bfd(one.bfd), tone: one.bfd === 'down' ? 'fault' : 'idle' };
     const node: NetworkTableCell = { text: getChassisLabel(one), tone: isActive ? 'leads' : 'plain' };
     return { cells: [node, role, bfd, dim(words.priority(one.priority))] };
@@ -146,7 +145,7 @@ function routeTable(network: IndexedNetwork, router: LogicalRouter, routes: Logi
 }
 
 function policyTable(router: LogicalRouter): NetworkTable {
-  const rows = router.policies.map(({ id, priority, match, action, nextHops }) => ({
+  const rows = router.policies.map(({ id, priority, match, action, nextHops }): NetworkTableRow => ({
     id,
     drops: isDropping({ action }),
     cells: [{ text: action }, mono(nextHops.join(' ')), dim(words.priority(priority))],
@@ -156,7 +155,10 @@ function policyTable(router: LogicalRouter): NetworkTable {
 }
 
 function natTable(network: IndexedNetwork, rules: readonly NatRule[]): NetworkTable {
-  const getArrow = (type: string) => (type === 'snat' ? '→' : type === 'dnat' ? '←' : '↔');
+  const getArrow = (type: string) => {
+    if (type === 'snat') return '→';
+    return type === 'dnat' ? '←' : '↔';
+  };
   const rows = rules.map(({ id, type, logicalIp, externalIp, logicalPort }) => ({
     id,
     cells: [
@@ -168,13 +170,16 @@ function natTable(network: IndexedNetwork, rules: readonly NatRule[]): NetworkTa
   return { title: words.nat, rows };
 }
 
+/** Whether a virtual IP has a port, as in `10.0.0.5:80` or `[fd00::5]:80`. Only then does the protocol apply. */
+const hasPort = (vip: string): boolean => /^[\d.]+:\d+$|\]:\d+$/.test(vip);
+
 function balancerTable(network: IndexedNetwork, ids: readonly string[]): NetworkTable {
   const rows = filterByIds(network.loadBalancers, ids).flatMap((one): readonly NetworkTableRow[] => {
     const name = { text: getRowTitle(one) };
     if (one.vips.length === 0) return [{ cells: [name] }];
-    return one.vips.map(({ vip, backends }) => ({
+    return one.vips.map(({ vip, backends }): NetworkTableRow => ({
       id: one.id,
-      cells: [name, mono(vip), dim(/^[\d.]+:\d+$|\]:\d+$/.test(vip) ? one.protocol : '')],
+      cells: [name, mono(vip), dim(hasPort(vip) ? one.protocol : '')],
       below: backends.length === 0 ? words.noBackend : backends.join(' '),
     }));
   });
@@ -186,24 +191,26 @@ function balancerTable(network: IndexedNetwork, ids: readonly string[]): Network
  * its switch.
  */
 function aclTable(acls: readonly Acl[], name: string): NetworkTable {
-  const rows = sortByEvaluationOrder(acls).map(({ id, name, direction, priority, tier, afterLb, action, match }) => ({
-    id,
-    drops: isDropping({ action }),
-    cells: [
-      { text: name },
-      { text: action },
-      dim(direction),
-      dim(afterLb ? words.afterLb : ''),
-      dim(tier === 0 ? '' : words.tier(tier)),
-      mono(`${priority}`),
-    ],
-    below: match,
-  }));
+  const rows = sortByEvaluationOrder(acls).map(
+    ({ id, name, direction, priority, tier, afterLb, action, match }): NetworkTableRow => ({
+      id,
+      drops: isDropping({ action }),
+      cells: [
+        { text: name },
+        { text: action },
+        dim(direction),
+        dim(afterLb ? words.afterLb : ''),
+        dim(tier === 0 ? '' : words.tier(tier)),
+        mono(`${priority}`),
+      ],
+      below: match,
+    }),
+  );
   return { title: words.acls, note: words.of(name), rows };
 }
 
 function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): NetworkTable {
-  const rows = groups.map(({ name, ports, acls }) => ({
+  const rows = groups.map(({ name, ports, acls }): NetworkTableRow => ({
     cells: [{ text: name }, dim(networkWords.picture.acls(acls.length))],
     below: joinFirst(ports.map((port) => portTitle(network.ports, port))),
   }));
@@ -212,10 +219,14 @@ function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): Netw
 
 /** Builds the table of the address sets that these ACLs refer to. */
 function addressSetTable(network: IndexedNetwork, acls: readonly Acl[]): NetworkTable {
+  // A match refers to an address set as `$name`, e.g. `ip4.src == $web_servers`.
   const used = new Set(acls.flatMap(({ match }) => match.match(/(?<=\$)[\w.]+/g) ?? []));
   const rows = network.addressSets
     .filter(({ name }) => used.has(name))
-    .map(({ name, addresses }) => ({ cells: [{ text: name }], below: joinFirst(addresses) || words.emptySet }));
+    .map(({ name, addresses }): NetworkTableRow => ({
+      cells: [{ text: name }],
+      below: joinFirst(addresses) || words.emptySet,
+    }));
   return { title: words.sets, rows };
 }
 

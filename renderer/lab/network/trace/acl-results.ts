@@ -8,8 +8,8 @@ import { networkWords } from '../words.ts';
 export type AclResult = 'matches' | 'no-match' | 'skipped' | 'unparsed' | 'unknown';
 
 /**
- * Lists the ACLs of a hop's switch, in evaluation order. Empty for hops that are not switches, and for those that the
- * packet did not reach.
+ * Lists the ACLs of a hop (one port, switch or router on the traced packet's path), in evaluation order. Empty for hops
+ * that are not switches, and for those that the packet did not reach.
  */
 export function listHopAcls({ switches, acls }: LogicalNetwork, hop: TraceHop): readonly Acl[] {
   return hop.state === 'unreached'
@@ -49,8 +49,10 @@ export function inferAclResult(acl: Acl, switchAcls: readonly Acl[], hop: TraceH
   if (hop.matched.includes(acl.id)) return 'matches';
   if (hop.unparsed?.some(({ id }) => id === acl.id) === true) return 'unparsed';
   const isEgress = acl.direction === 'to-lport';
-  if (isEgress && hop.state === 'dropped' && hop.outPort === null && hop.stage?.startsWith('ls_in_') === true)
-    return 'skipped';
+  const wasDroppedOnIngress =
+    hop.state === 'dropped' && hop.outPort === null && hop.stage?.startsWith('ls_in_') === true;
+  if (isEgress && wasDroppedOnIngress) return 'skipped';
+  // A rival is an ACL that matched in the same stage and tier.
   const rivals = filterByIds(switchAcls, hop.matched).filter(
     (one) => getAclStage(one) === getAclStage(acl) && one.tier === acl.tier,
   );

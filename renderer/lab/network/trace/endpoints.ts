@@ -16,12 +16,12 @@ export interface TraceEndpointGroup {
 export function listTraceEndpoints(
   network: IndexedNetwork | null,
 ): Readonly<Record<'from' | 'to', readonly TraceEndpointGroup[]>> {
-  const listSwitchGroups = (fits: (port: SwitchPort) => boolean) =>
+  const listSwitchGroups = (isEligible: (port: SwitchPort) => boolean) =>
     (network?.switches ?? []).map((one) => ({
       id: one.id,
       title: getRowTitle(one),
       ports: one.ports
-        .filter((port) => port.peer === null && fits(port))
+        .filter((port) => port.peer === null && isEligible(port))
         .map((port) => ({ ...port, isUp: port.state === 'up' })),
     }));
   const routers = (network?.routers ?? []).map((one) => ({

@@ -22,10 +22,10 @@ export class TraceState {
   #last = $state.raw<CompletedTrace | null>(null);
   #error = $state.raw<WireError | null>(null);
   #running = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
-  readonly #basis: string;
+  readonly #fingerprint: string;
   /**
-   * Whether the user chose to evaluate only the rules. That choice persists while the source port is unbound, because
-   * any other trace would end there.
+   * Whether the user chose to evaluate only the rules, as if all ports were bound. That choice persists while the
+   * source port is unbound, because a normal trace would end at that port.
    */
   #isRulesOnly = false;
 
@@ -40,16 +40,16 @@ export class TraceState {
     private readonly getLiveNetwork: () => IndexedNetwork | null,
   ) {
     this.ends = $derived(listTraceEndpoints(getLiveNetwork()));
-    const rows = $derived.by(() => {
+    const northboundJson = $derived.by(() => {
       const network = getLiveNetwork();
       if (network === null) return '';
       const { switches, routers, portGroups, addressSets, acls, loadBalancers } = network;
       return JSON.stringify([switches, routers, portGroups, addressSets, acls, loadBalancers]);
     });
-    const tunnels = $derived(
+    const downTunnelEnds = $derived(
       lab.live?.tunnels.flatMap(({ state, from, to }) => (state === 'down' ? [from, to] : [])).join(),
     );
-    this.#basis = $derived(`${tunnels} ${rows}`);
+    this.#fingerprint = $derived(`${downTunnelEnds} ${northboundJson}`);
   }
 
   /** The name of the source port, or empty if there is none. */
@@ -73,7 +73,7 @@ export class TraceState {
   }
   /** Whether the network has changed since the last trace. */
   get isOutdated(): boolean {
-    return this.#last !== null && this.#last.basis !== this.#basis;
+    return this.#last !== null && this.#last.basis !== this.#fingerprint;
   }
   /** The last trace, or null if there is none or it is outdated. */
   get current(): PacketTrace | null {
@@ -94,7 +94,9 @@ export class TraceState {
   async run(mode?: 'send' | 'rules'): Promise<void> {
     const sends = mode === 'send';
     const { lab, from, protocol, port } = this;
-    const [network, basis, to] = [this.getLiveNetwork(), this.#basis, this.to || this.address.trim()];
+    const network = this.getLiveNetwork();
+    const fingerprint = this.#fingerprint;
+    const to = this.to || this.address.trim();
     if (network === null) return;
     const sender = network.ports.get(from);
     const isUnbound = sender?.kind === 'switch' && sender.port.state === 'unbound';
@@ -115,7 +117,7 @@ export class TraceState {
     };
     try {
       const trace = await lab.client.call('network.trace', { lab: lab.name, ...packet, send: sends }, stop.signal);
-      if (!stop.signal.aborted) this.#last = { trace, network, basis };
+      if (!stop.signal.aborted) this.#last = { trace, network, basis: fingerprint };
     } catch (error) {
       if (!stop.signal.aborted) this.#error = toWireError(error);
     }

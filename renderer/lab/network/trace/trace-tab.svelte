@@ -15,7 +15,8 @@
   import OutputDialog from './output-dialog.svelte';
   import PacketForm from './packet-form.svelte';
 
-  // The dock's Trace tab for OVN labs: the packet form, the verdict, the hops of the packet, and the ACLs of one hop.
+  // The dock's Trace tab for OVN labs: the packet form, the verdict, the hops of the packet (the ports, switches and
+  // routers on its path), and the ACLs of one hop.
   const lab = getLab();
   const network = getNetwork();
   const { trace } = network;
@@ -27,22 +28,23 @@
   const marks = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
   /** The hops to list. Those of the reply are included only if it stops somewhere. */
   const hops = $derived.by(() => {
-    const { hops: outbound = [], answer = [] } = last?.trace ?? {};
-    return findStoppingHop(answer) === undefined ? outbound : [...outbound, ...answer];
+    const { hops: outbound = [], answer: reply = [] } = last?.trace ?? {};
+    return findStoppingHop(reply) === undefined ? outbound : [...outbound, ...reply];
   });
   /**
-   * The index of the hop whose ACLs are shown. It defaults to the deciding hop, and the user can override it until the
-   * next trace.
+   * The index of the hop whose ACLs are shown. It defaults to the hop that decided the result, and the user can choose
+   * another until the next trace.
    */
-  let explained = $derived.by(() => {
+  let explainedIndex = $derived.by(() => {
     if (last === null) return -1;
-    const stop = findStoppingHop(last.trace.answer);
-    return stop === undefined ? findDecidingHop(last.network, hops) : hops.indexOf(stop);
+    const replyStop = findStoppingHop(last.trace.answer);
+    return replyStop === undefined ? findDecidingHop(last.network, hops) : hops.indexOf(replyStop);
   });
   const explainedHop = $derived.by(() => {
-    const hop = hops[explained];
+    const hop = hops[explainedIndex];
     return last !== null && hop !== undefined && listHopAcls(last.network, hop).length > 0 ? hop : undefined;
   });
+  const formHint = $derived(trace.from === '' ? words.noPorts : words.hint);
   const noNetworkText = $derived(
     network.error?.message ?? networkWords.view[lab.live?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
   );
@@ -89,9 +91,9 @@
       <HopList
         {hops}
         answerAt={last.trace.hops.length}
-        {explained}
+        explained={explainedIndex}
         onChoose={(hop, index) => {
-          if (listHopAcls(last.network, hop).length > 0) explained = index;
+          if (listHopAcls(last.network, hop).length > 0) explainedIndex = index;
           network.select(hop.id);
         }}
       />
@@ -105,7 +107,7 @@
       <Mark kind="danger" size={14} /><span><RichText text={`${trace.error.message} ${trace.error.fix ?? ''}`} /></span>
     </p>
   {:else if trace.running === null}
-    <p class="hint">{network.live === null ? noNetworkText : trace.from === '' ? words.noPorts : words.hint}</p>
+    <p class="hint">{network.live === null ? noNetworkText : formHint}</p>
   {/if}
 </div>
 
