@@ -12,8 +12,8 @@ import { checkLabFile, readLabFile } from '../core/requests/lab-file.ts';
 import { readRequest, type RequestContext } from '../core/requests/request.ts';
 
 /**
- * Validates a lab file, preseed, walkthrough or experiment without an engine, and reports all its errors. The kind of
- * file is detected from its name and contents.
+ * Validates a lab file, preseed (a product's own set-up file, as LXD has), walkthrough or experiment without an engine,
+ * and reports all its errors. The kind of file is detected from its name and contents.
  */
 export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
   const notes = note === null ? [] : [note];
@@ -42,6 +42,7 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
   const file = readLabFile(text);
   const mistakes = checkLabFile(file, context);
   const problems = toSortedProblems(mistakes);
+  // The file belongs to another program. `nearest` is the lab that comes closest to what it describes.
   if (file.nearest !== null) return { kind: null, problems, notes, lab: toLabSummary(file.nearest) };
   return {
     kind: 'lab file',
@@ -54,8 +55,11 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
 /**
  * Whether a file is a walkthrough: it has a Markdown extension, or front matter (between `---` lines) with a `title`.
  */
-const isWalkthrough = (text: string, name: string) =>
-  /\.(?:md|markdown)$/i.test(name) || /^title:/m.test(/^\s*---[ \t]*\n([^]*?)\n---[ \t]*\n/.exec(text)?.[1] ?? '');
+function isWalkthrough(text: string, name: string): boolean {
+  if (/\.(?:md|markdown)$/i.test(name)) return true;
+  const frontMatter = /^\s*---[ \t]*\n([^]*?)\n---[ \t]*\n/.exec(text)?.[1] ?? '';
+  return /^title:/m.test(frontMatter);
+}
 
 function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit<CheckedFile, 'notes'> {
   const { experiment, mistakes } = readExperiment(text);

@@ -81,11 +81,11 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
    * Validates a request first, so that invalid input is reported as such even if there is no engine to list the
    * existing labs.
    */
-  const validated = (input: RequestInput): RequestInput => {
+  const requireValidRequest = (input: RequestInput): RequestInput => {
     readRequest(input, { recipes, taken: [] });
     return input;
   };
-  const onEngineOrRecipes = (listener: () => void) => {
+  const onEngineOrRecipeChange = (listener: () => void) => {
     const stops = [health.watch(listener), recipes.onChange(listener)];
     return () => stops.forEach((stop) => stop());
   };
@@ -106,10 +106,10 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'lab.check': (input) =>
         validateWithFallback(
           () => runs.check(input),
-          () => validated(input),
+          () => requireValidRequest(input),
         ),
       'lab.deploy': async (input) => {
-        const started = await runs.deploy(validated(input));
+        const started = await runs.deploy(requireValidRequest(input));
         // Discard the capture and the Keep writing state of any earlier lab with this name.
         await captures.discard(started.lab);
         deps.writings.discard(started.lab);
@@ -165,6 +165,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
+      // An upgrade of all nodes runs as a trial. For any other action, `upgradeAll` returns null.
       'lab.action': async ({ lab, ...request }) => (await trials.upgradeAll(lab, request)) ?? runs.action(lab, request),
       'action.caution': async ({ lab, ...request }) => ({ caution: await runs.caution(lab, request) }),
       'disk.break': ({ lab, ...request }) => runs.breakDisks(lab, request),
@@ -228,7 +229,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       engine: (_input, push) => health.watch(push),
       recipes: (_input, push, end) => cards.watchList(push, end),
       labRecipe: ({ lab }, push, end) => cards.watchLab(lab, push, end),
-      images: (_input, push) => watchImages(images, recipes, onEngineOrRecipes, push),
+      images: (_input, push) => watchImages(images, recipes, onEngineOrRecipeChange, push),
       netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly, usage }, push, end) => {

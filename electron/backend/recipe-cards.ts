@@ -59,26 +59,27 @@ export class RecipeCards {
   /** Pushes the result of {@link getLabRecipe} now and after each change. @returns a function that unsubscribes */
   watchLab(lab: string, push: (recipe: LabRecipe) => void, end: (error: WireError) => void): () => void {
     let timer: NodeJS.Timeout | undefined;
-    const pushAndWait = (value: LabRecipe) => {
+    const pushAndPollFolder = (value: LabRecipe) => {
       clearInterval(timer);
-      if (value.card?.version?.folder !== undefined) timer = setInterval(recipe.update, folderPollIntervalMs).unref();
+      if (value.card?.version?.folder !== undefined)
+        timer = setInterval(latestRecipe.update, folderPollIntervalMs).unref();
       push(value);
     };
-    const recipe = new LatestValue(() => this.getLabRecipe(lab), pushAndWait, end);
+    const latestRecipe = new LatestValue(() => this.getLabRecipe(lab), pushAndPollFolder, end);
     let lastCreatedAt: number | null | undefined;
     const stops = [
-      this.deps.recipes.onChange(recipe.update),
+      this.deps.recipes.onChange(latestRecipe.update),
       // A new lab with the same name may use another version of the recipe.
       this.deps.labs.watchList((labs) => {
         const createdAt = labs.find(({ name }) => name === lab)?.createdAt;
-        if (typeof createdAt === 'number' && createdAt !== lastCreatedAt) recipe.update();
+        if (typeof createdAt === 'number' && createdAt !== lastCreatedAt) latestRecipe.update();
         lastCreatedAt = createdAt;
       }),
     ];
     return () => {
       for (const stop of stops) stop();
       clearInterval(timer);
-      recipe.close();
+      latestRecipe.close();
     };
   }
 
@@ -129,13 +130,16 @@ class LatestValue<T> {
       this.#lastJson = text;
       this.push(value);
     };
-    // Ignore later failures: a lab is briefly gone while it is replaced, and so is an engine that restarts.
-    const fail = (error: unknown) =>
-      readId === this.#latestReadId && this.#lastJson === null && this.end(toWireError(error));
+    // Ignore a failure after the first value: a lab is briefly gone while it is replaced, and so is an engine that
+    // restarts.
+    const fail = (error: unknown) => {
+      const hasPushedValue = this.#lastJson !== null;
+      if (readId === this.#latestReadId && !hasPushedValue) this.end(toWireError(error));
+    };
     Promise.resolve().then(this.read).then(pushIfChanged, fail);
   };
 
   close(): void {
-    this.#latestReadId++;
+    this.#latestReadId++; // Supersedes any read that is in progress.
   }
 }

@@ -67,7 +67,7 @@ export interface WorkbenchOptions {
   readonly keepsIncidents?: boolean;
   /** Which labs to list. With `asked`, a command about one lab does not list the others. */
   readonly scope?: InventoryScope;
-  /** See `LabsDependencies.keepsPast`. */
+  /** Whether labs retain their earlier views, for the flight recorder. */
   readonly keepsPast?: boolean;
 }
 
@@ -112,15 +112,17 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const openTrials = new OpenTrials(createTrialRecordFiles(getStateFolder(thisHost())));
   const results = new Results(getStateFolder(thisHost()));
-  const turns = createWritingCoordinator(getStateFolder(thisHost()));
+  // Coordinates the clients of Keep writing with runs, across processes.
+  const writingCoordinator = createWritingCoordinator(getStateFolder(thisHost()));
   const history = new CommandHistory(join(getStateFolder(thisHost()), 'history'));
   const openChanges = new OpenChanges(getStateFolder(thisHost()));
+  // The services below refer to each other in cycles, so some callbacks use a service that is declared later.
   const findChangeWarning = async (lab: string): Promise<Warning | null> => {
     if (await runs.isChangedElsewhere(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
     const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
-    return openChange === null || (await runs.isChanging(lab, await engine.getForLab(lab)))
-      ? null
-      : interruptedChangeWarning(lab, openChange);
+    if (openChange === null) return null;
+    const isStillRunning = await runs.isChanging(lab, await engine.getForLab(lab));
+    return isStillRunning ? null : interruptedChangeWarning(lab, openChange);
   };
   const labs = new Labs({
     engine,
@@ -150,7 +152,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     closeTerminals,
     holdTerminals,
     openChanges,
-    trials: createTrialRules(openTrials, turns),
+    trials: createTrialRules(openTrials, writingCoordinator),
     onRun,
     onDestroyed: (lab) => removeDataBackups(getStateFolder(thisHost()), lab),
     warningsOf: async (lab): Promise<readonly Warning[]> =>
@@ -168,12 +170,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     }),
   );
   const incidents = new IncidentRecorder(labs, async (incident): Promise<void> => {
-    // Do not store it, because Results would reveal the trouble that a challenge conceals.
+    // Do not store the incident, because Results would reveal the trouble that a challenge conceals.
     if (challenges.isConcealed(incident.lab)) return;
     await results.lines.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
   });
-  const writings = new KeepWritingService(runs, turns, results);
+  const writings = new KeepWritingService(runs, writingCoordinator, results);
   const health = {
+    // The caller has just checked any engines that it passes in, so check again only those that were not ready.
     look: () => (options.targets === undefined ? targets.checkAll() : targets.checkUnready()),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
       onHealth(targets.current());
@@ -200,7 +203,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const prebuilding = options.makesImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
   const client = createDirectClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
-  const records = openChallengeRecords(getStateFolder(thisHost()));
+  const challengeRecords = openChallengeRecords(getStateFolder(thisHost()));
   const runJob: Workbench['runJob'] = async (job, lab) => {
     if (job === 'notice-challenge')
       return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, closing.signal));
@@ -214,7 +217,16 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     guardEnd: createJobStarter('guard-timed-links'),
   });
   const noticeLater = createJobStarter('notice-challenge');
-  const challenges = new Challenges({ client, engine, openTrials, recipes, records, results, history, noticeLater });
+  const challenges = new Challenges({
+    client,
+    engine,
+    openTrials,
+    recipes,
+    records: challengeRecords,
+    results,
+    history,
+    noticeLater,
+  });
   const handlers = createHandlers({
     engine,
     health,

@@ -89,11 +89,14 @@ export interface Warning extends Advice {
   readonly node?: string;
   /** Id of the database that it is about. */
   readonly database?: string;
-  /** Set if it is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
+  /**
+   * Set if the warning is about a part of the setup that is still missing. Such a warning is left out while the cluster
+   * is being formed.
+   */
   readonly unfinished?: true;
   /**
-   * Set if a link fault could be the cause: one from `node` to these nodes or, if the list is empty, to a leader. The
-   * warning is left out while that link is cut.
+   * Set if a link fault between `node` and these nodes could be the cause. An empty list stands for the leader. The
+   * warning is left out while such a link is cut.
    */
   readonly peers?: readonly string[];
 }

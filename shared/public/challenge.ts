@@ -6,29 +6,32 @@ export interface Challenge {
   readonly recipe: string;
   /** As in `--level`. */
   readonly level: 'easy' | 'medium' | 'hard';
-  /** With its recipe and level, it gives the same challenge again. */
+  /** The same recipe, level and seed give the same challenge again. */
   readonly seed: number;
   /** The stage that the challenge has reached. */
   readonly state: 'starting' | 'failed' | 'running' | 'solved' | 'given-up';
-  /** What a user would report. */
+  /** The symptom, as a user of the lab would report it. */
   readonly report: string;
-  /** What solves it, with the results of the last check. */
+  /** The conditions that solve the challenge, with the results of the last check. */
   readonly goals: readonly ChallengeGoal[];
   /** The hints that were requested, in their order. */
   readonly hints: readonly ChallengeHint[];
-  /** Null until it is solved or given up. */
+  /** The explanation of the challenge. Null until it is solved or given up. */
   readonly ending: ChallengeEnding | null;
 }
 
 /** One of the three conditions that solve a challenge. */
 export interface ChallengeGoal {
-  /** A client succeeds, the lab can lose what it could before, or the data from before is there. */
+  /**
+   * `client`: a client on each node succeeds. `margin`: the lab can lose as many nodes as before. `data`: the data from
+   * before is still there.
+   */
   readonly id: 'client' | 'margin' | 'data';
   /** The condition as text. */
   readonly text: string;
   /** Null before the first check, and if the check was inconclusive. */
   readonly isMet: boolean | null;
-  /** Why it is not met. Can be empty. */
+  /** Why the condition is not met. Can be empty. */
   readonly seen: string;
 }
 
@@ -36,7 +39,7 @@ export interface ChallengeGoal {
 export interface ChallengeHint {
   /** Where to look, the log line that shows the cause, or the repair. */
   readonly kind: 'where' | 'line' | 'repair';
-  /** For `repair`, each is a command for a POSIX shell. */
+  /** The text of the hint. For `repair`, each line is a command for a POSIX shell. */
   readonly lines: readonly string[];
 }
 
@@ -57,9 +60,9 @@ export interface ChallengeEnding {
   readonly typed: readonly {
     /** In milliseconds since 1970. */
     readonly at: number;
-    /** Null for a change through Quorate. */
+    /** The node on which it was typed. Null for a change through Quorate. */
     readonly node: string | null;
-    /** With masked secrets. */
+    /** The command, with masked secrets. */
     readonly text: string;
   }[];
 }

@@ -17,7 +17,8 @@ export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
 /** The quorum of one database, calculated from the responses of its replicas. */
 export interface Quorum {
   /**
-   * Without votes, `quorum` means that one replica is active, `no-leader` that none is, and `split` that several are.
+   * The state of the database. In a database without votes, `quorum` means that one replica is active, `no-leader` that
+   * none is, and `split` that several are.
    */
   readonly state: 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
   /** Whether the database has votes. If not, `voters` and `needed` are 0. */

@@ -22,7 +22,7 @@ export interface DataFile {
   readonly leftOut: readonly {
     /** E.g. `2 listeners (Connection)`. */
     readonly what: string;
-    /** A sentence. */
+    /** The reason, as a sentence. */
     readonly why: string;
   }[];
   /** Sentences about anything else that is worth knowing. */
@@ -39,16 +39,16 @@ export interface LoadedData extends DataFile {
     /** Null if the format has no lines. */
     readonly line: number | null;
     readonly message: string;
-    /** Only possible with `--ignore-errors`. */
+    /** Whether the error made the load skip data. That is only possible with `--ignore-errors`. */
     readonly losesData: boolean;
   }[];
   /** The paths of all files, as they were given. `file` is the first. */
   readonly files: readonly string[];
   /**
-   * The path of the backup file with the data from before the load. It is stored until the next load or the end of the
-   * lab.
+   * The path of the backup file with the data from before the load. It is stored until the next load, or until the lab
+   * is destroyed.
    */
   readonly earlierData: string;
-  /** An estimate of the memory limit that each node needs for it. */
+  /** An estimate of the memory limit that each node needs for this data. */
   readonly memoryMiB: number;
 }

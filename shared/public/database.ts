@@ -1,6 +1,9 @@
 import type { Replica } from './replica.ts';
 
-/** What is known of a database before it runs. The membership of a cluster counts as one if it has votes. */
+/**
+ * What is known of a database before it runs. A cluster's membership service, such as Corosync, counts as a database if
+ * its members vote.
+ */
 export interface DatabaseInfo {
   /** How it replicates, for scripts, e.g. `dqlite`. Quorate itself decides by `traits`. */
   readonly protocol: string;
@@ -29,16 +32,16 @@ export interface Traits {
   readonly label: string;
   readonly words: RoleWords;
   /**
-   * Set if every server reports the list of voters (`servers`). The quorum is then unknown without that list, and a
-   * listed server that no node runs any more is reported. Otherwise the replicas that vote are counted while there is
-   * no list.
+   * Set if every server reports the list of voters (`servers`). The quorum is then unknown until that list is
+   * available, and a listed server that no longer has a node causes a warning. If this is not set, the voting replicas
+   * are counted as long as there is no list.
    */
   readonly listsVoters?: true;
   /** Set if every voter of the majority accepts writes, and none leads. A `candidate` is then outside the group. */
   readonly leaderless?: true;
   /**
-   * Set if the voters are configured before the first election. Otherwise a second voter proves that there was a
-   * leader.
+   * Set if the voters are configured before the first election. If it is not set, voters are added through a leader, so
+   * a second voter proves that there has been one.
    */
   readonly startsWithAllVoters?: true;
   /**
@@ -54,8 +57,8 @@ export interface Traits {
    */
   readonly needsAllLinks?: true;
   /**
-   * The range in milliseconds of the random time that is added to the election timer. A candidate starts again if the
-   * votes take longer.
+   * The range in milliseconds of the random time that is added to the election timer. A candidate starts a new election
+   * if collecting the votes takes longer than its timer.
    */
   readonly electionSpread?: number;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
@@ -94,11 +97,11 @@ export interface Ports {
 export interface Database extends DatabaseInfo {
   /** In milliseconds. Null while unknown. */
   readonly electionTimer: number | null;
-  /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */
+  /** Number of votes needed for a quorum, if that is not a plain majority (e.g. with `two_node` of Corosync). */
   readonly needed?: number;
   /**
-   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as before.
-   * `freezes`: it keeps what runs, but promotes no other replica. Missing if it stops the databases.
+   * What the failover manager does without a quorum, if clients can still write then. `continues`: everything works as
+   * before. `freezes`: it keeps what runs, but promotes no other replica. Missing if the manager stops the databases.
    */
   readonly withoutQuorum?: 'continues' | 'freezes';
   /**
@@ -114,16 +117,19 @@ export interface Database extends DatabaseInfo {
   /** Set if the failover manager only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /**
-   * What the failover manager predicts it would do after the loss of certain nodes. A predicted failure also holds for
-   * every larger set. Missing if it was not queried.
+   * What the failover manager predicts it would do after the loss of certain nodes. If it predicts a failure for some
+   * nodes, that also holds when further nodes are lost. Missing if the manager was not queried.
    */
   readonly predictions?: readonly Prediction[];
-  /** The programs that its changes need in order to take effect. Missing if there are none. */
+  /**
+   * The other programs without which changes to the database take no effect, e.g. northd. Missing if there are none.
+   */
   readonly parts?: readonly NeededPart[];
   /** How many backups have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;
   /**
-   * The last write that was tried as a client, without committing it. Missing if there was none to the present leader.
+   * The last test write, which Quorate tries as a client without committing it. Missing if none has been tried on the
+   * present leader.
    */
   readonly clientCheck?: ClientCheck;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */

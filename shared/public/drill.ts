@@ -27,7 +27,7 @@ export interface Drill {
   readonly stoppedAt?: Millis;
   /** In chronological order. */
   readonly laps: readonly Lap[];
-  /** The canary's writes. Only `lost` covers all clients. */
+  /** The writes of the canary, the drill's main test client. `lost` also includes the writes of the other clients. */
   readonly writes: {
     readonly attempted: number;
     readonly acknowledged: number;
@@ -59,7 +59,7 @@ export interface Drill {
   };
   /** Null if the lab has no suitable ports, or `ping` printed nothing. */
   readonly path: Pings | null;
-  /** Why the canary's rows could not be removed, or null. The next drill removes them, or destroying the lab. */
+  /** Why the canary's rows could not be removed, or null if they were. The next drill removes leftover rows. */
   readonly left: string | null;
   /** Whether the broken node was brought back. */
   readonly restored: boolean;
@@ -134,8 +134,8 @@ export interface Pings {
   readonly sent: number;
   readonly answered: number;
   /**
-   * Milliseconds between the answered pings around the longest run of missed ones since the fault. Missing if there is
-   * no such run, or it has not ended.
+   * The longest interruption since the fault: the milliseconds between the last answered ping before it and the first
+   * one after it. Missing if no ping was missed, or the interruption has not ended.
    */
   readonly gap?: number;
   /** All pings, including those before the fault. */

@@ -16,7 +16,10 @@ export interface ExperimentPreview extends ExperimentCard {
   readonly waits: number;
   /** Whether it can make one node's data replace another's. Only then does `--force` matter. */
   readonly mayErase: boolean;
-  /** All validation errors of the file, including those that depend on the lab. It can only be started without any. */
+  /**
+   * All validation errors of the file, including those that depend on the lab. The experiment can only be started if
+   * there are none.
+   */
   readonly problems: readonly Problem[];
 }
 
@@ -27,8 +30,8 @@ export interface ExperimentSubject {
   readonly lab: string;
   readonly recipe: string;
   /**
-   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any
-   * before.
+   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`. It includes `bad links` if the
+   * lab had link faults before the experiment.
    */
   readonly settings: readonly string[];
   readonly name: string;
@@ -67,9 +70,9 @@ export interface ExperimentReport extends ExperimentSubject {
   readonly why: string | null;
   readonly faults: readonly FaultSpan[];
   readonly writes: WriteCounts & {
-    /** How many of the unknown writes exist. Null if `lost` is. */
+    /** How many of the unknown writes exist. Null if `lost` is null. */
     readonly unknownPresent: number | null;
-    /** How many of the refused writes exist. Null if `lost` is. */
+    /** How many of the refused writes exist. Null if `lost` is null. */
     readonly refusedPresent: number | null;
   };
   /** The lost writes, grouped into runs with no surviving write between them. */
@@ -84,14 +87,14 @@ export interface ExperimentReport extends ExperimentSubject {
     readonly from: number;
     readonly to: number;
   }[];
-  /** The periods of more than a second in which no client had a write acknowledged that survived. */
+  /** The periods of more than a second in which no client made a write that was acknowledged and survived. */
   readonly gaps: readonly { readonly from: number; readonly to: number }[];
   readonly clients: readonly ClientSummary[];
   /** The nodes whose servers were read at the end. */
   readonly readFrom: readonly string[];
   /**
-   * The writes of the plot. In long experiments, each stands for its close neighbours with the same result, and is the
-   * slowest of them.
+   * The writes to show in the plot. In long experiments, neighbouring writes with the same result are represented by
+   * the slowest of them.
    */
   readonly points: readonly {
     readonly node: string;
@@ -138,11 +141,14 @@ export interface ClientSummary extends WriteCounts {
   /** Number of reads that were answered. */
   readonly reads: number;
   readonly failedReads: number;
-  /** Reads that missed a write which was acknowledged before they began, and was not lost later. Null if `lost` is. */
+  /**
+   * Number of stale reads. A read is stale if it misses a write that was acknowledged before the read began, and that
+   * was not lost later. Null if `lost` is null.
+   */
   readonly staleReads: number | null;
   /**
-   * The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was
-   * stale.
+   * The age of the stalest read, in ms: the time from the acknowledgement of the oldest write that the read missed
+   * until the read. Null if no read was stale.
    */
   readonly maxAge: number | null;
 }
@@ -161,7 +167,7 @@ export interface ClientHistory {
     readonly ms: number;
     readonly took: number;
     /**
-     * For each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the read
+     * The writes that this read saw: for each client's node, their numbers as ranges `[first, last]`. Null if the read
      * failed.
      */
     readonly has: Readonly<Record<string, readonly (readonly number[])[]>> | null;

@@ -71,7 +71,7 @@ export interface LabFile {
 /** How a lab file differs from its lab. */
 export interface LabChanges {
   readonly lab: string;
-  /** What only a new lab can change. */
+  /** The differences that can only be applied by deploying a new lab. */
   readonly needsReplace: readonly {
     /** E.g. `settings.transport`, `then.2`. */
     readonly key: string;

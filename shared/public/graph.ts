@@ -147,14 +147,19 @@ export interface RouterPort {
   readonly peer: string | null;
   /** Its gateway chassis or HA chassis, highest priority first. Empty unless it is a distributed gateway port. */
   readonly gateways: readonly GatewayChassis[];
-  /** The chassis that has claimed the gateway. It stays after its node has died, until another one takes over. */
+  /**
+   * The chassis that has claimed the gateway. If its node dies, it stays listed here until another chassis takes over.
+   */
   readonly activeOn: ChassisPlace | null;
 }
 
 /** A chassis that can be the gateway of a port. */
 export interface GatewayChassis extends ChassisPlace {
   readonly priority: number;
-  /** `up` if any other chassis has a working BFD session with it. Null if none that responds has a session. */
+  /**
+   * `up` if any other chassis has a working BFD session with this one. Null if no responding chassis has a session with
+   * it.
+   */
   readonly bfd: 'up' | 'down' | null;
 }
 

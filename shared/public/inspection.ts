@@ -43,7 +43,7 @@ export interface Lab {
    * green then.
    */
   readonly unsettled?: true;
-  /** A challenge hides all that the product reports. Only what the engine knows is left. */
+  /** Set if a challenge hides all that the product reports. Only what the engine knows is left. */
   readonly concealed?: true;
   /** When this view was made. */
   readonly at: Millis;
@@ -157,7 +157,10 @@ export interface NextAction {
 export interface FollowUp extends NextAction {
   /** The action's title, e.g. `Set cluster.max_voters`. */
   readonly title: string;
-  /** `begun`: interrupted. `left`: skipped by the user. `unknown`: the lab is complete, but its nodes do not know. */
+  /**
+   * `begun`: interrupted. `left`: skipped by the user. `unknown`: the lab is complete, but its nodes have no record of
+   * whether the action has run.
+   */
   readonly state: 'todo' | 'begun' | 'done' | 'left' | 'unknown';
 }
 
@@ -167,6 +170,9 @@ export interface InspectedRecipe {
   readonly version?: RecipeVersion;
   /** Why it cannot be read. The lab is not observed then. */
   readonly problem?: string;
-  /** A sentence, if its folder has changed or is gone, or a new lab would get another version. */
+  /**
+   * A sentence about a change since the deploy: the recipe's folder has changed or is gone, or a new lab would get
+   * another version.
+   */
   readonly changed?: string;
 }

@@ -47,8 +47,9 @@ export interface Node {
   /** One for each of its networks. */
   readonly addresses: readonly NodeAddress[];
   /**
-   * Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that
-   * respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none.
+   * Services as the product lists them, e.g. `central`, `chassis`, `switch`. If the product has no such list, these are
+   * the services that respond, plus `chassis` while the Southbound lists the node as one. A node that is down can
+   * therefore have all, some or none of its services here.
    */
   readonly services: readonly string[];
   /** By program: the version that it reports while it runs. Missing if none does. */
@@ -132,13 +133,16 @@ export interface Member extends Observed {
   readonly node?: string;
   /** As printed, usually with a port. */
   readonly address: string;
-  /** As printed, e.g. `voter`, `stand-by`, `spare`. `PENDING` while it has none, and so does not count as a member. */
+  /**
+   * Its role as printed, e.g. `voter`, `stand-by`, `spare`. `PENDING` means that it has no role yet, and so does not
+   * count as a member.
+   */
   readonly role: string;
   /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
   readonly status: string | null;
   /**
-   * The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a
-   * snapshot.
+   * Set if the status is bad only because the product has not checked the member again yet, e.g. right after all nodes
+   * were paused for a snapshot.
    */
   readonly outdated?: true;
   /** Its join has begun, but has not ended. */

@@ -1,8 +1,8 @@
 import type { Millis } from './common.ts';
 
 /**
- * A fault on the packets that one node sends to another in a network. One direction can have several: for all packets
- * and for single ports, permanent and timed. All that match a packet apply to it.
+ * A fault on the packets that one node sends to another in a network. One direction can have several faults: for all
+ * packets and for single ports, permanent and timed. A packet is subject to every fault that matches it.
  */
 export interface LinkState {
   /** Short name of the sender. */
@@ -29,7 +29,7 @@ export interface LabLink extends LinkState {
   readonly network: string;
 }
 
-/** One direction of a link as it was requested. A request without a delay, loss or rate repairs it. */
+/** One direction of a link as it was requested. A request without a delay, loss or rate repairs that direction. */
 export type AskedLink = Omit<LinkState, 'until'>;
 
 /** The result of a partition, or of its end. */

@@ -67,8 +67,8 @@ export interface Kernel {
 }
 
 /**
- * The result of testing a kernel feature. `drop` is needed for cuts and loss, `delay` also for rates and all faults of
- * an underlay.
+ * The result of testing a kernel feature. Cuts and packet loss need `drop`. Delays, rate limits and all faults on an
+ * underlay need `delay`. Packet captures need `capture`.
  */
 export interface KernelCheck {
   readonly ability: 'drop' | 'delay' | 'capture';
@@ -84,9 +84,9 @@ export interface Diagnosis {
   readonly oldImages: readonly OldImage[];
   readonly snapshots: readonly Snapshot[];
   readonly kernels: readonly Kernel[];
-  /** Missing if there is only one. */
+  /** The engine targets. Missing if there is only one. */
   readonly places?: readonly EnginePlace[];
-  /** With `--clean`. */
+  /** Only with `--clean`: the old images that it has tried to remove. */
   readonly removed?: readonly RemovedImage[];
   /** With `--clean`: the labs whose engine no longer exists. */
   readonly forgotten?: readonly string[];

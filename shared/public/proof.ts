@@ -15,7 +15,7 @@ export interface Proof {
   readonly judgement: Judgement | null;
   /** Nodes that were killed and started again. */
   readonly restarted: readonly string[];
-  /** Why the snapshot was restored, a sentence for each time. That restarts all nodes. */
+  /** One sentence for each time that the snapshot was restored, with the reason. A restore restarts all nodes. */
   readonly restores: readonly string[];
   /** The observed differences from the lab's initial state, a sentence each. Null until the lab is restored. */
   readonly changes: readonly string[] | null;
@@ -27,8 +27,8 @@ export interface TrialResult {
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
   /**
-   * Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with
-   * it.
+   * Whether this headline said that clients can write without the node. If `happened` is `no-first-write`: whether it
+   * said that they can write with the node still running.
    */
   readonly predicted: boolean;
   /** Why the headline predicted no writes, without a full stop. Null if `predicted`. */
@@ -38,13 +38,16 @@ export interface TrialResult {
   readonly happened: Happened;
   readonly judgement: Judgement;
   /**
-   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If writes did not work
-   * again, how long the proof waited for them.
+   * The longest time without an acknowledged write, in seconds, rounded to 0.1. It is 0 if no write failed or waited.
+   * If writes did not work again, it is how long the proof waited for them.
    */
   readonly secondsWithoutWrites: number;
   /** The node of the test client. */
   readonly from: string;
-  /** The client's last error, the number of lost writes, or the red headline. Null for `writes`. */
+  /**
+   * The evidence: the client's last error, the number of lost writes, or the red headline. Null if `happened` is
+   * `writes`.
+   */
   readonly why: string | null;
 }
 

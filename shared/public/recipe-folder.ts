@@ -18,8 +18,8 @@ export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
   /**
-   * `quick` and `part` (`--only`) have left out cases. A pass of those does not replace the result of a run with more
-   * cases.
+   * `quick` and `part` (`--only`) have left out cases. If such a run passes, it does not replace the stored result of a
+   * run with more cases.
    */
   readonly scope: 'full' | 'quick' | 'part';
   /** Milliseconds since 1970. */
@@ -28,7 +28,7 @@ export interface RecipeTestResult {
   readonly cases: number;
   /** Titles of the cases that have failed. */
   readonly failed: readonly string[];
-  /** E.g. where the verdict promises too little. */
+  /** Findings that do not fail the test, e.g. where the verdict promises too little. */
   readonly warnings: readonly string[];
 }
 
@@ -37,7 +37,7 @@ export interface RecipeReview extends RecipeVersion {
   readonly name: string;
   readonly title: string;
   readonly summary: string;
-  /** Whether it may run. Shipped recipes and new versions of a trusted folder may. */
+  /** Whether this version may run. Shipped recipes and new versions of a trusted folder need no approval. */
   readonly approved: boolean;
   /** The Dockerfile, `recipe.yaml` with all scripts, then the others. */
   readonly files: readonly ReviewedFile[];
@@ -47,7 +47,8 @@ export interface RecipeReview extends RecipeVersion {
   /** The version with this name that was approved last, to which `change`, `difference` and `isNew` refer. */
   readonly earlier?: { readonly hash: string; readonly removedFiles: readonly string[] };
   /**
-   * The hash of the added recipe with this name, if that is another version. Adding this one replaces it for new labs.
+   * The hash of another version that was added under this name. Adding the reviewed version replaces that one for new
+   * labs.
    */
   readonly replaces?: string;
 }

@@ -71,7 +71,10 @@ export interface Recipe {
 export interface Connection {
   /** What it connects to, e.g. `OVN Northbound`. */
   readonly title: string;
-  /** The TCP port in the nodes, or the key of the integer setting that has it. Its leader is used, if it has one. */
+  /**
+   * The TCP port in the nodes, or the key of the integer setting that holds it. If the database on that port has a
+   * leader, the leader's node is used.
+   */
   readonly port: number | string;
   /**
    * Lines for a POSIX shell. `$lab` is replaced by the name of the lab, `$node` by a running member, and `$port` by the
@@ -123,8 +126,8 @@ export interface Action {
 /** What a promotion does with the other servers, for its forecast. */
 export interface Promotes {
   /**
-   * The states in which it demotes or kills an old primary on its side of a partition. Empty if Quorate does not know
-   * what its steps do.
+   * The states of an old primary in which the promotion demotes or kills it, provided that no partition separates the
+   * two nodes. Empty if Quorate does not know what the action's steps do.
    */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
   /** What else it does, in whole sentences. */

@@ -77,7 +77,7 @@ export interface Replica extends Observed {
    */
   readonly commitsWait?: true;
   /**
-   * Why the server cannot vote, according to other sources than the server itself. Missing if there is no known
+   * Why the server cannot vote, according to sources other than the server itself. Missing if there is no known
    * problem.
    */
   readonly impaired?: Impairment;
@@ -142,8 +142,8 @@ export interface Sync {
   /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
   readonly exclude: readonly string[];
   /**
-   * Set if its source may be a backup that passes on everything at once (cascading replication). This one is then in
-   * sync if that one is.
+   * Set if its source may itself be a backup, which passes on each change at once (cascading replication). This replica
+   * is then in sync if its source is.
    */
   readonly cascades?: true;
   /** Set if it keeps receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */

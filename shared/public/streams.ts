@@ -9,19 +9,27 @@ export interface LabEvent {
   readonly timestamp: string;
   readonly type: 'node' | 'database' | 'member' | 'entity' | 'link' | 'run' | 'terminal' | 'recorder';
   /**
-   * node: `start` `die` `stop` `kill` `pause` `unpause` `cut` `restore` `create` `destroy` `silent` `answers`, and when
-   * the host of the node is lost or back, `unreachable` `reachable`; database: `leader` `no-leader`, without votes
-   * `active` `none-active` `split`, without a leader `quorum` `no-quorum`; `term` `role` `replica-added`
-   * `replica-removed` `server` (it is `responding`, `silent` or `stopped`); member: `added` `removed` `role` `status`;
-   * entity (an object of the product): `added` `removed` `state` `on` (the nodes that have it); link: `change` (`is`
-   * lists all bad links of the lab, and `sides` is the number of sides of a partition) `heal` (none is left); run:
-   * `start` `step` `end` (in the events of a lab, with `refused` if a check has refused it); terminal: `command`;
-   * recorder: `start` `stop`.
+   * What happened. The values depend on `type`. For `node`: `start`, `die`, `stop`, `kill`, `pause`, `unpause`, `cut`,
+   * `restore`, `create`, `destroy`, `silent` and `answers`, and `unreachable` and `reachable` when its host is lost or
+   * back. For `database`: `term`, `role`, `replica-added`, `replica-removed` and `server` (a server is now
+   * `responding`, `silent` or `stopped`), as well as `leader` and `no-leader`. A database without votes has `active`,
+   * `none-active` and `split` instead of the last two, and one without a leader has `quorum` and `no-quorum`. For
+   * `member`: `added`, `removed`, `role` and `status`. For `entity` (an object of the product): `added`, `removed`,
+   * `state` and `on` (the nodes that have it). For `link`: `change` (the attribute `is` lists all bad links of the lab,
+   * and `sides` is the number of sides of a partition) and `heal` (no bad link is left). For `run`: `start`, `step` and
+   * `end`. In the events of a lab, `end` has the attribute `refused` if a check has refused the run. For `terminal`:
+   * `command`. For `recorder`: `start` and `stop`.
    */
   readonly action: string;
-  /** Engine id of the node, id of the database, id of the run, kind and name of the entity, `links`. */
+  /**
+   * Depending on `type`: the engine's id of the node, the id of the database or run, the kind and name of the entity,
+   * or `links`.
+   */
   readonly actor_id: string;
-  /** Name of the node, title of the database, kind and name of the entity, a summary of the bad links. */
+  /**
+   * Depending on `type`: the name of the node, the title of the database, the kind and name of the entity, or a summary
+   * of the bad links.
+   */
   readonly actor_name: string;
   /** Details as text, e.g. `{database: 'nb', node: 'node-2', term: '4', was: 'follower', is: 'leader'}`. */
   readonly attributes: Readonly<Record<string, string>>;

@@ -50,8 +50,8 @@ export interface Hop {
   readonly inPort: string | null;
   readonly outPort: string | null;
   /**
-   * At most one hop is `dropped` or `unknown`: what happens there depends on something that a trace cannot see. Those
-   * after it are `unreached`, and their text says what they would do.
+   * At most one hop is `dropped` or `unknown`. `unknown` means that the outcome there depends on something that a trace
+   * cannot see. The hops after such a hop are `unreached`, and their text says what they would do.
    */
   readonly state: 'passed' | 'dropped' | 'unknown' | 'unreached';
   /** What happens here, without a full stop, e.g. `ACL db-default drops the packet`. */
@@ -76,8 +76,8 @@ export interface SentPacket {
   /** Null if it could not be sent, or there was nowhere to wait for it. */
   readonly arrived: boolean | null;
   /**
-   * Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not
-   * know.
+   * Whether the real packet's fate agrees with the trace, apart from the backend that a load balancer picks. Null if
+   * either result is unknown.
    */
   readonly agrees: boolean | null;
   /** Whole sentences. */

@@ -3,10 +3,10 @@ import type { LabView } from '../model/lab.ts';
 import type { BackendClient } from './client.ts';
 
 /**
- * Calls back with each view of a lab, like the topic `lab`, and continues when a lab with the same name is deployed
- * after the first one was destroyed.
- * @param onEnd called each time it is destroyed
- * @returns a function that stops this
+ * Calls back with each view of a lab, like the topic `lab`. If the lab is destroyed and another is deployed under the
+ * same name, it continues with that one.
+ * @param onEnd called each time the lab is destroyed
+ * @returns a function that unsubscribes
  */
 export function followLab(
   client: Pick<BackendClient, 'subscribe'>,
@@ -26,10 +26,10 @@ export function followLab(
   };
   const waitForNext = () => {
     // The list can still contain the destroyed lab, so wait until it has been absent once.
-    let isGone = false;
+    let hasBeenAbsent = false;
     stopList = client.subscribe('labs', {}, (labs) => {
-      if (!labs.some(({ name }) => name === lab)) isGone = true;
-      else if (isGone) {
+      if (!labs.some(({ name }) => name === lab)) hasBeenAbsent = true;
+      else if (hasBeenAbsent) {
         stopList();
         watch();
       }

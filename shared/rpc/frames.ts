@@ -1,8 +1,9 @@
 import type { WireError } from '../errors.ts';
 
 /**
- * The RPC messages from a client, which are the same for every transport. Text frames contain a {@link ClientFrame} or
- * {@link ServerFrame} as JSON.
+ * The RPC messages from a client, which are the same for every transport. `t` is the type of the message, and `id`
+ * identifies the call, subscription or stream. Text frames contain a {@link ClientFrame} or {@link ServerFrame} as
+ * JSON.
  */
 export type ClientFrame =
   | { readonly t: 'call'; readonly id: number; readonly name: string; readonly input: unknown }

@@ -29,7 +29,8 @@ export class RpcClient implements BackendClient {
   readonly #transport: Transport;
   readonly #pending = new Map<number, Pending>();
   #lastId = 0;
-  #closed: WireError | null = null;
+  /** The error that ended the connection, or null while it is open. */
+  #closeError: WireError | null = null;
 
   constructor(transport: Transport) {
     this.#transport = transport;
@@ -43,7 +44,7 @@ export class RpcClient implements BackendClient {
    */
   call<N extends CallName>(name: N, input: CallInput<N>, signal?: CancelSignal): Promise<CallOutput<N>> {
     return new Promise((resolve, reject) => {
-      if (this.#closed) return reject(fromWireError(this.#closed));
+      if (this.#closeError) return reject(fromWireError(this.#closeError));
       if (signal?.aborted) return reject(new LabError('cancelled', 'Cancelled.'));
       const cancel = () => {
         this.#send({ t: 'cancel', id });
@@ -53,7 +54,7 @@ export class RpcClient implements BackendClient {
         this.#pending.delete(id);
         signal?.removeEventListener('abort', cancel);
       };
-      const id = this.#open({
+      const id = this.#register({
         value: (value) => {
           settle();
           resolve(value as CallOutput<N>);
@@ -75,11 +76,11 @@ export class RpcClient implements BackendClient {
     onValue: (value: TopicValue<N>) => void,
     onEnd: (error: WireError | null) => void = noop,
   ): () => void {
-    if (this.#closed) {
-      onEnd(this.#closed);
+    if (this.#closeError) {
+      onEnd(this.#closeError);
       return noop;
     }
-    const id = this.#open({
+    const id = this.#register({
       value: (value) => onValue(value as TopicValue<N>),
       bytes: noop,
       end: (error) => {
@@ -88,7 +89,7 @@ export class RpcClient implements BackendClient {
       },
     });
     this.#send({ t: 'sub', id, name, input });
-    return () => this.#drop(id);
+    return () => this.#unsubscribe(id);
   }
 
   stream(
@@ -96,11 +97,11 @@ export class RpcClient implements BackendClient {
     onData: (bytes: Uint8Array) => void,
     onEnd: (error: WireError | null) => void,
   ): TerminalStream {
-    if (this.#closed) {
-      onEnd(this.#closed);
+    if (this.#closeError) {
+      onEnd(this.#closeError);
       return { write: noop, ack: noop, detach: noop };
     }
-    const id = this.#open({
+    const id = this.#register({
       value: noop,
       bytes: onData,
       end: (error) => {
@@ -109,19 +110,20 @@ export class RpcClient implements BackendClient {
       },
     });
     this.#send({ t: 'stream', id, terminalId });
-    let unsentAck = 0;
+    // Acknowledgements are batched: one is sent only after `terminalCredit.ackBytes` have been processed.
+    let unacknowledgedBytes = 0;
     return {
       write: (bytes) => {
         for (let from = 0; from < bytes.length && this.#pending.has(id); from += inputPieceBytes)
           this.#transport.send(withStreamId(id, bytes.subarray(from, from + inputPieceBytes)));
       },
       ack: (byteCount) => {
-        unsentAck += byteCount;
-        if (unsentAck < terminalCredit.ackBytes || !this.#pending.has(id)) return;
-        this.#send({ t: 'ack', id, bytes: unsentAck });
-        unsentAck = 0;
+        unacknowledgedBytes += byteCount;
+        if (unacknowledgedBytes < terminalCredit.ackBytes || !this.#pending.has(id)) return;
+        this.#send({ t: 'ack', id, bytes: unacknowledgedBytes });
+        unacknowledgedBytes = 0;
       },
-      detach: () => this.#drop(id),
+      detach: () => this.#unsubscribe(id),
     };
   }
 
@@ -130,13 +132,13 @@ export class RpcClient implements BackendClient {
     this.#transport.close();
   }
 
-  #open(pending: Pending): number {
+  #register(pending: Pending): number {
     this.#lastId += 1;
     this.#pending.set(this.#lastId, pending);
     return this.#lastId;
   }
 
-  #drop(id: number): void {
+  #unsubscribe(id: number): void {
     if (this.#pending.delete(id)) this.#send({ t: 'unsub', id });
   }
 
@@ -157,9 +159,9 @@ export class RpcClient implements BackendClient {
   }
 
   #end(reason: string): void {
-    if (this.#closed) return;
-    this.#closed = toWireError(new LabError('door/closed', reason));
-    for (const pending of [...this.#pending.values()]) pending.end(this.#closed);
+    if (this.#closeError) return;
+    this.#closeError = toWireError(new LabError('door/closed', reason));
+    for (const pending of [...this.#pending.values()]) pending.end(this.#closeError);
     this.#pending.clear();
   }
 }

@@ -32,20 +32,24 @@ export const topicSchemas = {
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
   /**
-   * The last line of the build of the image that faults of links and captures need; null while it is not being built.
+   * The latest output line while the sidecar image is being built, which link faults and captures need. Null at other
+   * times.
    */
   netImage: v.strictObject({}),
   labs: v.strictObject({}),
   /**
-   * The view of a lab, whose observers run while it is watched. `boundPortsOnly` is for screens: conditions need all
-   * logical ports. `usage: false` spares the engine its measurements.
+   * The view of a lab. Its observers run while it is watched. `boundPortsOnly` leaves out the logical ports that are
+   * not bound to a node, which screens do not need. `usage: false` turns off the measurement of CPU and memory.
    */
   lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()), usage: v.optional(v.boolean()) }),
   /** The logical network of a lab with OVN, and again after each change. */
   network: labNameInput,
   /** All events so far, then new ones, in batches. */
   events: labNameInput,
-  /** The end of the logs of all nodes or of one, then new lines, in batches. `long`: more of each file. */
+  /**
+   * The last lines of the logs of all nodes or of one node, then new lines, in batches. With `long`, it begins with
+   * more lines of each file.
+   */
   logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
   /** The packet capture of a lab, without its packets. */
   capture: labNameInput,
@@ -60,7 +64,7 @@ export const topicSchemas = {
   history: labNameInput,
   /** Files of the state folder that were damaged, and have been set aside. */
   damaged: v.strictObject({}),
-  /** Null at first, and then the cause whenever a result could not be stored. */
+  /** Failures to store a result: null at first, and then the cause of each failure. */
   notStored: v.strictObject({}),
   /** The results of this user's labs, newest first, including those from the command line. */
   results: v.strictObject({}),
@@ -73,7 +77,7 @@ export const topicSchemas = {
   walkthrough: labNameInput,
   /** The challenge of a lab, even if another process started it; null if it has none. */
   challenge: labNameInput,
-  /** Since when a lab is recorded; null if it is not. */
+  /** When the recording of a walkthrough draft began in a lab; null if there is no recording. */
   recording: labNameInput,
   /** A walkthrough as its file is now, and after each change of the file. */
   walkthroughFile: v.strictObject(walkthroughName),

@@ -6,8 +6,8 @@ import type { CancelSignal, BackendClient } from './client.ts';
 export interface DataSource {
   readonly name: string;
   /**
-   * The source itself with the empty path, and then the contents of a folder. Each folder comes before its own
-   * contents.
+   * The first entry is the source itself, and has an empty path. For a folder, its contents follow, with each subfolder
+   * before its own contents.
    */
   readonly entries: readonly DataEntry[];
 }
@@ -49,12 +49,16 @@ export function withCheckedFiles<T>(
     let sent = 0;
     for (const [index, { name, entries }] of sources.entries())
       for (const { path, read } of entries) {
+        // In the node, each source is named after its index. A write with `entry` begins a file or folder, and later
+        // writes append to it.
         const entry = { path: `${index}${path}`, isFolder: read === null };
         await client.call('data.write', { id, entry, base64: '' }, signal);
         for await (const base64 of read?.() ?? []) {
           await client.call('data.write', { id, base64 }, signal);
           sent += decodedLength(base64);
-          onProgress?.(`Sending ${name}: ${formatDiskSize(sent)}${sent > bytes ? '' : ` of ${formatDiskSize(bytes)}`}`);
+          // The total is too low if a source has an unknown size.
+          const ofTotal = sent > bytes ? '' : ` of ${formatDiskSize(bytes)}`;
+          onProgress?.(`Sending ${name}: ${formatDiskSize(sent)}${ofTotal}`);
         }
       }
     return use(await client.call('data.preview', { id }, signal), id);
@@ -99,5 +103,9 @@ async function withTransfer<T>(
   }
 }
 
-const decodedLength = (base64: string): number =>
-  (base64.length / 4) * 3 - (base64.endsWith('==') ? 2 : base64.endsWith('=') ? 1 : 0);
+function decodedLength(base64: string): number {
+  let paddingLength = 0;
+  if (base64.endsWith('==')) paddingLength = 2;
+  else if (base64.endsWith('=')) paddingLength = 1;
+  return (base64.length / 4) * 3 - paddingLength;
+}

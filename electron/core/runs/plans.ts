@@ -55,7 +55,7 @@ export class RunPlanner {
     const recipe = getLabRecipe(this.deps.recipes, request);
     const subnetsToAvoid: string[] = [];
     const roles = listNetworkRoles(recipe, request);
-    const waited = new Set<string>();
+    const reusedVolumes = new Set<string>();
     const planWithFreeSubnets = async () => {
       const [subnets, tags] = await Promise.all([
         this.subnets.choose(lab, roles, subnetsToAvoid),
@@ -71,7 +71,7 @@ export class RunPlanner {
         // This run has undone its own objects, so what exists belongs to another backend that is deploying a lab with
         // the same name.
         if (failed !== null) throw new LabError('input/taken', `A lab named ${lab} already exists.`, { field: 'name' });
-        return planFinishSteps(this.deps, this.subnets, lab, waited);
+        return planFinishSteps(this.deps, this.subnets, lab, reusedVolumes);
       }
       subnetsToAvoid.push(...previousSubnets);
       return planWithFreeSubnets();
@@ -96,8 +96,8 @@ export class RunPlanner {
   async finish(lab: string, from?: number): Promise<RunPlan> {
     await cleanUpInterruptedSnapshots(this.deps.engine, lab);
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
-    const waited = new Set<string>();
-    const steps = () => planFinishSteps(this.deps, this.subnets, lab, waited);
+    const reusedVolumes = new Set<string>();
+    const steps = () => planFinishSteps(this.deps, this.subnets, lab, reusedVolumes);
     const storedFollowUps = await readFollowUps(this.deps, lab);
     const followUpFields = this.#buildFollowUpFields(
       storedFollowUps.request,

@@ -1,8 +1,11 @@
 /**
  * A shell script that runs a chain (several commands on one node) in a single exec, because an exec takes far longer
- * than most commands. The script is constant: the commands are its arguments, each preceded by its argument count, so
- * the shell never interprets any of them. A `<` after the count passes the exec's stdin to that command. The script
- * prints a marker before and after each command, stops at the first one that fails, and returns its exit code.
+ * than most commands.
+ * The script is constant, and the commands are its arguments, each preceded by its argument count: `2 mkdir /a 1< cat`.
+ * A `<` after the count passes the exec's stdin to that command. The inner loop builds the text `"${1}" "${2}" …` for
+ * `eval`, so the shell never interprets an argument.
+ * The script prints the marker `␞INDEX␞` before each command and `␞INDEX EXIT_CODE␞` after it, where ␞ is the character
+ * 036. It stops at the first command that fails, and returns that command's exit code.
  */
 const script = `i=0
 while [ $# -gt 0 ]; do
@@ -37,19 +40,23 @@ export interface ChainListener {
  */
 export class ChainOutputParser {
   #buffer = '';
+  /** The index of the command whose output is being read, or -1 before the first marker. */
   #index = -1;
 
   constructor(private readonly listener: ChainListener) {}
 
   feed(text: string): void {
     this.#buffer += text;
-    for (let mark = /\u001e(\d+)(?: (\d+))?\u001e/.exec(this.#buffer); mark !== null;) {
-      this.#emitOutput(this.#buffer.slice(0, mark.index));
-      this.#buffer = this.#buffer.slice(mark.index + mark[0].length);
-      this.#index = Number(mark[1]);
-      if (mark[2] === undefined) this.listener.begin(this.#index);
-      else this.listener.end(this.#index, Number(mark[2]));
-      mark = /\u001e(\d+)(?: (\d+))?\u001e/.exec(this.#buffer);
+    const markerPattern = /\u001e(\d+)(?: (\d+))?\u001e/;
+    let marker = markerPattern.exec(this.#buffer);
+    while (marker !== null) {
+      const [markerText, commandIndex, exitCode] = marker;
+      this.#emitOutput(this.#buffer.slice(0, marker.index));
+      this.#buffer = this.#buffer.slice(marker.index + markerText.length);
+      this.#index = Number(commandIndex);
+      if (exitCode === undefined) this.listener.begin(this.#index);
+      else this.listener.end(this.#index, Number(exitCode));
+      marker = markerPattern.exec(this.#buffer);
     }
     // Hold back what could be the start of a marker.
     const markerStart = this.#buffer.lastIndexOf('\u001e');

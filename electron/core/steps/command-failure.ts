@@ -29,6 +29,7 @@ export function buildCommandError(
   const detail = command.output;
   const explained = step.explain?.(detail, nodeCommand, result.timedOut) ?? null;
   const options = { detail, ...(explained?.fix === undefined ? {} : { fix: explained.fix }) };
+  // Leave out the here-document of a command with stdin.
   const displayLine = nodeCommand.stdin === undefined ? command.line : command.line.split(' <<')[0];
   if (result.outOfMemory)
     return createOutOfMemoryError(`\`${displayLine}\``, { node: command.on }, result.exitCode, detail);
@@ -38,10 +39,12 @@ export function buildCommandError(
     return new LabError('command/timeout', explained?.message ?? defaultMessage, options);
   }
   command.exitCode ??= result.exitCode;
-  const defaultMessage =
-    nodeCommand.refused === true && command.exitCode === 0
-      ? `\`${displayLine}\` on ${command.on} was expected to fail, but it succeeded.`
-      : `\`${displayLine}\` on ${command.on} ${describeExit(command.exitCode)}.`;
+  // `refused` marks a command that is expected to fail.
+  const hasSucceededUnexpectedly = nodeCommand.refused === true && command.exitCode === 0;
+  const defaultMessage = hasSucceededUnexpectedly
+    ? `\`${displayLine}\` on ${command.on} was expected to fail, but it succeeded.`
+    : `\`${displayLine}\` on ${command.on} ${describeExit(command.exitCode)}.`;
+  // A failed precondition check is reported as a refusal of the user's request.
   return new LabError(
     step.isCheck === true ? 'input/invalid' : 'command/failed',
     explained?.message ?? defaultMessage,

@@ -6,9 +6,9 @@ import type { ExecutionContext } from './execution.ts';
 const cancelGraceMs = 15_000;
 
 /**
- * Creates a container or network, and records its name in the step first, so that an undo removes it. The engine may
- * have created the object even if the call fails. The name is dropped again if the engine refuses because of a
- * conflict.
+ * Creates a container or network. It first adds the object's name to the step's `made` list, so that an undo removes
+ * the object: the engine may have created it even if the call fails. After a conflict the name is dropped again,
+ * because the existing object belongs to somebody else.
  */
 export async function createAndRecord<T>(
   record: StepRecord,
@@ -21,9 +21,9 @@ export async function createAndRecord<T>(
   try {
     return await create(delayed.signal);
   } catch (error) {
-    const refused =
+    const isConflict =
       error instanceof LabError && (error.code === 'engine/conflict' || error.code === 'engine/subnet-taken');
-    if (refused) record.made.splice(record.made.indexOf(name), 1);
+    if (isConflict) record.made.splice(record.made.indexOf(name), 1);
     throw error;
   } finally {
     delayed.stop();
@@ -38,13 +38,13 @@ export async function createAndRecord<T>(
 function createDelayedAbort(signal: AbortSignal, graceMs: number): { readonly signal: AbortSignal; stop(): void } {
   const delayed = new AbortController();
   let timer: NodeJS.Timeout | null = null;
-  const wait = () => (timer = setTimeout(() => delayed.abort(signal.reason), graceMs));
-  if (signal.aborted) wait();
-  else signal.addEventListener('abort', wait, { once: true });
+  const startTimer = () => (timer = setTimeout(() => delayed.abort(signal.reason), graceMs));
+  if (signal.aborted) startTimer();
+  else signal.addEventListener('abort', startTimer, { once: true });
   return {
     signal: delayed.signal,
     stop: () => {
-      signal.removeEventListener('abort', wait);
+      signal.removeEventListener('abort', startTimer);
       if (timer !== null) clearTimeout(timer);
     },
   };

@@ -28,22 +28,26 @@ export async function executeSteps(
     readonly from?: number;
   },
 ): Promise<void> {
-  const cancellable = await openExecution(record, deps, options);
-  let execution = cancellable;
+  const cancellableExecution = await openExecution(record, deps, options);
+  let execution = cancellableExecution;
   const pending = record.steps.slice(options.from).filter(({ state }) => state !== 'done' && state !== 'skipped');
-  for (let next = pending.shift(); next !== undefined; next = pending.shift()) {
+  for (let current = pending.shift(); current !== undefined; current = pending.shift()) {
     // From a step with `mustFinish` until the next wait, ignore cancellation, so that the change is not left half done.
-    if (next.step.kind === 'wait') execution = cancellable;
-    else if (next.step.kind === 'commands' && next.step.noWayBack?.mustFinish === true && !execution.signal.aborted)
-      execution = { ...cancellable, signal: new AbortController().signal };
+    if (current.step.kind === 'wait') execution = cancellableExecution;
+    else if (
+      current.step.kind === 'commands' &&
+      current.step.noWayBack?.mustFinish === true &&
+      !execution.signal.aborted
+    )
+      execution = { ...cancellableExecution, signal: new AbortController().signal };
     const [following] = pending;
-    if (next.step.kind === 'nodes' && following?.step.kind === 'commands' && following.step.asNodesStart === true) {
+    if (current.step.kind === 'nodes' && following?.step.kind === 'commands' && following.step.asNodesStart === true) {
       pending.shift();
-      await runAsNodesStart(next, [following, ...takeParallelSteps(pending)], execution, options.onStep);
+      await runAsNodesStart(current, [following, ...takeParallelSteps(pending)], execution, options.onStep);
       continue;
     }
     await waitForAll(
-      [next, ...takeParallelSteps(pending)].map((step) => runAndRecordStep(step, execution, options.onStep)),
+      [current, ...takeParallelSteps(pending)].map((step) => runAndRecordStep(step, execution, options.onStep)),
     );
   }
 }
@@ -55,8 +59,9 @@ function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
 }
 
 /**
- * Runs a `nodes` step and `commands` steps in parallel: the commands start as soon as the first node is running.
- * Returns or throws only when all steps have ended.
+ * Runs a `nodes` step and `commands` steps in parallel. The `commands` steps begin as soon as the first node is
+ * running, and each of their chains waits for its own node through `execution.starting`. Returns or throws only when
+ * all steps have ended.
  */
 async function runAsNodesStart(
   nodes: StepRecord,
@@ -67,15 +72,17 @@ async function runAsNodesStart(
   const names = nodes.step.kind === 'nodes' ? nodes.step.nodes.map(({ node }) => node) : [];
   for (const name of names) execution.starting.set(name, deferred());
   const starts = [...execution.starting.values()];
-  const starting = runAndRecordStep(nodes, execution, onStep).finally(() =>
+  // When the `nodes` step ends, every node that it has not started resolves to false.
+  const nodesStepEnded = runAndRecordStep(nodes, execution, onStep).finally(() =>
     starts.forEach((start) => start.resolve(false)),
   );
-  const running = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
+  // If no node starts, skip the commands. The `nodes` step reports the error.
+  const commandStepsEnded = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
     () => waitForAll(commands.map((step) => runAndRecordStep(step, execution, onStep))),
     () => undefined,
   );
   try {
-    await waitForAll([starting, running]);
+    await waitForAll([nodesStepEnded, commandStepsEnded]);
   } finally {
     execution.starting.clear();
   }
@@ -86,34 +93,35 @@ function throwUnlessStarted(isStarted: boolean): void {
 }
 
 async function runAndRecordStep(
-  step: StepRecord,
+  stepRecord: StepRecord,
   execution: ExecutionContext,
   onStep: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
-  markStarted(step);
-  step.error = null;
-  step.isUndone = false;
+  markStarted(stepRecord);
+  stepRecord.error = null;
+  stepRecord.isUndone = false;
   execution.changed();
   try {
     if (execution.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    await runStep(step, execution);
-    markEnded(step);
-    if (step.commands.length > 0 && step.commands.every(({ state }) => state === 'skipped')) step.state = 'skipped';
+    await runStep(stepRecord, execution);
+    markEnded(stepRecord);
+    if (stepRecord.commands.length > 0 && stepRecord.commands.every(({ state }) => state === 'skipped'))
+      stepRecord.state = 'skipped';
   } catch (thrown) {
     const error = asCancelled(thrown, execution.signal);
-    markEnded(step, error);
-    step.error = toWireError(error);
+    markEnded(stepRecord, error);
+    stepRecord.error = toWireError(error);
     throw error;
   } finally {
-    onStep?.(step);
+    onStep?.(stepRecord);
     execution.changed();
   }
 }
 
 /**
- * Undoes the steps of a record, newest first, and stops at a step that is irreversible (`noWayBack`). A failed undo
- * does not stop it.
- * @param scope `at once` undoes only the steps whose undo is immediate (`undoAtOnce`, or a `node` step with an `undo`)
+ * Undoes the steps of a record, newest first, and stops at a step that is irreversible (`noWayBack`). If the undo of
+ * one step fails, the earlier steps are still undone.
+ * @param scope `at once` undoes only the steps that must be undone right after a failure, without asking the user
  * @param from the index of the earliest step to undo
  * @returns the steps that could not be undone, with the reason
  */
@@ -124,16 +132,19 @@ export async function undoExecution(
   scope: 'all' | 'at once' = 'all',
   from = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
+  // `made` lists the objects that a step has created. `isFinal` marks a step of an earlier plan, which is never undone.
   const started = record.steps
     .slice(from)
     .filter(({ state, made, isFinal }) => !isFinal && (state !== 'todo' || made.length > 0));
-  const needsUndo = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : scope === 'all');
+  const needsUndo = ({ step: stepRecord, isUndone }: StepRecord) =>
+    undoesAtOnce(stepRecord) ? !isUndone : scope === 'all';
   if (scope === 'at once' && !started.some(needsUndo)) return [];
   const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });
   const failures: { step: string; why: string }[] = [];
   for (const step of started.toReversed()) {
     const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
     const isReconnect = step.step.kind === 'node' && step.step.action === 'reconnect';
+    // A completed reconnect is irreversible too, because clients may have reached the node since.
     if ((noWayBack !== undefined || isReconnect) && step.state === 'done') break;
     try {
       if (needsUndo(step) && (await undoStep(step, execution))) {
@@ -145,6 +156,7 @@ export async function undoExecution(
       failures.push({ step: step.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
     changed();
+    // An irreversible step that did not complete: go further back only if it provably had no effect.
     if (noWayBack !== undefined && !(await doesCommandSucceed(noWayBack.hadNoEffect, execution))) break;
   }
   return failures;

@@ -68,18 +68,19 @@ export class ExecutionRecord {
   }
 
   /**
-   * Replaces the unfinished steps with those of a new plan. What a step has already created stays recorded under its
-   * id.
+   * Replaces the unfinished steps with those of a new plan. An old step stays in the record if it has finished or has
+   * created something, unless the new plan has a step with the same id. That new step then inherits the list of created
+   * objects.
    */
   replan(steps: readonly Step[]): void {
     const ids = new Set(steps.map((step) => step.id));
-    const finished = this.#steps.filter(
+    const retainedSteps = this.#steps.filter(
       ({ state, step, made }) => (state === 'done' || state === 'skipped' || made.length > 0) && !ids.has(step.id),
     );
-    const made = new Map(this.#steps.map((record) => [record.step.id, record.made]));
+    const madeByStepId = new Map(this.#steps.map((record) => [record.step.id, record.made]));
     this.#steps = [
-      ...finished,
-      ...steps.map((step) => ({ ...this.#createStepRecord(step), made: made.get(step.id) ?? [] })),
+      ...retainedSteps,
+      ...steps.map((step) => ({ ...this.#createStepRecord(step), made: madeByStepId.get(step.id) ?? [] })),
     ];
   }
 
@@ -136,9 +137,9 @@ export class ExecutionRecord {
   }
 
   #commandView(command: CommandRecord): CommandView {
-    const hidden = command.printsSecret && command.state === 'running';
+    const isOutputHidden = command.printsSecret && command.state === 'running';
     const line = this.secrets.mask(command.line);
-    const output = hidden ? '' : this.secrets.mask(command.output);
+    const output = isOutputHidden ? '' : this.secrets.mask(command.output);
     const { on, state, startedAt, endedAt, exitCode } = command;
     const hasSecret = command.printsSecret || line !== command.line || output !== command.output;
     return { on, line, state, startedAt, endedAt, exitCode, output, hasSecret };

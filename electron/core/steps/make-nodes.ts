@@ -18,8 +18,9 @@ export async function runNodesStep(
   execution: ExecutionContext,
 ): Promise<void> {
   const { nodes, replaces = [] } = step;
-  const commands = record.commands.slice(replaces.length);
-  const count = nodes.length;
+  // The record lists the commands in this order: one for each removal, one for each creation, and one for each start.
+  const creationCommands = record.commands.slice(replaces.length);
+  const startCommands = creationCommands.slice(nodes.length);
   record.note = execution.engine.traits.note ?? record.note;
   await waitForAll(
     replaces.map((node, index) =>
@@ -32,16 +33,17 @@ export async function runNodesStep(
   );
   const unconnected = await findUnconnectedNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
-    const command = commands[index];
+    const command = creationCommands[index];
     const id = execution.ids.get(spec.node);
-    const networks = unconnected.get(spec.node) ?? [];
-    if (id !== undefined && networks.length === 0) return skipCommand(command);
+    const networksToConnect = unconnected.get(spec.node) ?? [];
+    if (id !== undefined && networksToConnect.length === 0) return skipCommand(command);
     if (id !== undefined)
       return trackCommand(command, execution, async () => {
-        for (const { name, address } of networks) await execution.engine.nodes.connect(id, name, address);
+        for (const { name, address } of networksToConnect) await execution.engine.nodes.connect(id, name, address);
       });
     return trackCommand(command, execution, async () => {
       const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
+      // A replacement is neither cancelled nor recorded for the undo, so that the lab does not lose the node.
       const creating = replaces.includes(spec.node)
         ? create(AbortSignal.timeout(step.timeout))
         : createAndRecord(record, spec.name, execution, create);
@@ -54,7 +56,7 @@ export async function runNodesStep(
     node,
     start: async () => {
       const isIdle = labels[labelKeys.idle] !== undefined;
-      const command = commands[count + index];
+      const command = startCommands[index];
       if (execution.running.has(node) || isIdle) await skipCommand(command);
       else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
       if (isIdle) return;

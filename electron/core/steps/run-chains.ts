@@ -31,11 +31,14 @@ interface ChainEntry {
  * @throws LabError 'command/failed' | 'command/timeout' with the output as detail
  */
 export async function runChains(step: CommandsStep, record: StepRecord, execution: ExecutionContext): Promise<void> {
-  let next = 0;
+  // `record.commands` is a flat list of the commands of all chains.
+  let nextCommandIndex = 0;
   const chains = step.chains.map((chain) => {
     const entries = chain.flatMap((nodeCommand) => {
-      const command = record.commands[next++];
+      const command = record.commands[nextCommandIndex];
+      nextCommandIndex++;
       if (command === undefined) return [];
+      // `nodeFrom` names a value, captured by an earlier step, that says on which node the command runs.
       const { nodeFrom } = nodeCommand;
       if (nodeFrom !== undefined) command.on = execution.record.captured.get(nodeFrom) ?? command.on;
       return [{ nodeCommand: nodeFrom === undefined ? nodeCommand : { ...nodeCommand, node: command.on }, command }];
@@ -55,7 +58,7 @@ async function runChain(
   // If the node failed to start, throw 'cancelled', because the step that starts it reports the actual error.
   if ((await execution.starting.get(node)?.promise) === false)
     throw new LabError('cancelled', `${node} is not running.`);
-  await runEntries(step, record, entries, execution, true);
+  await runEntries(step, record, entries, execution, { canRetry: true });
 }
 
 /**
@@ -67,7 +70,7 @@ async function runEntries(
   record: StepRecord,
   entries: readonly ChainEntry[],
   execution: ExecutionContext,
-  canRetry: boolean,
+  { canRetry }: { readonly canRetry: boolean },
 ): Promise<void> {
   for (const group of groupIntoExecs(entries, step)) {
     execution.signal.throwIfAborted();
@@ -81,7 +84,9 @@ async function runEntries(
 const busyRetryDelayMs = 500;
 
 /**
- * Retries a failed command as the step's `busy` or `again` hook directs, then runs the rest of its group.
+ * Retries a failed command, then runs the rest of its group (the commands that shared its exec). The step decides how:
+ * - If its `busy` hook recognises a temporary refusal, the command is repeated until it is accepted.
+ * - Otherwise its `again` hook can return commands that prepare a single second attempt.
  * @throws the command's error if neither hook applies
  */
 async function retry(
@@ -96,7 +101,7 @@ async function retry(
   if (failed === undefined || !(error instanceof LabError)) throw error;
   if (step.busy?.(failed.command.output) === true) {
     await retryWhileBusy(step, record, failed, execution, error);
-    return runEntries(step, record, group.slice(failedIndex + 1), execution, canRetry);
+    return runEntries(step, record, group.slice(failedIndex + 1), execution, { canRetry });
   }
   if (!canRetry) throw error;
   const preparation = step.again?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
@@ -105,20 +110,21 @@ async function retry(
   const remaining = group.slice(failedIndex + 1);
   if (retryGuard !== undefined && (await waitForLateSuccess(retryGuard, step.timeout, error, execution))) {
     record.note = 'The command did not report success, but it has had its effect.';
-    return runEntries(step, record, remaining, execution, false);
+    return runEntries(step, record, remaining, execution, { canRetry: false });
   }
-  const retryEntries = [...preparation, failed.nodeCommand].map((nodeCommand) =>
-    createChainEntry(nodeCommand, execution),
-  );
+  const preparationEntries = preparation.map((nodeCommand) => createChainEntry(nodeCommand, execution));
+  const secondAttempt = createChainEntry(failed.nodeCommand, execution);
+  const retryEntries = [...preparationEntries, secondAttempt];
   record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...retryEntries.map(({ command }) => command));
   record.note = `${error.message} Retried once.`;
   try {
-    await runEntries(step, record, retryEntries.slice(0, -1), execution, false);
+    await runEntries(step, record, preparationEntries, execution, { canRetry: false });
   } catch (thrown) {
-    if (retryGuard !== undefined) await runUndoCommands(retryGuard.rollback, () => false, record, execution);
+    const isHarmlessFailure = () => false;
+    if (retryGuard !== undefined) await runUndoCommands(retryGuard.rollback, isHarmlessFailure, record, execution);
     throw thrown;
   }
-  await runEntries(step, record, [...retryEntries.slice(-1), ...remaining], execution, false);
+  await runEntries(step, record, [secondAttempt, ...remaining], execution, { canRetry: false });
 }
 
 /**
@@ -186,10 +192,11 @@ function createChainEntry(nodeCommand: NodeCommand, { record }: ExecutionContext
 }
 
 /**
- * Groups consecutive commands on the same node, so that each group can run in one exec. Commands with captured output,
- * environment variables or an expected failure run alone. An exec has only one stdin, so only one command per group can
- * read it. If the step has an `again` hook, a command that reads stdin (a preseed) is the one that can hang, so it runs
- * alone and has the full timeout to itself.
+ * Groups consecutive commands on the same node, so that each group can run in one exec.
+ * - A command with captured output, environment variables or an expected failure (`refused`) runs alone.
+ * - An exec has only one stdin, so only one command per group can read it.
+ * - In a step with an `again` hook, a command that reads stdin runs alone. Such a command, e.g. one that applies a
+ *   preseed, may hang, and needs the full timeout to itself.
  */
 function groupIntoExecs(entries: readonly ChainEntry[], { again }: CommandsStep): readonly (readonly ChainEntry[])[] {
   const groups: ChainEntry[][] = [];
@@ -198,7 +205,8 @@ function groupIntoExecs(entries: readonly ChainEntry[], { again }: CommandsStep)
     const [first] = group;
     const canShareExec = first?.nodeCommand.node === entry.nodeCommand.node && [...group, entry].every(isGroupable);
     const readers = [...group, entry].filter(readsStdin).length;
-    if (canShareExec && readers <= (again === undefined ? 1 : 0)) group.push(entry);
+    const maxReaders = again === undefined ? 1 : 0;
+    if (canShareExec && readers <= maxReaders) group.push(entry);
     else groups.push([entry]);
   }
   return groups;
@@ -212,15 +220,16 @@ const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefi
 /** Runs a group of commands in one exec, and records the output, exit code and captured value of each. */
 async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
   const { captured, secrets } = execution.record;
-  const argv = group.map(({ nodeCommand, command }) => {
+  const argvs = group.map(({ nodeCommand, command }) => {
     command.line = formatCommandLine(nodeCommand, captured);
     return resolveArguments(nodeCommand.words, captured);
   });
-  const [only] = argv;
-  const isSingleCommand = group.length === 1 && only !== undefined;
+  const [firstArgv] = argvs;
+  const isSingleCommand = group.length === 1 && firstArgv !== undefined;
+  // The command that is running. The parser advances it as the exec prints its markers.
   let current = group[0];
   if (current === undefined) return;
-  const output = new ChainOutputParser({
+  const outputParser = new ChainOutputParser({
     begin: (index) => {
       current = group[index] ?? current;
       if (current !== undefined && current.command.state !== 'running') markStarted(current.command);
@@ -243,28 +252,32 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
   try {
     const result = await execution.engine.exec(
       getNodeId(execution, nodeCommand.node),
-      isSingleCommand ? only : buildChainArgv(argv, stdinIndex),
+      isSingleCommand ? firstArgv : buildChainArgv(argvs, stdinIndex),
       {
         timeout: step.timeout,
         signal: execution.signal,
         ...resolveCommandInput(group[stdinIndex]?.nodeCommand ?? nodeCommand, captured),
         onOutput: (text) => {
           if (isSingleCommand) appendCommandOutput(command, text);
-          else output.feed(text);
+          else outputParser.feed(text);
           execution.changed();
         },
       },
     );
     const { capture } = nodeCommand;
     const printed = capture?.last === true ? lastLine(result.stdout) : result.stdout.trim();
+    // `foreign` output comes from a recipe's script and has no known format, so it is also masked if it looks like a
+    // secret.
     const isForeign = capture?.foreign === true;
     if (capture !== undefined && result.exitCode === 0 && (capture.secret || (isForeign && isSecret('', printed))))
       secrets.add(printed, isForeign);
-    // The record holds only the end of a long output, which would not match the whole secret, so mask that end
-    // separately.
+    // The record holds only the end of a long output. That end does not match the whole secret, so register it as a
+    // secret too.
     if (capture?.secret === true && command.output.length < printed.length) secrets.add(command.output.trim(), true);
     if (isSingleCommand && !result.timedOut) command.exitCode = result.exitCode;
-    if (result.timedOut || (nodeCommand.refused === true ? !isProgramFailure(result.exitCode) : result.exitCode !== 0))
+    const isExpectedToFail = nodeCommand.refused === true;
+    const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;
+    if (result.timedOut || !hasExpectedExitCode)
       throw buildCommandError(step, current.nodeCommand, current.command, result);
     if (capture !== undefined) captured.set(capture.name, printed);
     // The exec succeeded, so all its commands did, even if a marker is missing.

@@ -39,7 +39,8 @@ export async function runProcedure(
   ): Promise<NodeCommandResult> {
     execution.signal.throwIfAborted();
     const { node, words } = nodeCommand;
-    const command = createCommandRecord({ on: node, line: formatCommandLine(nodeCommand, captured) }, false);
+    const printsSecret = false;
+    const command = createCommandRecord({ on: node, line: formatCommandLine(nodeCommand, captured) }, printsSecret);
     record.commands.push(command);
     markStarted(command);
     execution.changed();
@@ -70,6 +71,7 @@ export async function runProcedure(
     }
   }
 
+  // Drop the commands of an earlier attempt.
   record.commands = [];
   const operator: Operator = {
     run: async (command) => (await execute(command, 'run')).stdout.trim(),

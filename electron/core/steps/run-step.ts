@@ -83,6 +83,7 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
   execution.signal.throwIfAborted();
   await waitForAll(
     step.to.map((to, index) => {
+      // The record has one command for each path, grouped by the target node.
       const commands = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
       commands.forEach(markStarted);
       return execution.engine.copyInto(getNodeId(execution, to), files).then(
@@ -101,6 +102,7 @@ async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: 
   const unmet: typeof step.unmet = (view) => {
     const reason = step.unmet(view);
     if (reason !== null) return reason;
+    // The condition is met. Take the step's result text and its captured values from this view.
     result = step.tells?.(view) ?? '';
     for (const [name, value] of Object.entries(step.captures?.(view) ?? {})) execution.record.captured.set(name, value);
     return null;
@@ -134,11 +136,13 @@ async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: 
     changed();
   };
   const onCommand: EngineCallRecorder = (line, done) => {
-    const command = createCommandRecord({ on: 'engine', line }, false);
+    const printsSecret = false;
+    const command = createCommandRecord({ on: 'engine', line }, printsSecret);
     record.commands.push(command);
     // Ignore the rejection here: the step gets the failure from its own call.
     trackCommand(command, execution, () => done).catch(() => undefined);
   };
+  // The commands that the step has declared start and end with it. Those that `onCommand` adds are tracked separately.
   const planned = [...record.commands];
   planned.forEach(markStarted);
   try {
@@ -160,17 +164,16 @@ async function removeAll(
 ): Promise<void> {
   const { engine } = execution;
   if (step.kind === 'remove-nodes' && step.keepVolumes !== true) await removeLinkFaults(step.nodes, execution);
-  const removals =
-    step.kind === 'remove-nodes'
-      ? step.nodes.map((node) => async () => {
-          const id = execution.ids.get(node);
-          if (id !== undefined) await engine.nodes.remove(id, { keepVolumes: step.keepVolumes === true });
-          execution.ids.delete(node);
-          execution.running.delete(node);
-        })
-      : step.kind === 'remove-networks'
-        ? step.networks.map((name) => () => engine.networks.remove(name))
-        : step.volumes.map((name) => () => engine.volumes.remove(name));
+  let removals: readonly (() => Promise<unknown>)[];
+  if (step.kind === 'remove-nodes')
+    removals = step.nodes.map((node) => async () => {
+      const id = execution.ids.get(node);
+      if (id !== undefined) await engine.nodes.remove(id, { keepVolumes: step.keepVolumes === true });
+      execution.ids.delete(node);
+      execution.running.delete(node);
+    });
+  else if (step.kind === 'remove-networks') removals = step.networks.map((name) => () => engine.networks.remove(name));
+  else removals = step.volumes.map((name) => () => engine.volumes.remove(name));
   await waitForAll(removals.map((remove, index) => trackCommand(record.commands[index], execution, remove)));
 }
 

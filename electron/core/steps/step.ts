@@ -183,8 +183,8 @@ export type Step =
   | (StepBase & { readonly kind: 'networks'; readonly networks: readonly NetworkSpec[] })
   /**
    * Creates all nodes in parallel, then starts them in parallel. A node that was never started therefore shows that the
-   * lab was never fully deployed. `first` is started before the others. Use it if the others connect to it as soon as
-   * they run, because the first packet to an address that does not exist yet costs a second.
+   * lab was never fully deployed. The node `first` is started before the others. Set it if the others connect to that
+   * node as soon as they run: connecting to an address that does not exist yet costs a second.
    */
   | (StepBase & {
       readonly kind: 'nodes';

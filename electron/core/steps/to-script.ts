@@ -81,14 +81,15 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
 function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string {
   const { open, body } = formatCommandParts(command);
   const line = `${lines.exec(`${lab}-${command.node}`, body !== null)} ${open}`;
-  const document = body === null ? '' : `\n${body}`;
+  const hereDocument = body === null ? '' : `\n${body}`;
   if (command.refused === true) {
     const message = formatShellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
-    return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${document}`;
+    return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${hereDocument}`;
   }
-  if (command.capture === undefined) return `${line}${document}`;
+  if (command.capture === undefined) return `${line}${hereDocument}`;
   const variable = toShellVariableName(command.capture.name);
-  const assignment = `${variable}=$(${line}${document}${body === null ? '' : '\n'})`;
+  // The delimiter of a here-document must be alone on its line, so the `)` then goes on the next one.
+  const assignment = `${variable}=$(${line}${hereDocument}${body === null ? '' : '\n'})`;
   if (command.capture.last !== true) return assignment;
   return `${assignment}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;
 }

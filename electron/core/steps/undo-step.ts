@@ -30,23 +30,27 @@ export async function undoStep(record: StepRecord, execution: ExecutionContext):
     return true;
   }
   if (step.kind === 'remove-nodes' && step.again !== undefined) return recreateNodes(step.again, execution);
+  // `made` lists the containers or networks that the step has created.
   if (record.made.length === 0) return false;
   const found = await execution.engine.list(execution.lab);
   if (step.kind === 'nodes') {
     // Keep containers that took over existing data: they may have upgraded it, and the old container could then not
     // read it.
     const tookOverData = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
-    const created = found.nodes.filter(({ name }) => record.made.includes(name) && !tookOverData.has(name));
-    if (created.some(({ state }) => state !== 'created')) await waitForUndoGuard(record, execution);
-    await Promise.all(created.map(({ id }) => execution.engine.nodes.remove(id)));
+    const nodesToRemove = found.nodes.filter(({ name }) => record.made.includes(name) && !tookOverData.has(name));
+    // A node that has been started may have joined the cluster, which may now depend on it.
+    const hasAnyStarted = nodesToRemove.some(({ state }) => state !== 'created');
+    if (hasAnyStarted) await waitForUndoGuard(record, execution);
+    await Promise.all(nodesToRemove.map(({ id }) => execution.engine.nodes.remove(id)));
     if (step.afterUndo !== undefined) {
-      record.made = [];
-      await runUndoCommands(step.afterUndo, () => false, record, execution);
+      record.made = []; // The containers are gone, even if the commands below throw.
+      const isHarmlessFailure = () => false;
+      await runUndoCommands(step.afterUndo, isHarmlessFailure, record, execution);
     }
   }
   if (step.kind === 'networks') {
-    const created = found.networks.filter((network) => record.made.includes(network.name));
-    await Promise.all(created.map((network) => execution.engine.networks.remove(network.name)));
+    const networksToRemove = found.networks.filter((network) => record.made.includes(network.name));
+    await Promise.all(networksToRemove.map((network) => execution.engine.networks.remove(network.name)));
   }
   record.made = [];
   return true;
@@ -101,9 +105,10 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionCon
 }
 
 /**
- * Runs all undo commands, even if some fail, and shows their errors as the note of the step.
- * @param nothingToUndo whether an error only means that there was nothing to undo. The first other error is thrown at
- *   the end
+ * Runs all undo commands, even if some fail, and shows their errors as the note of the step. The first real failure is
+ * thrown at the end.
+ * @param nothingToUndo whether an error only means that there was nothing to undo, and so is no real failure. Without
+ *   this function, no exit code counts as a real failure
  */
 export async function runUndoCommands(
   commands: readonly NodeCommand[],
@@ -123,7 +128,7 @@ export async function runUndoCommands(
     };
     const result = await execution.engine.exec(id, argv, options).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
-      // This node is not running. Carry on, since the commands for the other nodes matter all the more.
+      // This node is not running. Carry on with the commands for the other nodes.
       failures.push(error.message);
       firstRealFailure ??= error.message;
       return null;

@@ -16,14 +16,15 @@ export interface ChallengeRecipe {
 }
 
 /**
- * Returns a recipe's troubles and test client for challenges. Null if it has no test client, with which a repair could
- * be judged.
+ * Returns a recipe's troubles and test client for challenges. Returns null if the recipe has no test client, since a
+ * repair could then not be judged.
  */
 export function findChallengeRecipe(
   recipes: Pick<RecipeStore, 'getRecipeFile'>,
   recipe: Recipe,
 ): ChallengeRecipe | null {
   const { info, troubles } = recipe;
+  // Only a built-in recipe has the key `troubles`. Those of a recipe folder come from its file.
   if (troubles !== undefined)
     return { tested: toRecipeUnderTest(info, troubles), troubles: troubles.troubles, file: null };
   const file = recipes.getRecipeFile(recipe);

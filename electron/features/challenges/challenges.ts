@@ -43,7 +43,9 @@ type StartedChallenge = { readonly lab: string; readonly runId: string };
 /**
  * The service for challenges: labs with a hidden trouble that a learner has to find and repair. It deploys the lab,
  * stages the trouble, gives hints and checks the repair. The state is in a file, so any process can continue a
- * challenge. Its `client` sees labs as they are, with nothing concealed.
+ * challenge. The service's RPC `client` sees labs as they are, with nothing concealed.
+ * A *task* is the list of one or two troubles that make up a challenge. A trouble is *noticed* once the lab shows its
+ * warning, from which the later hints are built. `setUp.noticeBy` is the deadline for that, and is cleared afterwards.
  */
 export class Challenges {
   readonly #closing = new AbortController();
@@ -91,19 +93,21 @@ export class Challenges {
   }: ChallengeInput): Promise<StartedChallenge> {
     const { client, recipes, records, results } = this.parts;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, taken: [] });
-    const subject = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
+    const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
     const solved = results.lines.challenge.list().filter((one) => one.recipe === recipe && one.outcome === 'solved');
     const { level, seed, tasks } = chooseChallenge(
       recipe,
-      subject?.troubles ?? [],
+      challengeRecipe?.troubles ?? [],
       { level: requestedLevel, seed: requestedSeed },
       new Set(solved.map(({ causes }) => getTaskKey(causes))),
     );
-    if (subject === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);
-    const [[{ nodes, settings }]] = tasks;
+    if (challengeRecipe === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);
+    // The first task is the chosen one, and the others are fallbacks. All their troubles need the same lab.
+    const [chosenTask] = tasks;
+    const { nodes, settings } = chosenTask[0];
     const { lab, runId } = await client.call('lab.deploy', {
       ...deployInput,
-      ...getLabShape(subject.tested, nodes, settings),
+      ...getLabShape(challengeRecipe.tested, nodes, settings),
     });
     await records.add({
       lab,
@@ -124,7 +128,7 @@ export class Challenges {
       hints: 0,
       typed: [],
     });
-    const starting = this.#setUp(subject, { lab, runId }, tasks)
+    const starting = this.#setUp(challengeRecipe, { lab, runId }, tasks)
       .catch((error: unknown) => results.reportStoreFailure(error))
       .finally(() => this.#starting.delete(starting));
     this.#starting.add(starting);
@@ -173,15 +177,16 @@ export class Challenges {
     const record = this.#store.requireSetUp(lab);
     const { setUp } = record;
     if (setUp.noticeBy === undefined) return;
+    // False once another process has ended this wait, or the challenge has been replaced.
     const isSameStaging = (stored = this.#store.find(lab)) => stored?.setUp?.noticeBy === setUp.noticeBy;
-    const noticedSetUp = await this.#withTestedLab(record, signal, (subject, tested) =>
-      awaitWarningHints(subject, tested, setUp, isSameStaging),
+    const noticedSetUp = await this.#withTestedLab(record, signal, (challengeRecipe, tested) =>
+      awaitWarningHints(challengeRecipe, tested, setUp, isSameStaging),
     );
     if (noticedSetUp === null) await this.storeTypedCommands(lab);
     await this.#store.update(record, (stored) => {
       if (!isSameStaging(stored)) return stored;
-      // No warning appeared. That only means the trouble had no effect if the learner has done nothing, since they can
-      // repair it before the warning comes.
+      // No warning appeared. If the learner has typed nothing, the trouble had no effect. Otherwise the learner may
+      // have repaired it before the warning was due.
       if (noticedSetUp === null && stored.typed.length === 0)
         return { ...stored, ...toFailedState(createNoEffectError()) };
       return { ...stored, setUp: { ...(noticedSetUp ?? setUp), noticeBy: undefined } };
@@ -195,8 +200,8 @@ export class Challenges {
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.waitUntilNoticed(lab, signal);
     const record = this.#store.requireSetUp(lab);
-    const goals = await this.#withTestedLab(record, signal, (subject, tested) =>
-      checkChallengeGoals(subject, tested, record.setUp),
+    const goals = await this.#withTestedLab(record, signal, (challengeRecipe, tested) =>
+      checkChallengeGoals(challengeRecipe, tested, record.setUp),
     );
     await this.#store.update(record, (stored) => ({
       ...stored,
@@ -213,16 +218,21 @@ export class Challenges {
    * @throws LabError as {@link checkChallengeGoals}
    */
   async hint(lab: string, signal: AbortSignal): Promise<ChallengeView> {
+    // The first hint is known from the start. The later ones come from the warning.
     if (this.#store.require(lab).hints > 0) await this.waitUntilNoticed(lab, signal);
     const record = this.#store.requireSetUp(lab);
-    const hints = Math.min(record.hints + 1, hintKinds.length);
-    const isLast = hints === hintKinds.length && record.state === 'running';
+    const revealedHintCount = Math.min(record.hints + 1, hintKinds.length);
+    const isLast = revealedHintCount === hintKinds.length && record.state === 'running';
     const setUp = isLast
-      ? await this.#withTestedLab(record, signal, (subject, tested) =>
-          refreshRepairHints(subject, tested, record.setUp),
+      ? await this.#withTestedLab(record, signal, (challengeRecipe, tested) =>
+          refreshRepairHints(challengeRecipe, tested, record.setUp),
         )
       : null;
-    await this.#store.update(record, (stored) => ({ ...stored, hints, setUp: setUp ?? stored.setUp }));
+    await this.#store.update(record, (stored) => ({
+      ...stored,
+      hints: revealedHintCount,
+      setUp: setUp ?? stored.setUp,
+    }));
     return buildChallengeView(this.#store.require(lab));
   }
 
@@ -235,7 +245,8 @@ export class Challenges {
   }
 
   /**
-   * Forgets a lab's challenge, if it has one. One that is still running gets a result that does not reveal its cause.
+   * Forgets a lab's challenge, if it has one. A challenge that is still running gets a result that does not reveal its
+   * cause.
    */
   async leave(lab: string): Promise<void> {
     const { records, results } = this.parts;
@@ -279,14 +290,14 @@ export class Challenges {
   }
 
   async #setUp(
-    subject: ChallengeRecipe,
+    challengeRecipe: ChallengeRecipe,
     { lab, runId }: StartedChallenge,
     tasks: readonly ChallengeTask[],
   ): Promise<void> {
     const { signal } = this.#closing;
     const record = this.#store.require(lab);
     const change = (to: Partial<ChallengeRecord>) => this.#store.update(record, (stored) => ({ ...stored, ...to }));
-    const backend = createRecipeTestBackend(subject.file, this.parts);
+    const backend = createRecipeTestBackend(challengeRecipe.file, this.parts);
     // Ignore the error of a failed deploy: its run shows the cause, and what can be done.
     const isDeployed = await waitForRunSteps(backend, runId, signal).then(
       () => true,
@@ -296,7 +307,7 @@ export class Challenges {
     try {
       await change({ state: 'staging' });
       const setUp = await this.#withTestedLab(record, signal, (_, tested) =>
-        stageChallenge(subject.tested, tested, tasks),
+        stageChallenge(challengeRecipe.tested, tested, tasks),
       );
       await change({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
       if (setUp.noticeBy !== undefined) await this.parts.noticeLater(lab);
@@ -318,14 +329,14 @@ export class Challenges {
   async #withTestedLab<T>(
     record: ChallengeRecord,
     signal: AbortSignal,
-    work: (subject: ChallengeRecipe, lab: TestedLab) => Promise<T>,
+    work: (challengeRecipe: ChallengeRecipe, lab: TestedLab) => Promise<T>,
   ): Promise<T> {
     const { engine, recipes } = this.parts;
-    const subject = findChallengeRecipe(recipes, getLabRecipe(recipes, record, await engine.list(record.lab)));
-    if (subject === null) throw new LabError('internal', `${record.recipe} has no client.`);
-    const lab = await TestedLab.open(createRecipeTestBackend(subject.file, this.parts), record.lab, signal);
+    const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, record, await engine.list(record.lab)));
+    if (challengeRecipe === null) throw new LabError('internal', `${record.recipe} has no client.`);
+    const lab = await TestedLab.open(createRecipeTestBackend(challengeRecipe.file, this.parts), record.lab, signal);
     try {
-      return await work(subject, lab);
+      return await work(challengeRecipe, lab);
     } finally {
       lab.close();
     }

@@ -13,8 +13,8 @@ import { describeLostRedundancy } from './redundancy.ts';
 import type { ChallengeRecipe } from './challenge-recipe.ts';
 
 /**
- * The time for a repair that was just made to take effect. It is longer than the time for which a headline has to be
- * stable.
+ * How long the check waits for a repair that was just made to take effect. It is longer than the time for which a
+ * headline must stay unchanged to count as steady.
  */
 const repairGraceMs = 5000;
 
@@ -54,7 +54,8 @@ export async function checkChallengeGoals(
   const client = new CanaryClient(subject.tested, lab);
   const { goals } = await runScriptedTrial(client, {
     schedule: () => tryGoals(subject, client, setUp),
-    // There is nothing to undo, since the learner ends the faults. The test rows are only removed if clients work.
+    // There are no faults to undo, since the learner ends them. Returning true lets the trial remove its test rows,
+    // which is only possible if clients work.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
   });
   return goals;
@@ -64,19 +65,20 @@ async function tryGoals(subject: ChallengeRecipe, client: CanaryClient, setUp: C
   const { lab } = client;
   const describeProblem = () =>
     describeLostRedundancy(lab.view, setUp.before) ?? describeRemainingTrouble(subject, lab, setUp);
-  const [works] = await Promise.all([
+  const [workedAtOnce] = await Promise.all([
     doClientsWorkImmediately(client),
     lab.waitUntil(repairGraceMs * lab.factor, () => lab.isSteady && describeProblem() === null),
   ]);
   // Retry after a first failure, because a client can need a moment to find a server that has just returned.
-  const doClientsWork = works || (describeProblem() === null && (await describeClientFailure(client)) === null);
+  const doClientsWork = workedAtOnce || (describeProblem() === null && (await describeClientFailure(client)) === null);
   const writes = canWrite(lab.view, []);
   const isSplit = !writes.can && writes.cause === 'split';
   const data = await checkEarlierData(client, setUp, doClientsWork);
+  let clientProblem: string | null = null;
+  if (isSplit) clientProblem = 'Clients do not all write to the same copy.';
+  else if (!doClientsWork) clientProblem = 'At least one fails.';
   const goals = buildChallengeGoals(setUp.before, {
-    client: toFinding(
-      isSplit ? 'Clients do not all write to the same copy.' : doClientsWork ? null : 'At least one fails.',
-    ),
+    client: toFinding(clientProblem),
     margin: toFinding(describeProblem() ?? (lab.isSteady ? null : 'The cluster has not come to rest yet.')),
     data,
   });
@@ -96,10 +98,10 @@ function describeRemainingTrouble(
   const hasTroubleWarning = setUp.troubles.some(({ cause, about }) =>
     troubles.some((trouble) => trouble.name === cause.name && findTroubleWarnings(view, trouble, about).length > 0),
   );
-  // Also check the general health, because a warning can briefly lack its quote, and is then not recognised. The lab
-  // was healthy in this sense before its trouble.
-  const isSound = explainUnhealthy({ ...view, warnings: [] }) === null;
-  return hasTroubleWarning || !isSound ? 'Something is still wrong.' : null;
+  // Also check the general health, because a warning can briefly lack its quoted error, and is then not recognised as
+  // the trouble's. Other warnings are ignored, as they were in the health check before the trouble was staged.
+  const isHealthy = explainUnhealthy({ ...view, warnings: [] }) === null;
+  return hasTroubleWarning || !isHealthy ? 'Something is still wrong.' : null;
 }
 
 async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> {
@@ -115,7 +117,7 @@ async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> 
 }
 
 /**
- * Checks that the rows written before the trouble still exist.
+ * Checks that the rows written before the trouble still exist, by listing them from each node.
  * @param clientsWork if false, a listing may come from a node outside the cluster, and proves no loss
  */
 async function checkEarlierData(
@@ -130,6 +132,7 @@ async function checkEarlierData(
     .map((storedRows) => rows.filter((n) => storedRows?.has(n) !== true).length);
   const fewestMissing = Math.min(...missingCounts);
   if (missingCounts.length > 0 && missingCounts.every((count) => count === 0)) return toFinding(null);
+  // A loss is only proven if clients work and every listing lacks rows.
   if (!clientsWork || fewestMissing === 0 || missingCounts.length === 0)
     return { isMet: null, seen: 'Not every client can read it.' };
   return toFinding(

@@ -25,10 +25,11 @@ export const getTaskKey = (troubles: readonly { readonly name: string }[]): stri
 export function listChallengeTasks(
   troubles: readonly Trouble[],
 ): Readonly<Record<ChallengeLevel, readonly ChallengeTask[]>> {
+  // `says` is the expected warning. A harmless trouble has none, and makes no challenge.
   const offered = troubles.filter(({ challenge, says }) => challenge !== undefined && says !== null);
   const withLevel = (level: ChallengeLevel) => offered.filter(({ challenge }) => challenge?.level === level);
-  // A hard challenge pairs a trouble that leaves writes working with an outage. The outage is staged second, while the
-  // lab still accepts writes, and is repaired first.
+  // A hard challenge pairs a trouble that leaves writes working with an outage, which stops them. The outage is staged
+  // second, because the first trouble needs a lab that accepts writes. It is also the one to repair first.
   const pairable = offered.filter(({ challenge }) => challenge?.alone !== true);
   const nonOutages = pairable.filter(
     ({ challenge, expect }) => challenge?.level === 'medium' && expect !== 'no-writes' && expect !== 'split',
@@ -41,6 +42,7 @@ export function listChallengeTasks(
       const compatible = nonOutages
         .filter((one) => getTaskLabKey([one]) === getTaskLabKey([outage]))
         .filter(({ says }) => !needsFollowers || says?.code !== 'replica/crashing');
+      // Vary the partner from one outage to the next.
       const first = compatible[index % compatible.length];
       return first === undefined ? [] : [[first, outage]];
     });
@@ -66,31 +68,33 @@ export function chooseChallenge(
   solved: ReadonlySet<string>,
 ): ChosenChallenge {
   const byLevel = listChallengeTasks(troubles);
-  const offered = challengeLevels.filter((one) => byLevel[one].length > 0);
-  const level = requested.level ?? offered[0] ?? 'easy';
+  const offeredLevels = challengeLevels.filter((one) => byLevel[one].length > 0);
+  const level = requested.level ?? offeredLevels[0] ?? 'easy';
   const levelTasks = byLevel[level];
   const seed = requested.seed ?? randomSeed(levelTasks, solved);
+  // Rotate the list so that the seed's task comes first.
   const [first, ...later] = [
     ...levelTasks.slice(seed % levelTasks.length),
     ...levelTasks.slice(0, seed % levelTasks.length),
   ];
   if (first !== undefined)
     return { level, seed, tasks: [first, ...later.filter((task) => getTaskLabKey(task) === getTaskLabKey(first))] };
-  if (offered.length === 0)
+  if (offeredLevels.length === 0)
     throw new LabError('input/invalid', `${recipe} has no challenges.`, {
       field: 'recipe',
       fix: 'A recipe needs a test client (`canary`) and troubles for that.',
     });
   throw new LabError('input/invalid', `${recipe} has no ${level} challenge.`, {
     field: 'level',
-    fix: `Choose ${formatList(offered, 'or')}.`,
+    fix: `Choose ${formatList(offeredLevels, 'or')}.`,
   });
 }
 
 function randomSeed(tasks: readonly ChallengeTask[], solved: ReadonlySet<string>): number {
   const unsolved = [...tasks.entries()].flatMap(([index, task]) => (solved.has(getTaskKey(task)) ? [] : index));
   const candidates = unsolved.length > 0 ? unsolved : [...tasks.keys()];
-  // Add a random multiple of the list's length, so that the seed does not tell a returning learner which challenge it
-  // is.
-  return (candidates[randomInt(Math.max(1, candidates.length))] ?? 0) + tasks.length * randomInt(1, 200);
+  // A seed selects the task at `seed % tasks.length`. Add a random multiple of that length, so that the seed does not
+  // tell a returning learner which challenge it is.
+  const taskIndex = candidates[randomInt(Math.max(1, candidates.length))] ?? 0;
+  return taskIndex + tasks.length * randomInt(1, 200);
 }

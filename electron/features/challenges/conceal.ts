@@ -54,8 +54,11 @@ function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): P
     'lab.possibleActions': async (input, signal) => {
       if (!challenges.isConcealed(input.lab)) return calls['lab.possibleActions'](input, signal);
       const { card } = await calls['lab.recipe']({ lab: input.lab }, signal);
-      return card?.actions.filter(({ on }) => (on === 'node') === (input.node !== undefined)).map(({ id }) => id) ?? [];
+      // Offer all actions, since which of them are possible would reveal the lab's state.
+      const scope = input.node === undefined ? 'lab' : 'node';
+      return card?.actions.filter(({ on }) => on === scope).map(({ id }) => id) ?? [];
     },
+    // Resolve a role such as `leader` against the concealed view, so that the result does not reveal the roles.
     'node.resolve': async (input, signal) => {
       if (!challenges.isConcealed(input.lab) || input.words.every(isNumberedNodeName))
         return calls['node.resolve'](input, signal);
@@ -120,7 +123,9 @@ function concealingTopics(topics: RpcHandlers['topics'], challenges: Challenges)
       resubscribeOnChange(input.lab, () => topics.lab(input, (view) => push(concealIfNeeded(challenges, view)), end)),
     labs: (input, push, end) => {
       let latestLabs: readonly LabSummary[] | null = null;
-      const pushLabs = () => latestLabs !== null && push(latestLabs.map(concealSummaryIfNeeded));
+      const pushLabs = () => {
+        if (latestLabs !== null) push(latestLabs.map(concealSummaryIfNeeded));
+      };
       const onLabs = (labs: readonly LabSummary[]) => {
         latestLabs = labs;
         pushLabs();

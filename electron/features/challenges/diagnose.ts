@@ -17,7 +17,8 @@ type Actions = RecipeInfo['actions'];
 
 /**
  * Returns the lab's warnings that are about a challenge's trouble. Two codes are left out, because a learner's own
- * changes, such as a fourth voter, cause them for the same nodes.
+ * changes, such as adding a fourth voter, can cause them. Here and below, a trouble's `says` is its expected warning,
+ * and `mend` its manual repair.
  */
 export const findTroubleWarnings = (
   view: LabView,
@@ -32,17 +33,17 @@ export const findTroubleWarnings = (
 
 /**
  * Builds a challenge's hints for a trouble that was just staged, from its definition alone, before any warning has
- * appeared.
+ * appeared. The three hints are `where` to look, the `line` with the evidence, and the `repair`.
  */
 export function buildInitialHints(
   view: LabView,
   trouble: Trouble,
-  cast: RoleAssignment,
+  roles: RoleAssignment,
   actions: Actions,
 ): StagedTrouble {
   const { name, title, challenge } = trouble;
-  const affectedNodes = listAffectedNodes(trouble, cast);
-  const manualRepair = (trouble.mend ?? []).flatMap((step) => toUserCommands(view, step, cast, actions));
+  const affectedNodes = listAffectedNodes(trouble, roles);
+  const manualRepair = (trouble.mend ?? []).flatMap((step) => toUserCommands(view, step, roles, actions));
   const defaultHint =
     affectedNodes.length === 0
       ? 'Write as a client does, and read the error.'
@@ -51,7 +52,7 @@ export function buildInitialHints(
     cause: { name, title, warning: '', repair: manualRepair },
     about: affectedNodes,
     mend: manualRepair,
-    where: substituteVariables(challenge?.look ?? defaultHint, cast.values),
+    where: substituteVariables(challenge?.look ?? defaultHint, roles.values),
     line: 'Quorate saw no warning about this trouble. You may have repaired it already.',
     repair: manualRepair,
   };
@@ -98,10 +99,14 @@ function buildEvidenceLine(warnings: readonly Warning[]): string {
 }
 
 /** Returns the nodes that the trouble's warning is expected to name. */
-const listAffectedNodes = ({ says }: Trouble, cast: RoleAssignment): readonly string[] =>
-  says?.about === undefined ? [] : cast.nodes(says.about);
+const listAffectedNodes = ({ says }: Trouble, roles: RoleAssignment): readonly string[] =>
+  says?.about === undefined ? [] : roles.nodes(says.about);
 
-/** Returns the commands that repair what these warnings are about. @param manualRepair see `StagedTrouble.mend` */
+/**
+ * Returns the commands that repair what these warnings are about: the manual repair, and the first remedy of each
+ * warning. If there is neither, it uses the lab's first general repair.
+ * @param manualRepair the commands of the trouble's own `mend` steps
+ */
 export function listRepairCommands(
   view: LabView,
   warnings: readonly Warning[],
@@ -113,7 +118,9 @@ export function listRepairCommands(
     warningRemedies.length > 0 || manualRepair.length > 0 ? warningRemedies : listRepairs(view, actions).slice(0, 1);
   const anyNode = view.nodes.find(({ state, auxiliary }) => state === 'running' && auxiliary === undefined)?.name;
   const completeRemedies = remedies.flatMap((remedy): readonly Remedy[] => {
+    // A product command (`type`) that names no node can run on any node.
     if (remedy.do === 'type' && anyNode !== undefined) return [{ node: anyNode, ...remedy }];
+    // Removing a node reduces the fault tolerance, so a new node has to be added afterwards.
     return remedy.do === 'remove-member' && view.nodes.some(({ name }) => name === remedy.node)
       ? [remedy, { do: 'add-member' }]
       : [remedy];
@@ -128,10 +135,10 @@ export function listRepairCommands(
 export function buildSymptomReport(
   view: LabView,
   { challenge }: Trouble,
-  cast: RoleAssignment,
+  roles: RoleAssignment,
   before: LabRedundancy,
 ): string {
-  if (challenge?.report != null) return substituteVariables(challenge.report, cast.values);
+  if (challenge?.report != null) return substituteVariables(challenge.report, roles.values);
   const writes = canWrite(view, []);
   if (!writes.can) return writes.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
   return describeLostRedundancy(view, before) === null
@@ -143,17 +150,18 @@ export function buildSymptomReport(
 function toUserCommands(
   { name: lab, nodes }: LabView,
   step: FaultStep,
-  cast: RoleAssignment,
+  roles: RoleAssignment,
   actions: Actions,
 ): readonly string[] {
   const toRemedies = (node: string): readonly Remedy[] => {
     if ('run' in step) {
       const address = nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
-      const script = substituteVariables(step.run.trim(), { ...cast.values, node, address });
+      const script = substituteVariables(step.run.trim(), { ...roles.values, node, address });
       const command =
         step.user == null ? script : formatShellLine(['runuser', '-u', step.user, '--', 'bash', '-c', script]);
       return [{ do: 'type', node, command }];
     }
+    // Stopping, pausing and cutting a node have no remedy that could be shown as a command.
     if (!('do' in step))
       return 'act' in step && step.act !== 'stop' && step.act !== 'pause' && step.act !== 'cut'
         ? [{ do: step.act, nodes: [node] }]
@@ -161,7 +169,7 @@ function toUserCommands(
     const isOnNode = actions.some(({ id, on }) => id === step.do && on === 'node');
     return [{ do: 'action', action: step.do, settings: step.with ?? {}, ...(isOnNode ? { node } : {}) }];
   };
-  return cast
+  return roles
     .nodes(step.on)
     .flatMap(toRemedies)
     .map((remedy) => formatRemedyCommand(lab, remedy));

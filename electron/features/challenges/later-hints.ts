@@ -8,18 +8,19 @@ import type { ChallengeRecipe } from './challenge-recipe.ts';
 const minWaitMs = 10_000;
 
 /**
- * Waits for the warning of a challenge's most recently staged trouble, and returns the set-up with the hints from it.
- * @param isStillNeeded returns false once another process has done this, or the challenge is gone
+ * Waits for the warning of a challenge's most recently staged trouble, and returns the set-up (the stored troubles and
+ * hints) with the hints from that warning added. `setUp.noticeBy` is the deadline.
+ * @param isStillNeeded returns false once another process has added the hints, or the challenge is gone
  * @returns null if the warning did not appear
  */
 export async function awaitWarningHints(
-  subject: ChallengeRecipe,
+  challengeRecipe: ChallengeRecipe,
   lab: TestedLab,
   setUp: ChallengeSetUp,
   isStillNeeded: () => boolean,
 ): Promise<ChallengeSetUp | null> {
   const [lastStaged, ...earlier] = setUp.troubles;
-  const trouble = subject.troubles.find(({ name }) => name === lastStaged?.cause.name);
+  const trouble = challengeRecipe.troubles.find(({ name }) => name === lastStaged?.cause.name);
   if (lastStaged === undefined || trouble === undefined) return null;
   const { recipe } = await SimulatedUser.create(lab);
   const tryDiagnose = () => addHintsFromWarning(lab.view, trouble, lastStaged, recipe.actions);
@@ -34,13 +35,13 @@ export async function awaitWarningHints(
  * start, e.g. its leader.
  */
 export async function refreshRepairHints(
-  subject: ChallengeRecipe,
+  challengeRecipe: ChallengeRecipe,
   lab: TestedLab,
   setUp: ChallengeSetUp,
 ): Promise<ChallengeSetUp> {
   const { recipe } = await SimulatedUser.create(lab);
   const troubles = setUp.troubles.map((staged) => {
-    const trouble = subject.troubles.find(({ name }) => name === staged.cause.name);
+    const trouble = challengeRecipe.troubles.find(({ name }) => name === staged.cause.name);
     const warnings = trouble === undefined ? [] : findTroubleWarnings(lab.view, trouble, staged.about);
     const repair = warnings.length === 0 ? [] : listRepairCommands(lab.view, warnings, staged.mend, recipe.actions);
     return { ...staged, repair: repair.length === 0 ? staged.cause.repair : repair };

@@ -17,45 +17,48 @@ const texts = list(v.string());
  * A lab's fault tolerance before its trouble: how many arbitrary nodes it could lose (`margin`), and how many nodes
  * were individually expendable.
  */
-const standing = v.object({
+const redundancySchema = v.object({
   margin: v.number(),
   expendable: v.number(),
   /** The number of working replicas, by database. */
   copies: v.record(v.string(), v.number()),
 });
-export type LabRedundancy = v.InferOutput<typeof standing>;
+export type LabRedundancy = v.InferOutput<typeof redundancySchema>;
 
-const staged = v.object({
+const stagedTroubleSchema = v.object({
   cause: challengeCause,
   /** The nodes that the trouble's warning names. */
   about: texts,
-  /** The commands for a repair that the lab's advice only describes in text. */
+  /** The commands of the trouble's manual repair, for a warning whose advice is only text. */
   mend: texts,
   where: v.string(),
   line: v.string(),
-  /** The repair commands for the last hint. They are more recent than those in `cause`. */
+  /**
+   * The repair commands for the last hint. They are recomputed when that hint is shown, whereas those in `cause` stay
+   * as they were first found.
+   */
   repair: texts,
 });
 /**
  * One staged trouble of a challenge, with its hints: where to look (`where`), the evidence (`line`), and the repair.
  */
-export type StagedTrouble = v.InferOutput<typeof staged>;
+export type StagedTrouble = v.InferOutput<typeof stagedTroubleSchema>;
 
-const setUp = v.object({
+const setUpSchema = v.object({
   report: v.string(),
   /** The data written before the trouble: the series of the recipe's test client, and in `rows` its write numbers. */
   series: v.string(),
   rows: list(v.number()),
-  before: standing,
+  before: redundancySchema,
   /** The troubles, in the order in which they have to be repaired. */
-  troubles: list(staged),
+  troubles: list(stagedTroubleSchema),
   /** The time until which Quorate waits for the warning of the first trouble. Absent once that wait has ended. */
   noticeBy: v.optional(v.number()),
 });
 /** What was staged for a challenge, and the state before it against which a repair is checked. */
-export type ChallengeSetUp = v.InferOutput<typeof setUp>;
+export type ChallengeSetUp = v.InferOutput<typeof setUpSchema>;
 
-const record = v.object({
+const challengeRecordSchema = v.object({
   lab: v.string(),
   at: v.number(),
   recipe: v.string(),
@@ -67,7 +70,7 @@ const record = v.object({
   /** The process that sets up the challenge. */
   process: v.object({ host: v.string(), pid: v.number(), at: v.number() }),
   error: v.nullable(v.string()),
-  setUp: v.nullable(setUp),
+  setUp: v.nullable(setUpSchema),
   goals: list(challengeGoal),
   checks: v.number(),
   checkedAt: v.nullable(v.number()),
@@ -77,11 +80,15 @@ const record = v.object({
 });
 
 /** The stored state of the challenge in a lab, including its solution. */
-export type ChallengeRecord = v.InferOutput<typeof record>;
+export type ChallengeRecord = v.InferOutput<typeof challengeRecordSchema>;
 
 /** Opens the records of all challenges, in a file that all of the user's processes share. */
 export const openChallengeRecords = (stateFolder: string): ResultLines<ChallengeRecord> =>
-  new ResultLines(join(stateFolder, 'challenges.jsonl'), { schema: record, most: 200, keyOf: ({ lab }) => lab });
+  new ResultLines(join(stateFolder, 'challenges.jsonl'), {
+    schema: challengeRecordSchema,
+    most: 200,
+    keyOf: ({ lab }) => lab,
+  });
 
 /** A limit, so that a script that calls `quorate exec` in a loop cannot fill the file. */
 const maxTypedCommands = 500;

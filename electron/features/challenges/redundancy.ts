@@ -11,8 +11,8 @@ export function measureRedundancy(view: LabView): LabRedundancy {
 }
 
 /**
- * Describes how a lab has less redundancy than before a challenge's trouble, in a sentence that names no node, so as
- * not to give the trouble away. Null if it has not.
+ * Describes how a lab has less redundancy than before a challenge's trouble, or returns null if it has as much. The
+ * sentence names no node, so as not to give the trouble away.
  */
 export function describeLostRedundancy(view: LabView, before: LabRedundancy): string | null {
   const current = measureRedundancy(view);

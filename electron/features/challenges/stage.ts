@@ -16,8 +16,8 @@ import { measureRedundancy } from './redundancy.ts';
 /** These are multiplied by the lab's timeout factor. */
 const timeoutsMs = {
   /**
-   * The time for a new lab to become healthy, and the time in addition to the recipe's `failover` for a trouble to be
-   * shown.
+   * The time for a new lab to become healthy. Also the time for a trouble's warning to appear, in addition to the
+   * recipe's failover time.
    */
   notice: 60_000,
   /** A trouble that may heal by itself counts as harmless if the lab is healthy after this time. */
@@ -25,9 +25,10 @@ const timeoutsMs = {
 } as const;
 
 /**
- * Sets up a challenge in a new lab: writes data, and stages the first of the tasks that does harm. A warning can take
- * half a minute, so it is only awaited if the report or the next trouble depends on it. Otherwise the result has
- * `noticeBy`, and the warning is awaited later.
+ * Sets up a challenge in a new lab: writes data, and stages the first task that does harm. A task is a list of one or
+ * two troubles, and the later tasks are fallbacks. The report is the symptom that the learner is told.
+ * A warning can take half a minute to appear, so it is only awaited here if the report or the next trouble depends on
+ * it. Otherwise the result has the deadline `noticeBy`, and the warning is awaited later.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
  */
 export async function stageChallenge(
@@ -42,18 +43,19 @@ export async function stageChallenge(
   const client = new CanaryClient(tested, lab);
   const [user, rows] = await Promise.all([SimulatedUser.create(lab), writeData(client)]);
   for (const task of tasks) {
-    const cast = new RoleAssignment(lab.view, client.roles);
+    const roles = new RoleAssignment(lab.view, client.roles);
     const troubles: StagedTrouble[] = [];
     for (const trouble of task) {
-      const staged = await stageOne(client, user, cast, trouble, trouble !== task.at(-1) || !hasFixedReport(trouble));
+      const waitsForWarning = trouble !== task.at(-1) || !hasFixedReport(trouble);
+      const staged = await stageOne(client, user, roles, trouble, waitsForWarning);
       if (staged === null) break;
-      troubles.unshift(staged);
+      troubles.unshift(staged); // The trouble that is staged last is repaired first.
     }
     const lastTrouble = task[troubles.length - 1];
     if (lastTrouble !== undefined && troubles.length === task.length) {
       const secondTroubleNote = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
-        report: `${buildSymptomReport(lab.view, lastTrouble, cast, before)}${secondTroubleNote}`,
+        report: `${buildSymptomReport(lab.view, lastTrouble, roles, before)}${secondTroubleNote}`,
         series: client.drill,
         rows,
         before,
@@ -61,6 +63,7 @@ export async function stageChallenge(
         ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getNoticeTimeoutMs(client) }),
       };
     }
+    // This task has failed. A fallback can only be tried if the lab is still healthy.
     if (explainUnhealthy(lab.view) !== null) break;
   }
   throw createNoEffectError();
@@ -101,14 +104,16 @@ const getNoticeTimeoutMs = ({ lab, failoverMs }: CanaryClient): number => failov
 async function stageOne(
   client: CanaryClient,
   user: SimulatedUser,
-  cast: RoleAssignment,
+  roles: RoleAssignment,
   trouble: Trouble,
   waitsForWarning: boolean,
 ): Promise<StagedTrouble | null> {
   const { lab } = client;
   const { says, mayHeal, stage: faultSteps } = trouble;
-  if (says === null || !(await new FaultStepRunner(user, cast, () => undefined).run(faultSteps))) return null;
-  const initialHints = buildInitialHints(lab.view, trouble, cast, user.recipe.actions);
+  if (says === null) return null; // The trouble expects no warning, so it is harmless.
+  const isStaged = await new FaultStepRunner(user, roles, () => undefined).run(faultSteps);
+  if (!isStaged) return null;
+  const initialHints = buildInitialHints(lab.view, trouble, roles, user.recipe.actions);
   if (!waitsForWarning) return initialHints;
   const startedAt = Date.now();
   const tryDiagnose = () => addHintsFromWarning(lab.view, trouble, initialHints, user.recipe.actions);

@@ -24,7 +24,9 @@ export function buildChallengeView(record: ChallengeRecord): ChallengeView {
   const troubles = setUp?.troubles ?? [];
   const state = getViewState(record);
   const getTroublePrefix = (index: number) => (troubles.length > 1 ? `Trouble ${index + 1}: ` : '');
-  const hints = hintKinds.slice(0, state === 'given-up' ? undefined : record.hints).map((kind) => ({
+  // `record.hints` is the number of hints that the learner has asked for. Giving up reveals them all.
+  const revealedKinds = state === 'given-up' ? hintKinds : hintKinds.slice(0, record.hints);
+  const hints = revealedKinds.map((kind) => ({
     kind,
     lines:
       kind === 'repair'

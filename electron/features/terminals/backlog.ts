@@ -1,4 +1,7 @@
-/** The maximum size of a piece. Pieces end at a line end if possible, and are passed on or dropped as a whole. */
+/**
+ * The maximum size of a piece, the unit in which output is queued. Pieces end at a line end if possible, and are passed
+ * on or dropped as a whole.
+ */
 const pieceBytes = 32 * 1024;
 
 /** Dropping stops once this many colour sequences without a reset would have to be preserved. */
@@ -17,6 +20,7 @@ interface Piece {
   readonly isPlain: boolean;
   /** Its colour sequences (SGR), in order, beginning with the last reset if there is one. */
   readonly colours: readonly Uint8Array[];
+  /** Whether the piece resets the colours, which makes all earlier colour sequences irrelevant. */
   readonly resets: boolean;
 }
 
@@ -41,10 +45,12 @@ export class OutputBacklog {
   push(bytes: Uint8Array): void {
     const joined = this.#joinLine(bytes);
     for (let from = 0; from < joined.length;) {
-      const piece = joined.subarray(from, from + pieceBytes);
-      const end = from + piece.length < joined.length ? piece.lastIndexOf(lineFeed) + 1 : 0;
-      this.#put(analyse(end === 0 ? piece : piece.subarray(0, end)));
-      from += end === 0 ? piece.length : end;
+      const chunk = joined.subarray(from, from + pieceBytes);
+      const isLastChunk = from + chunk.length >= joined.length;
+      const lastLineFeed = chunk.lastIndexOf(lineFeed);
+      const piece = isLastChunk || lastLineFeed === -1 ? chunk : chunk.subarray(0, lastLineFeed + 1);
+      this.#put(analyse(piece));
+      from += piece.length;
     }
   }
 
@@ -57,8 +63,8 @@ export class OutputBacklog {
 
   /**
    * Drops the oldest plain text if at least `lines` line feeds follow it, since it would scroll out of the scrollback
-   * anyway. Its colour sequences are preserved. Short lines are the slowest for a screen to process, and this drops
-   * nearly all of a flood of them.
+   * anyway. Its colour sequences are preserved. This matters most for a flood of short lines, which are the slowest for
+   * a screen to process.
    */
   dropOld(lines: number): void {
     let colours: readonly Uint8Array[] = [];
@@ -86,20 +92,21 @@ export class OutputBacklog {
   /** Moves the incomplete last line of the previous piece before these bytes, so that no colour sequence is split. */
   #joinLine(bytes: Uint8Array): Uint8Array {
     const last = this.#pieces.at(-1);
-    const end = last === undefined ? 0 : last.bytes.lastIndexOf(lineFeed) + 1;
-    if (last === undefined || end === 0 || end === last.bytes.length) return bytes;
+    const lastLineStart = last === undefined ? 0 : last.bytes.lastIndexOf(lineFeed) + 1;
+    // Leave the previous piece alone if it has no line feed at all, or ends with one.
+    if (last === undefined || lastLineStart === 0 || lastLineStart === last.bytes.length) return bytes;
     this.#pieces.pop();
     this.#updateTotals(last, -1);
-    const lines = last.bytes.subarray(0, end);
-    this.#put(last.isPlain && last.colours.length === 0 ? { ...last, bytes: lines } : analyse(lines));
-    return Buffer.concat([last.bytes.subarray(end), bytes]);
+    const completeLines = last.bytes.subarray(0, lastLineStart);
+    // A plain piece without colours need not be analysed again.
+    this.#put(last.isPlain && last.colours.length === 0 ? { ...last, bytes: completeLines } : analyse(completeLines));
+    return Buffer.concat([last.bytes.subarray(lastLineStart), bytes]);
   }
 }
 
 /**
  * Counts the lines and colour sequences in a piece of output, and determines whether it is plain. Plain text can
- * include the control characters BEL to CR, and SGR (ECMA-48). 0xC2 is treated as a control character, because in UTF-8
- * it begins the C1 controls.
+ * include the control characters BEL (0x07) to CR (0x0D), and colour sequences (SGR in ECMA-48).
  */
 function analyse(bytes: Uint8Array): Piece {
   let lines = 0;
@@ -108,13 +115,16 @@ function analyse(bytes: Uint8Array): Piece {
   let colours: Uint8Array[] = [];
   for (let index = 0; index < bytes.length; index += 1) {
     const byte = bytes[index] ?? 0;
-    if (byte >= 0x20 && byte !== 0xc2) continue;
+    // In UTF-8, 0xC2 begins the C1 control characters.
+    const isPrintable = byte >= 0x20 && byte !== 0xc2;
+    if (isPrintable) continue;
     if (byte === lineFeed) lines += 1;
     else if (byte === escape) {
       const end = findColourSequenceEnd(bytes, index);
       if (end === -1) isPlain = false;
       else {
         const colour = bytes.subarray(index, end);
+        // A reset is `ESC [ m` or `ESC [ 0 m`.
         const isReset = colour.length === 3 || (colour.length === 4 && colour[2] === 0x30);
         resets ||= isReset;
         if (isReset) colours = [colour];
@@ -128,9 +138,9 @@ function analyse(bytes: Uint8Array): Piece {
 
 /** Returns the end of the colour sequence at `index`, e.g. `ESC [ 1 ; 31 m`; -1 if there is no complete one. */
 function findColourSequenceEnd(bytes: Uint8Array, index: number): number {
-  if (bytes[index + 1] !== 0x5b) return -1;
-  let next = index + 2;
+  if (bytes[index + 1] !== 0x5b) return -1; // 0x5B is `[`.
+  let position = index + 2;
   // Skip the parameters: digits, `:` and `;`.
-  for (let byte = bytes[next] ?? 0; byte >= 0x30 && byte <= 0x3b; byte = bytes[next] ?? 0) next += 1;
-  return bytes[next] === 0x6d ? next + 1 : -1;
+  for (let byte = bytes[position] ?? 0; byte >= 0x30 && byte <= 0x3b; byte = bytes[position] ?? 0) position += 1;
+  return bytes[position] === 0x6d ? position + 1 : -1; // 0x6D is `m`.
 }

@@ -11,7 +11,8 @@ export class TerminalFeed {
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #unackedBytes = 0;
-  #isWaiting = true;
+  /** True while nothing may be sent: before the snapshot of the screen has arrived, and after the stream has ended. */
+  #isInactive = true;
   #end: { readonly error: WireError | null } | null = null;
 
   constructor(sink: TerminalSink) {
@@ -23,14 +24,14 @@ export class TerminalFeed {
    * snapshot.
    */
   get isLagging(): boolean {
-    return !this.#isWaiting && this.#queuedBytes > 0;
+    return !this.#isInactive && this.#queuedBytes > 0;
   }
 
   /** Sends the snapshot of the screen, then everything that was pushed since the feed was created. */
   begin(snapshot: Uint8Array): void {
     this.#queue.unshift(snapshot);
     this.#queuedBytes += snapshot.length;
-    this.#isWaiting = false;
+    this.#isInactive = false;
     this.#send();
   }
 
@@ -53,21 +54,21 @@ export class TerminalFeed {
   }
 
   #send(): void {
-    while (!this.#isWaiting) {
-      const next = this.#queue[0];
-      if (!next) break;
+    while (!this.#isInactive) {
+      const oldest = this.#queue[0];
+      if (!oldest) break;
       const credit = terminalCredit.windowBytes - this.#unackedBytes;
       if (credit <= 0) return;
-      const piece = next.subarray(0, credit);
-      if (piece.length === next.length) this.#queue.shift();
-      else this.#queue[0] = next.subarray(piece.length);
+      const piece = oldest.subarray(0, credit);
+      if (piece.length === oldest.length) this.#queue.shift();
+      else this.#queue[0] = oldest.subarray(piece.length);
       this.#queuedBytes -= piece.length;
       if (piece.length === 0) continue;
       this.#unackedBytes += piece.length;
       this.#sink.data(piece);
     }
-    if (this.#isWaiting || !this.#end) return;
-    this.#isWaiting = true;
+    if (this.#isInactive || !this.#end) return;
+    this.#isInactive = true;
     this.#sink.end(this.#end.error);
   }
 }

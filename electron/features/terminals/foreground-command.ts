@@ -4,8 +4,10 @@ import type { Engine } from '../../engines/engine.ts';
 export const terminalVariable = 'QUORATE_TERMINAL';
 
 /**
- * Prints the command line of the foreground process group, unless that is the shell itself. Finds the shell by its
- * environment variable. Fields of /proc/PID/stat after the name, see proc(5): state ppid pgrp session tty_nr tpgid.
+ * Prints the command line of the foreground process group, unless that is the shell itself.
+ * It finds the shell by its environment variable (`$1`). It then loads the fields of /proc/PID/stat after the name (see
+ * proc(5)): `$4` is the process group, `$5` the session, and `$7` the terminal's foreground group. Child processes
+ * inherit the variable, so only the session leader counts as the shell.
  */
 const script = `
 for environ in /proc/[0-9]*/environ; do

@@ -7,13 +7,14 @@ const bell = 0x07;
  * ECMA-48 section 5.4 (CSI) and 5.6 (strings: OSC, DCS, APC, PM and SOS, which end with ST or BEL).
  */
 export function findIncompleteTail(bytes: Uint8Array): number {
-  // A control string can contain any byte, and an ESC in it begins its terminator, so the last ESC may belong to an
-  // earlier string.
+  // Check for a control string first. Its terminator ST is `ESC \`, so the last ESC may belong to a string that began
+  // earlier.
   const lastEscape = bytes.lastIndexOf(escape);
   if (lastEscape === -1) return findIncompleteCharacter(bytes);
   const start = findUnterminatedString(bytes, lastEscape);
   if (start !== null) return start;
-  return isComplete(bytes, lastEscape) ? Math.max(findIncompleteCharacter(bytes), lastEscape) : lastEscape;
+  if (!isComplete(bytes, lastEscape)) return lastEscape;
+  return Math.max(findIncompleteCharacter(bytes), lastEscape);
 }
 
 /**
@@ -23,6 +24,7 @@ export function findIncompleteTail(bytes: Uint8Array): number {
 function findUnterminatedString(bytes: Uint8Array, lastEscape: number): number | null {
   if (isStringStart(bytes[lastEscape + 1])) return bytes.includes(bell, lastEscape) ? null : lastEscape;
   if (lastEscape + 1 < bytes.length) return null;
+  // The ESC is the very last byte, so it may be the first half of the terminator of an open string.
   const previousEscape = bytes.subarray(0, lastEscape).lastIndexOf(escape);
   return previousEscape !== -1 && isStringStart(bytes[previousEscape + 1]) && !bytes.includes(bell, previousEscape)
     ? previousEscape
@@ -36,8 +38,10 @@ function isStringStart(byte: number | undefined): boolean {
 
 /** Whether the escape sequence at index `at` has its final byte. */
 function isComplete(bytes: Uint8Array, at: number): boolean {
-  const isControlSequence = bytes[at + 1] === 0x5b;
+  const isControlSequence = bytes[at + 1] === 0x5b; // `ESC [`
+  // The caller has already ruled out an unterminated string.
   if (isStringStart(bytes[at + 1])) return true;
+  // A final byte is in the range `@` to `~` for a control sequence, and `0` to `~` for any other escape sequence.
   const lowestFinal = isControlSequence ? 0x40 : 0x30;
   for (let next = at + (isControlSequence ? 2 : 1); next < bytes.length; next += 1) {
     const byte = bytes[next] ?? 0;
@@ -48,12 +52,15 @@ function isComplete(bytes: Uint8Array, at: number): boolean {
 
 /** Returns the index of an incomplete UTF-8 character at the end; the length if there is none. */
 function findIncompleteCharacter(bytes: Uint8Array): number {
-  for (let back = 1; back <= Math.min(3, bytes.length); back += 1) {
-    const byte = bytes[bytes.length - back] ?? 0;
-    if (byte < 0x80) break;
-    if (byte < 0xc0) continue;
-    const length = byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : 2;
-    return length > back ? bytes.length - back : bytes.length;
+  for (let bytesFromEnd = 1; bytesFromEnd <= Math.min(3, bytes.length); bytesFromEnd += 1) {
+    const byte = bytes[bytes.length - bytesFromEnd] ?? 0;
+    if (byte < 0x80) break; // ASCII, which is always complete.
+    if (byte < 0xc0) continue; // A continuation byte: look further back for the lead byte.
+    // The lead byte gives the length of the character.
+    let length = 2;
+    if (byte >= 0xf0) length = 4;
+    else if (byte >= 0xe0) length = 3;
+    return length > bytesFromEnd ? bytes.length - bytesFromEnd : bytes.length;
   }
   return bytes.length;
 }

@@ -31,18 +31,18 @@ const idleTimeoutMs = 8000;
  * an idle shell to type in, and share variables with all shells.
  */
 export class LabShells {
-  readonly #values: SharedShellVariables;
+  readonly #sharedVariables: SharedShellVariables;
   readonly #listeners = new Set<{ readonly lab: string; readonly onTyped: OnTyped }>();
   readonly #idleWaiters = new Set<() => void>();
   readonly #nodeIds = new WeakMap<Terminal, string>();
   /** For each terminal, the last write of the shared variables into its node. */
-  readonly #lastValuesWrite = new WeakMap<Terminal, Promise<void>>();
+  readonly #lastVariablesWrite = new WeakMap<Terminal, Promise<void>>();
 
   constructor(
     engine: Pick<Engine, 'exec'>,
     private readonly listTerminals: (lab: string) => readonly Terminal[],
   ) {
-    this.#values = new SharedShellVariables(engine);
+    this.#sharedVariables = new SharedShellVariables(engine);
   }
 
   /** Calls back with each command that the user starts in a lab. Returns a function that unsubscribes. */
@@ -57,8 +57,9 @@ export class LabShells {
    */
   async share(lab: string, values: ReadonlyMap<string, string>): Promise<void> {
     const open = this.listTerminals(lab).filter(({ state }) => state === 'open');
-    if (this.#values.set(lab, values)) for (const terminal of open) this.#write(terminal);
-    await Promise.all(open.flatMap((terminal) => this.#lastValuesWrite.get(terminal) ?? []));
+    const hasChanged = this.#sharedVariables.set(lab, values);
+    if (hasChanged) for (const terminal of open) this.#writeVariables(terminal);
+    await Promise.all(open.flatMap((terminal) => this.#lastVariablesWrite.get(terminal) ?? []));
   }
 
   /**
@@ -83,7 +84,7 @@ export class LabShells {
       this.#idleWaiters.add(checkIdle);
       checkIdle();
     });
-    if (idleTerminal !== null) await this.#lastValuesWrite.get(idleTerminal);
+    if (idleTerminal !== null) await this.#lastVariablesWrite.get(idleTerminal);
     return idleTerminal;
   }
 
@@ -99,7 +100,7 @@ export class LabShells {
   /** Called when a terminal has a new shell. */
   opened(terminal: Terminal, nodeId: string): void {
     this.#nodeIds.set(terminal, nodeId);
-    this.#write(terminal);
+    this.#writeVariables(terminal);
   }
 
   /** Called when the user starts a command. */
@@ -114,13 +115,15 @@ export class LabShells {
     for (const checkIdle of [...this.#idleWaiters]) checkIdle();
   }
 
-  #write(terminal: Terminal): void {
-    const writing = this.#values.write(terminal.lab, this.#nodeIds.get(terminal) ?? '').catch((thrown: unknown) => {
-      const { code, message } = toWireError(thrown);
-      // A node that has just stopped needs no notice, because its next shell gets the variables.
-      if (terminal.state === 'open' && !['node/not-running', 'engine/not-found'].includes(code))
-        terminal.printNotice(`The variables of the walkthrough could not be set in this shell: ${message}`);
-    });
-    this.#lastValuesWrite.set(terminal, writing);
+  #writeVariables(terminal: Terminal): void {
+    const writing = this.#sharedVariables
+      .write(terminal.lab, this.#nodeIds.get(terminal) ?? '')
+      .catch((thrown: unknown) => {
+        const { code, message } = toWireError(thrown);
+        // A node that has just stopped needs no notice, because its next shell gets the variables.
+        if (terminal.state === 'open' && !['node/not-running', 'engine/not-found'].includes(code))
+          terminal.printNotice(`The variables of the walkthrough could not be set in this shell: ${message}`);
+      });
+    this.#lastVariablesWrite.set(terminal, writing);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The token bucket. `atOnce`: the bytes that are shown without delay, however fast they come. `perMs`: the refill rate,
- * about two screens for each frame.
+ * The token bucket. `atOnce` is its capacity: the bytes that are shown without delay, however fast they come. `perMs`
+ * is its refill rate, which amounts to about two screens of text per frame.
  */
 const budgetBytes = { atOnce: 256 * 1024, perMs: 1024 } as const;
 
@@ -8,9 +8,9 @@ const budgetBytes = { atOnce: 256 * 1024, perMs: 1024 } as const;
 const frameMs = 16;
 
 /**
- * A rate limiter that detects when a terminal's output comes faster than anybody can read it. The output can then be
- * held back until most of it would have scrolled out of the scrollback, since drawing it would take more processor time
- * than the program and the engine need together.
+ * A rate limiter that detects when a terminal's output comes faster than anybody can read it. The terminal can then
+ * hold the output back, and drop whatever would scroll out of the scrollback anyway. Drawing all of it would take more
+ * processor time than producing it does.
  */
 export class OutputThrottle {
   #remainingBytes: number = budgetBytes.atOnce;

@@ -11,6 +11,7 @@ const erasePattern = /\x1b\[[23]?J|\x1bc/;
  * result has no control characters but tabs and line feeds, and no echo of what was typed meanwhile.
  */
 export function extractPrintedText(output: string, typedMeanwhile: string): string {
+  // A carriage return overwrites its line, as in a progress bar, so keep only what follows the last one.
   const text = toPlainText(output.split(erasePattern).at(-1) ?? '')
     .split('\n')
     .map((line) => line.replace(/\r+$/, '').split('\r').at(-1))
@@ -21,9 +22,12 @@ export function extractPrintedText(output: string, typedMeanwhile: string): stri
 /** Removes escape sequences, and the characters that a backspace or Ctrl-U deleted. */
 function toPlainText(text: string): string {
   const characters: string[] = [];
-  for (const char of stripVTControlCharacters(text.replaceAll(/\x1b\[20[01]~|\^\[\[20[01]~/g, ''))) {
+  // The markers of a bracketed paste are `ESC [200~` and `ESC [201~`. A terminal can echo their ESC as `^[`.
+  const withoutPasteMarkers = text.replaceAll(/\x1b\[20[01]~|\^\[\[20[01]~/g, '');
+  const ctrlU = '\x15';
+  for (const char of stripVTControlCharacters(withoutPasteMarkers)) {
     if (char === '\b' || char === '\x7f') characters.pop();
-    else if (char === '\x15') characters.length = characters.lastIndexOf('\r') + 1;
+    else if (char === ctrlU) characters.length = characters.lastIndexOf('\r') + 1;
     else if (char >= ' ' || '\t\n\r'.includes(char)) characters.push(char);
   }
   return characters.join('');
@@ -40,8 +44,8 @@ function withoutEcho(text: string, typed: string): string {
   let matchingLength = 0;
   while (matchingLength < unfinished.length && withoutEchoedLines[matchingLength] === unfinished[matchingLength])
     matchingLength += 1;
-  // Accept a partial match, since the user may have continued typing after the command ended. One or two equal
-  // characters can be chance.
+  // Remove the echo of the last typed line, which had no Enter yet. Accept a partial match, since the user may have
+  // continued typing after the command ended. One or two equal characters can be chance.
   return matchingLength === unfinished.length || matchingLength > 2
     ? withoutEchoedLines.slice(matchingLength)
     : withoutEchoedLines;

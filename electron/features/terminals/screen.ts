@@ -36,10 +36,11 @@ export interface ScreenSize {
 export class HeadlessScreen {
   readonly #terminal: Terminal;
   readonly #serializer = new SerializeAddon();
-  readonly #modes = new Map(extraModes);
+  readonly #extraModeStates = new Map(extraModes);
   #tail = new Uint8Array(0);
   #pendingBytes = 0;
-  #hasRegion = false;
+  /** Whether a program has limited scrolling to a part of the screen. */
+  #hasScrollRegion = false;
 
   constructor(size: ScreenSize) {
     this.#terminal = new Terminal({ ...size, scrollback: scrollbackLines, allowProposedApi: true });
@@ -49,16 +50,20 @@ export class HeadlessScreen {
     // Use the same character widths as the page. Otherwise text after an emoji would move after a reload.
     this.#terminal.loadAddon(new Unicode11Addon() as unknown as Addon);
     this.#terminal.unicode.activeVersion = '11';
+    // The handlers below only observe. Their result tells xterm to process the sequence as usual.
+    const isHandled = false;
+    // Track the extra modes: `CSI ? MODE h` (DECSET) sets a mode, and `CSI ? MODE l` (DECRST) resets it.
     for (const final of ['h', 'l']) {
       this.#terminal.parser.registerCsiHandler({ prefix: '?', final }, (params) => {
         for (const mode of params)
-          if (typeof mode === 'number' && extraModes.has(mode)) this.#modes.set(mode, final === 'h');
-        return false;
+          if (typeof mode === 'number' && extraModes.has(mode)) this.#extraModeStates.set(mode, final === 'h');
+        return isHandled;
       });
     }
+    // `CSI TOP ; BOTTOM r` (DECSTBM) sets the scroll region. Without parameters, which arrive as 0, it removes the region.
     this.#terminal.parser.registerCsiHandler({ final: 'r' }, (params) => {
-      this.#hasRegion = params.some((line) => line !== 0);
-      return false;
+      this.#hasScrollRegion = params.some((line) => line !== 0);
+      return isHandled;
     });
   }
 
@@ -68,9 +73,10 @@ export class HeadlessScreen {
   }
 
   /**
-   * The number of line feeds after which earlier plain text is gone, even from the scrollback. Infinity while that is
-   * uncertain: bytes are pending, an escape sequence is incomplete, a full-screen program runs, or only a part of the
-   * screen scrolls (scroll region, DECSTBM).
+   * How many of the latest lines the screen can hold, including its scrollback. A caller can safely drop plain text
+   * that is followed by this many lines, since it would scroll away.
+   * It is Infinity, so that nothing is dropped, while bytes are pending, an escape sequence is incomplete, or new lines
+   * do not scroll the whole screen.
    */
   get keptLines(): number {
     const isIncomplete = findIncompleteTail(this.#tail) < this.#tail.length;
@@ -79,7 +85,7 @@ export class HeadlessScreen {
 
   /** Whether new lines move the whole screen into the scrollback, as far as the output has been processed. */
   get scrolls(): boolean {
-    return !this.isAlternate && !this.#hasRegion;
+    return !this.isAlternate && !this.#hasScrollRegion;
   }
 
   /** Whether a full-screen program uses the screen. */
@@ -115,10 +121,11 @@ export class HeadlessScreen {
    * and the beginning of an incomplete escape sequence. Later output is not included, and has to be sent after them.
    */
   snapshot(onSnapshot: (bytes: Uint8Array) => void): void {
+    // The callback of an empty write runs after all earlier writes have been processed.
     this.#terminal.write('', () => {
-      const modes = [...this.#modes].filter(([mode, isSet]) => extraModes.get(mode) !== isSet);
-      const extra = modes.map(([mode, isSet]) => `\x1b[?${mode}${isSet ? 'h' : 'l'}`).join('');
-      const drawn = Buffer.from(this.#serializer.serialize({ scrollback: scrollbackLines }) + extra);
+      const changedModes = [...this.#extraModeStates].filter(([mode, isSet]) => extraModes.get(mode) !== isSet);
+      const modeSequences = changedModes.map(([mode, isSet]) => `\x1b[?${mode}${isSet ? 'h' : 'l'}`).join('');
+      const drawn = Buffer.from(this.#serializer.serialize({ scrollback: scrollbackLines }) + modeSequences);
       onSnapshot(Buffer.concat([drawn, this.#tail.subarray(findIncompleteTail(this.#tail))]));
     });
   }

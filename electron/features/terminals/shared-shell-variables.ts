@@ -25,10 +25,10 @@ export class SharedShellVariables {
   /** Replaces a lab's variables in memory. Returns whether anything has changed. */
   set(lab: string, values: ReadonlyMap<string, string>): boolean {
     const before = this.#values.get(lab) ?? new Map<string, null>();
-    const next = new Map<string, string | null>([...before.keys()].map((name) => [name, null]));
-    for (const [name, value] of values) if (!reservedNames.test(name)) next.set(name, value);
-    this.#values.set(lab, next);
-    return [...next].some(([name, value]) => before.get(name) !== value);
+    const updated = new Map<string, string | null>([...before.keys()].map((name) => [name, null]));
+    for (const [name, value] of values) if (!reservedNames.test(name)) updated.set(name, value);
+    this.#values.set(lab, updated);
+    return [...updated].some(([name, value]) => before.get(name) !== value);
   }
 
   /** Writes the lab's current variables into a node, if there are any. @throws LabError if they cannot be written */

@@ -31,21 +31,26 @@ interface RunningCommand {
   readonly onEnd: (end: CommandEnd) => void;
   readonly output: Buffer[];
   bytes: number;
+  /** The exit code of the first part that has failed, or 0 so far. */
   failure: number;
 }
 
 /**
  * Tracks the commands of one interactive shell: when each starts and ends, its exit code and its output. It parses the
- * marks (invisible escape sequences) that `shell-hooks.ts` makes the shell print.
+ * marks (invisible escape sequences) that `shell-hooks.ts` makes the shell print. A mark contains
+ * `KIND;STATUS;PIPESTATUS;TEXT`, and has one of three kinds:
+ * - `start`: the command in TEXT begins. STATUS is that of the previous command.
+ * - `failed`: a part of the running command has failed.
+ * - `prompt`: the shell is about to print its prompt.
  */
 export class ShellCommands {
   #partialMark = Buffer.alloc(0);
-  #running: RunningCommand | null = null;
+  #watchedCommand: RunningCommand | null = null;
   #state: 'busy' | 'prompting' | 'idle' = 'busy';
   /** The input since the Enter that the shell is working on. */
   #typed = '';
   #status = 0;
-  #hasProgram = false;
+  #isCommandRunning = false;
 
   /** @param onPrompt called with the exit status when the shell waits for input again */
   constructor(
@@ -60,7 +65,7 @@ export class ShellCommands {
 
   /** Whether a program is running whose end nobody waits for, e.g. an editor. It would receive the next keys. */
   get isOccupied(): boolean {
-    return this.#hasProgram && this.#running === null;
+    return this.#isCommandRunning && this.#watchedCommand === null;
   }
 
   /** Processes the keys that are sent to the shell. */
@@ -70,6 +75,7 @@ export class ShellCommands {
       if (this.#typed.length < maxCaptureBytes) this.#typed += text;
       return;
     }
+    // Ignore a bracketed paste (`ESC [200~ … ESC [201~`), since its line ends do not submit a command.
     const keys = text.replace(/\x1b\[200~[^]*?(\x1b\[201~|$)/, '');
     const enter = keys.search(/[\r\n]/);
     if (enter === -1) return;
@@ -96,7 +102,7 @@ export class ShellCommands {
   /** Call this when the shell has exited. */
   end(): void {
     this.#finish(null);
-    this.#hasProgram = false;
+    this.#isCommandRunning = false;
     this.#state = 'busy';
   }
 
@@ -108,23 +114,24 @@ export class ShellCommands {
       this.#state = 'idle';
       this.onPrompt(this.#status);
     }
-    if (this.#running === null) return;
-    this.#running.bytes += bytes.length;
-    if (this.#running.bytes <= maxCaptureBytes) this.#running.output.push(Buffer.from(bytes));
+    if (this.#watchedCommand === null) return;
+    this.#watchedCommand.bytes += bytes.length;
+    if (this.#watchedCommand.bytes <= maxCaptureBytes) this.#watchedCommand.output.push(Buffer.from(bytes));
   }
 
   #handleMark(mark: string): void {
     const [kind, status = '', pipe = '', ...text] = mark.split(';');
     if (kind === 'failed') {
-      if (this.#running?.failure === 0) this.#running.failure = Number(status);
+      if (this.#watchedCommand?.failure === 0) this.#watchedCommand.failure = Number(status);
       return;
     }
-    // Of several pasted commands, only the last one is followed by a prompt.
+    // Both `start` and `prompt` end the previous command, because of several pasted commands only the last one is
+    // followed by a prompt.
     this.#status = getPipelineExitCode(Number(status), pipe.split(' ').map(Number));
     this.#finish(this.#status);
     this.#state = kind === 'prompt' ? 'prompting' : 'busy';
     if (kind === 'prompt') this.#typed = '';
-    this.#hasProgram = kind === 'start';
+    this.#isCommandRunning = kind === 'start';
     if (kind !== 'start') return;
     // Strip the entry number that `history` prints first.
     const onEnd = this.onCommand(
@@ -133,23 +140,24 @@ export class ShellCommands {
         .replace(/^ *\d+[* ] /, '')
         .replaceAll('\r', ''),
     );
-    if (onEnd !== null) this.#running = { onEnd, output: [], bytes: 0, failure: 0 };
+    if (onEnd !== null) this.#watchedCommand = { onEnd, output: [], bytes: 0, failure: 0 };
   }
 
   #finish(exitCode: number | null): void {
-    if (this.#running === null) return;
-    const { onEnd, output, bytes, failure } = this.#running;
-    this.#running = null;
+    if (this.#watchedCommand === null) return;
+    const { onEnd, output, bytes, failure } = this.#watchedCommand;
+    this.#watchedCommand = null;
     onEnd({
-      exitCode: exitCode === null || failure === 0 ? exitCode : failure,
+      exitCode: exitCode !== null && failure !== 0 ? failure : exitCode,
       output: bytes > maxCaptureBytes ? null : extractPrintedText(Buffer.concat(output).toString(), this.#typed),
     });
   }
 }
 
 /**
- * Returns the first failure in a pipeline that ended with 0, ignoring SIGPIPE. If the pipeline's last status is not the
- * command's, the command only tested it, e.g. with `!` or `if`, and the command's status counts.
+ * Returns the exit code of a command, given its status and those of its last pipeline. If the command succeeded, this
+ * is the first failure within the pipeline, ignoring SIGPIPE. The exception is a success although the pipeline's last
+ * program failed: the command then only tested the pipeline, e.g. with `!` or `if`.
  */
 function getPipelineExitCode(status: number, pipe: readonly number[]): number {
   if (status !== 0 || pipe.at(-1) !== 0) return status;
@@ -159,7 +167,9 @@ function getPipelineExitCode(status: number, pipe: readonly number[]): number {
 /** Returns the index of a mark whose end has not arrived yet; the length if there is none. */
 function findIncompleteMark(bytes: Buffer): number {
   const markIndex = bytes.indexOf(markPrefix);
+  // A mark that is still open after the size limit is treated as ordinary text.
   if (markIndex !== -1) return bytes.length - markIndex > maxCaptureBytes ? bytes.length : markIndex;
+  // The bytes may end in the middle of the prefix itself.
   for (let at = Math.max(0, bytes.length - markPrefix.length); at < bytes.length; at += 1)
     if (bytes[at] === markPrefix[0] && markPrefix.indexOf(bytes.subarray(at)) === 0) return at;
   return bytes.length;

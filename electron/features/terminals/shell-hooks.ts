@@ -19,7 +19,13 @@ const valuesFile = '/dev/shm/quorate-values';
 
 const mark = (kind: string, text = '') => `\\e]7770;${kind};$?;\${PIPESTATUS[*]};${text}\\a`;
 
-/** Defines the hooks, once in each shell. With `lithist`, the history stores a multi-line command as it was typed. */
+/**
+ * Defines the hooks, once in each shell.
+ * - `lithist` makes the history store a multi-line command as it was typed.
+ * - `__quorate_typed` prints the current command, without the characters that would end a mark early.
+ * - `__quorate_failed` prints a `failed` mark directly to the terminal, even if the command's output is redirected.
+ * - `__quorate_values` loads the shared variables, if their file belongs to this user.
+ */
 const setUpScript = [
   'shopt -s lithist',
   `__quorate_typed() { local line=$(HISTTIMEFORMAT= history 1); printf %s "\${line//[$'\\a\\e\\030\\032']/}"; }`,
@@ -31,10 +37,11 @@ const setUpScript = [
 
 /**
  * Environment variables that make bash report its commands with marks, and load a walkthrough's shared variables. They
- * need nothing installed in the node, so they work with any image.
- * See bash(1) of version 5.2: `PS0` is printed before each command, `PROMPT_COMMAND` runs before each prompt, and the
- * `ERR` trap runs where `set -e` would end a script. The `DEBUG` trap loads the variables after Enter, since they can
- * arrive while the prompt waits. Both traps end with `"$_"`, which preserves that variable.
+ * need nothing installed in the node, so they work with any image. See bash(1) of version 5.2:
+ * - `PS0` is printed before each command, and `PROMPT_COMMAND` runs before each prompt.
+ * - The `ERR` trap runs wherever `set -e` would end a script.
+ * - The `DEBUG` trap loads the variables again after Enter, since they can arrive while the prompt waits.
+ * Each trap passes the value of `$_` as its last argument, so that running the trap leaves `$_` unchanged.
  */
 export const hookEnvironment = {
   ...historyEnvironment,

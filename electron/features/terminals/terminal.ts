@@ -10,12 +10,14 @@ import type { OnCommand } from './shell-commands.ts';
 import { TerminalTypist } from './typist.ts';
 
 /**
- * Backpressure limits. The program is paused while more than `high` bytes wait for the screen, and resumed below `low`.
- * The effect of Ctrl-C is only visible after these bytes, plus those buffered in the engine if the program is paused
- * (measured: 1.4 MB with Docker 20.10). The worst case is lines of one letter, which xterm processes at 6 MB/s (Node
- * 20). `high` holds more of them than the scrollback does, so most are dropped.
- * For plain text that scrolls, the limit is `plain` instead, a whole scrollback of wide lines, because none of it can
- * be dropped before that much is waiting.
+ * Backpressure limits on the backlog, the output that waits for the screen.
+ * - `high`: the program is paused above this size. It holds more one-letter lines than the scrollback does, so most
+ *   such lines are dropped. They are the worst case, which xterm processes at 6 MB/s (Node 20).
+ * - `plain`: replaces `high` for plain text that scrolls. It holds a whole scrollback of wide lines, because none of
+ *   them can be dropped before that much is waiting.
+ * - `low`: the program is resumed below this size.
+ * Larger limits would delay the visible effect of Ctrl-C, which comes after the backlog and after what the engine has
+ * buffered (measured: 1.4 MB with Docker 20.10).
  */
 const backlogLimitsBytes = { high: 1024 * 1024, plain: 2560 * 1024, low: 64 * 1024 } as const;
 
@@ -29,6 +31,7 @@ const maxInFlightBytes = 32 * 1024;
  * Resets what a program may have left on when it was killed: colours, mouse reports, bracketed paste, a hidden cursor.
  */
 const resetModes = '\x1b[0m\x1b[?1000;1002;1003;1005;1006;1015;2004l\x1b[?25h';
+/** Leaves the alternate screen, which full-screen programs use. */
 const leaveAlternate = '\x1b[?1049l';
 
 export interface TerminalOptions {
@@ -44,8 +47,9 @@ export interface TerminalOptions {
 }
 
 /**
- * One terminal on a node: it connects a shell to a screen that any number of pages can show, with flow control between
- * them. It outlives closed pages and restarts of its node, after which its owner starts a new shell in it with
+ * One terminal on a node: it connects a shell to a screen that any number of pages can show. Output passes through a
+ * backlog, from which it goes to the backend's screen and to the feed (the flow-controlled stream) of each page. A
+ * terminal outlives closed pages and restarts of its node. After a restart, its owner starts a new shell in it with
  * {@link run}.
  */
 export class Terminal {
@@ -128,8 +132,8 @@ export class Terminal {
   }
 
   /**
-   * Prints a grey line below the previous output, e.g. why there is no shell. It is grey and not dim, because terminals
-   * adjust a colour's contrast to keep it readable, but not that of dim text.
+   * Prints a grey line below the previous output, e.g. why there is no shell. It uses a colour rather than the "dim"
+   * attribute, because terminals adjust the contrast of colours to keep them readable, but not that of dim text.
    */
   printNotice(line: string): void {
     const leave = this.#screen.isAlternate ? leaveAlternate : '';
@@ -178,8 +182,10 @@ export class Terminal {
     this.#shell = null;
     this.typist.end();
     this.#notify();
+    // Send the whole backlog without throttling, and block any further `#flush`.
     this.#isFlushing = true;
-    while (this.#flushPiece());
+    let hasMore = true;
+    while (hasMore) hasMore = this.#flushPiece();
     for (const feed of this.#feeds) feed.finish(error);
     this.#feeds.clear();
     this.#watchers.clear();
@@ -206,7 +212,8 @@ export class Terminal {
     // received its piece.
     if (this.#isFlushing) return;
     this.#isFlushing = true;
-    while (!this.#isAnyFeedLagging && (this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes)) {
+    const canScreenTakeMore = () => this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes;
+    while (!this.#isAnyFeedLagging && canScreenTakeMore()) {
       this.#backlog.dropOld(this.#screen.keptLines);
       if (this.#isFlooded || !this.#flushPiece()) break;
     }
@@ -230,10 +237,10 @@ export class Terminal {
 
   /** Whether the next piece should be held back, because output is flooding and it may be dropped soon. */
   get #isFlooded(): boolean {
-    return this.#throttle.isThrottling && !this.#isPaused && this.#canDrop;
+    return this.#throttle.isThrottling && !this.#isPaused && this.#canDropOldOutput;
   }
 
-  get #canDrop(): boolean {
+  get #canDropOldOutput(): boolean {
     return this.#backlog.beginsPlain && this.#screen.scrolls;
   }
 
@@ -244,7 +251,7 @@ export class Terminal {
   /** Pauses the program while too much output waits. */
   #pauseIfNeeded(): void {
     if (!this.#shell) return;
-    const high = this.#canDrop ? backlogLimitsBytes.plain : backlogLimitsBytes.high;
+    const high = this.#canDropOldOutput ? backlogLimitsBytes.plain : backlogLimitsBytes.high;
     const shouldPause = this.#backlog.bytes > (this.#isPaused ? backlogLimitsBytes.low : high);
     if (shouldPause === this.#isPaused) return;
     this.#isPaused = shouldPause;

@@ -16,8 +16,8 @@ import { Terminal } from './terminal.ts';
 const shellArgv = ['bash', '-l'];
 
 /**
- * The exit codes of a shell whose node has stopped (128 + SIGHUP, SIGKILL, SIGTERM). The engine may still report the
- * node as running.
+ * The exit codes of a shell whose node has stopped: null for a broken connection, or 128 + SIGHUP, SIGKILL or SIGTERM.
+ * The engine may still report the node as running.
  */
 const deadNodeExitCodes: readonly (number | null)[] = [null, 129, 137, 143];
 
@@ -44,10 +44,10 @@ export class Terminals {
   readonly #engine: TerminalEngine;
   readonly #onEntered: OnEntered | undefined;
   readonly #byId = new Map<string, Terminal>();
-  readonly #opening = new Map<string, Promise<Terminal>>();
+  readonly #openingByKey = new Map<string, Promise<Terminal>>();
   /** Labs whose nodes are being replaced by new ones with the same names. */
   readonly #beingReplaced = new Set<string>();
-  #events: AbortController | null = null;
+  #eventSubscription: AbortController | null = null;
 
   constructor(deps: { readonly engine: TerminalEngine; readonly onEntered?: OnEntered }) {
     this.#onEntered = deps.onEntered;
@@ -61,11 +61,11 @@ export class Terminals {
    */
   async open(request: OpenTerminalRequest): Promise<TerminalInfo> {
     const key = JSON.stringify([request.lab, request.node, request.key]);
-    let opening = this.#opening.get(key);
+    let opening = this.#openingByKey.get(key);
     if (!opening) {
       opening = this.#create(request);
-      this.#opening.set(key, opening);
-      const forget = () => this.#opening.delete(key);
+      this.#openingByKey.set(key, opening);
+      const forget = () => this.#openingByKey.delete(key);
       opening.then((terminal) => this.#onceClosed(terminal, forget), forget);
     }
     const terminal = await opening;
@@ -133,14 +133,14 @@ export class Terminals {
   engineReady(): void {
     if (this.#byId.size === 0) return;
     // The previous engine is gone, so its events have ended or are about to.
-    this.#events?.abort();
+    this.#eventSubscription?.abort();
     this.#listen();
     for (const terminal of this.#byId.values()) if (terminal.state === 'waiting') void this.#restart(terminal);
   }
 
   /** Kills all shells when the backend shuts down. */
   async dispose(): Promise<void> {
-    this.#events?.abort();
+    this.#eventSubscription?.abort();
     await Promise.allSettled([...this.#byId.values()].map((terminal) => terminal.close(null)));
   }
 
@@ -161,7 +161,7 @@ export class Terminals {
     this.#byId.set(terminal.terminalId, terminal);
     this.#onceClosed(terminal, () => {
       this.#byId.delete(terminal.terminalId);
-      if (this.#byId.size === 0) this.#events?.abort();
+      if (this.#byId.size === 0) this.#eventSubscription?.abort();
     });
     this.#listen();
     try {
@@ -194,6 +194,7 @@ export class Terminals {
     if (terminal.state !== 'waiting') return await attached.kill();
     terminal.run(attached, (exitCode) => void this.#onShellExit(terminal, node.since, exitCode));
     this.shells.opened(terminal, node.id);
+    // The page may have resized the terminal while the shell was starting.
     if (terminal.size !== size) await attached.resize(terminal.size.cols, terminal.size.rows);
   }
 
@@ -205,13 +206,14 @@ export class Terminals {
     const { nodes, missing } = await this.#engine.list(terminal.lab);
     const node = nodes.find((candidate) => candidate.node === terminal.node);
     const isGone = node === undefined && missing.length === 0 && !this.#beingReplaced.has(terminal.lab);
-    const isSameRun = node?.state === 'running' && node.since === startedAt;
-    if (isGone || (isSameRun && !deadNodeExitCodes.includes(exitCode))) return terminal.close(null);
+    // `since` is when the node last changed its state, so it differs after a restart.
+    const hasKeptRunning = node?.state === 'running' && node.since === startedAt;
+    if (isGone || (hasKeptRunning && !deadNodeExitCodes.includes(exitCode))) return terminal.close(null);
     terminal.waitForNode();
     terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
     // Check that the node responds: an engine lists a dead node as running until it has cleaned up, and would print its
     // own error in place of a shell.
-    if (isSameRun && !(await this.#responds(node.id))) return;
+    if (hasKeptRunning && !(await this.#responds(node.id))) return;
     await this.#restart(terminal);
   }
 
@@ -238,11 +240,11 @@ export class Terminals {
   }
 
   #listen(): void {
-    if (this.#events && !this.#events.signal.aborted) return;
+    if (this.#eventSubscription && !this.#eventSubscription.signal.aborted) return;
     const events = new AbortController();
-    this.#events = events;
+    this.#eventSubscription = events;
     const ended = () => {
-      if (this.#events === events) this.#events = null;
+      if (this.#eventSubscription === events) this.#eventSubscription = null;
     };
     this.#engine.events((event) => this.#onEvent(event), ended, events.signal).catch(ended);
   }

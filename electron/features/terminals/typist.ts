@@ -12,6 +12,9 @@ export interface TypedResult extends CommandEnd {
   readonly timedOut: boolean;
 }
 
+/**
+ * The lines that the typist has typed and that are still running. `ends` collects the result of each command in them.
+ */
 interface Typing {
   readonly ends: CommandEnd[];
   readonly finish: (status: number | null) => void;
@@ -33,6 +36,7 @@ export class TerminalTypist {
     this.commands = new ShellCommands(
       (text) => {
         const typing = this.#typing;
+        // A command of the user is reported. A command of the typist is only collected.
         return typing === null ? onCommand(text) : (end) => typing.ends.push(end);
       },
       (status) => {
@@ -59,7 +63,7 @@ export class TerminalTypist {
       };
       const interrupt = () => {
         stop();
-        this.write(Buffer.from('\x03'));
+        this.write(Buffer.from('\x03')); // Ctrl-C
         if (signal.aborted) reject(cancelled);
         else resolve({ ...combineCommandEnds(ends, null), timedOut: true });
       };
@@ -70,7 +74,8 @@ export class TerminalTypist {
         resolve({ ...combineCommandEnds(ends, status), timedOut: false });
       };
       this.#typing = { ends, finish };
-      this.write(Buffer.from(buildKeystrokes(text, true)));
+      const pressesEnter = true;
+      this.write(Buffer.from(buildKeystrokes(text, pressesEnter)));
     });
   }
 

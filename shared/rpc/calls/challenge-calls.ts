@@ -12,7 +12,7 @@ export const challengeCalls = {
   'challenge.again': labNameInput,
   /** Checks the goals with a real client. If all are met, the challenge is solved. */
   'challenge.check': labNameInput,
-  /** Adds the next hint. After the last one, it brings the repair up to date. */
+  /** Reveals the next hint. Once all are revealed, it recomputes the repair commands for the lab's current state. */
   'challenge.hint': labNameInput,
   'challenge.giveUp': labNameInput,
   /** Turns a lab whose challenge has ended, or could not be set up, into an ordinary lab. */

@@ -10,8 +10,8 @@ export const dataCalls = {
   /** Returns which of the names already exist in a folder of a node. */
   'upload.existing': v.strictObject(uploadTarget),
   /**
-   * Begins to copy files into a node, which only changes at `upload.end`. It is cancelled after a minute without a
-   * part.
+   * Begins to copy files into a node. They take effect only at `upload.end`. The upload is cancelled if no part arrives
+   * for a minute.
    */
   'upload.start': uploadStart,
   /** Returns when the node has room for the next part. */

@@ -74,11 +74,14 @@ export const labCalls = {
   'member.replace': memberRemovalInput,
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
   'lab.action': actionInput,
-  /** What the user has to know before an action with `warns` runs now. Refused as the action would be. */
+  /**
+   * Returns the caution that the user must confirm before an action runs, or null. It throws the same refusal as the
+   * action would.
+   */
   'action.caution': actionInput,
   /**
-   * Which actions can be started now on a node, or without a node for the whole lab, e.g. none that restores a node
-   * that is not evacuated.
+   * Lists the actions that can be started now on a node or, without `node`, on the whole lab. An action that would have
+   * nothing to do is left out.
    */
   'lab.possibleActions': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
   'run.cancel': runIdInput,
@@ -96,7 +99,7 @@ export const labCalls = {
 /** The results of {@link labCalls}. */
 export interface LabOutputs {
   'lab.check': LabRequest;
-  /** `warning`: what has failed although the deploy runs. */
+  /** `warning` reports a side task that has failed, although the deploy is running. */
   'lab.deploy': { readonly runId: string; readonly lab: string; readonly warning?: string };
   'file.check': CheckedFile;
   'lab.inspect': LabView;

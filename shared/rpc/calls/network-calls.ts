@@ -17,8 +17,8 @@ export const networkCalls = {
   'network.flows': v.strictObject({ lab: v.string(), id: v.string() }),
   'network.trace': v.strictObject({ lab: v.string(), ...traceInput }),
   /**
-   * Starts a capture, and returns once it is listening. It then replaces the lab's last capture, and continues without
-   * its caller.
+   * Starts a capture, and returns once it is listening. The new capture then replaces the lab's previous one, and
+   * continues even if the caller disconnects.
    */
   'capture.start': v.strictObject({ lab: v.string(), ...captureInput }),
   /** Stops a capture, and keeps its packets. */

@@ -35,7 +35,7 @@ export const trialCalls = {
     source: experimentSource,
     force: v.optional(v.boolean(), false),
   }),
-  /** The whole report of an experiment of the topic `experiments`. */
+  /** The whole report of an experiment, by its id in the topic `experiments`. */
   'experiment.report': v.strictObject({ id: v.string() }),
   /** The stored details of an entry of the topic `results`, apart from its figures. Null if there are none. */
   'result.report': v.strictObject({ kind: resultKind, id: v.pipe(v.string(), v.maxLength(200)) }),
@@ -45,7 +45,10 @@ export const trialCalls = {
   'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
   /** Switches Keep writing on. It continues without its caller; the topic `writing` has its counts. */
   'writing.start': labNameInput,
-  /** Switches Keep writing off. Returns when its rows are removed, or the topic says why they are not. */
+  /**
+   * Switches Keep writing off. Returns once its test rows are removed. If that fails, the topic `writing` gives the
+   * reason.
+   */
   'writing.stop': labNameInput,
 } as const;
 

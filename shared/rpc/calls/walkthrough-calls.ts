@@ -9,9 +9,9 @@ const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string()
 /** The calls for walkthroughs. */
 export const walkthroughCalls = {
   /**
-   * Starts a walkthrough, or continues it. Uses the given lab if it is suitable; without `lab` it returns to its own
-   * lab if there still is one, and deploys one otherwise. `confirmed`: the user has seen the commands of a walkthrough
-   * that is not part of Quorate.
+   * Starts a walkthrough, or continues it. With `lab`, it uses that lab if it is suitable. Without `lab`, it uses the
+   * lab in which the walkthrough last ran, or deploys one if that lab is gone. `confirmed` means that the user has seen
+   * the commands of a walkthrough that is not part of Quorate.
    */
   'walkthrough.start': v.strictObject({
     ...walkthroughName,
@@ -43,7 +43,10 @@ export const walkthroughCalls = {
     question: v.string(),
     choice: v.pipe(v.number(), v.integer(), v.minValue(0)),
   }),
-  /** Shows the end in place of the last step, until another step is shown or the walkthrough is left. */
+  /**
+   * Shows the walkthrough's closing page in place of the last step, until another step is shown or the walkthrough is
+   * left.
+   */
   'walkthrough.finish': labNameInput,
   /** Ends the walkthrough of a lab. The lab and the progress are kept. */
   'walkthrough.leave': labNameInput,

@@ -28,7 +28,7 @@ export function planOldPrimaryRejoin(
   const { promote, service } = getMainDatabase(file);
   const isStopped = service !== null && findReplica(findMainDatabaseView(file, view), node)?.kind === 'stopped';
   // The steps that start the node while it is disconnected (`wake`), and that reconnect it. Null if the node is
-  // running, or if a failover manager promotes (`promote` is null).
+  // not down, cannot return as a primary, or has a failover manager (`promote` is null).
   const isolatedStart =
     promote === null
       ? null

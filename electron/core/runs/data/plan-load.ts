@@ -45,10 +45,11 @@ export async function planLoad(
       if (!ignoreErrors) refuseDataLoss(transfer.name, findings);
       result = withFindings(result, findings);
     },
+    // Once the members begin to switch to the new data, store a record so that `quorate finish` can complete the load.
     noteSwitch: async (hasBegun) =>
       hasBegun ? deps.openChanges?.store(run.lab, openChange) : deps.openChanges?.forget(run.lab),
   });
-  transfer.checked = null;
+  transfer.checked = null; // The checked files can be loaded only once.
   const conducted = loadOrRollBack(load, data.database, requireView(lab), earlierData);
   let isLoaded = false;
   const conduct: ConductedRun['conduct'] = async (conductor) => {
@@ -57,11 +58,12 @@ export async function planLoad(
       isLoaded = true;
     } finally {
       if (conducted.isRestored()) await deps.openChanges?.forget(run.lab);
-      // The clean-up must end while this run has the lab's lock. `data.close` reports its failure, which does not undo
-      // the load.
+      // The clean-up must end while this run has the lab's lock. A failure of it does not undo the load, and is
+      // reported to the client by its later call of `data.close`.
       await transfer.close().catch(() => undefined);
     }
   };
+  // A conducted run has no fixed steps: `conduct` adds them as it goes.
   return {
     ...run,
     steps: [],

@@ -25,7 +25,8 @@ import { refuseOversizedLoad, refuseUnsupportedLoad, refuseUnwritable } from './
 /**
  * One save or load of a lab's data (`quorate data`), from the first byte to the removal of its workspaces (temporary
  * folders in nodes). A load calls `write`, then `preview`; a save calls `save`, then `read`. Files are streamed, and
- * never held whole in the backend's memory.
+ * never held whole in the backend's memory. An upload is a stream of frames: `D` creates a folder, `F` begins a file,
+ * and `B` appends bytes to that file.
  */
 export class DataTransfer {
   /** The names of the user's files, for messages. */
@@ -35,9 +36,10 @@ export class DataTransfer {
   readonly #workspaces: DataWorkspace[] = [];
   readonly #listeners = new Set<(text: string) => void>();
   readonly #closing = new AbortController();
+  /** The workspace and operator through which the recipe works on the node that accepts writes. Set by `#start`. */
   #server!: DataServer;
-  #copy: InboundCopy | null = null;
-  #saved: AsyncGenerator<string> | null = null;
+  #upload: InboundCopy | null = null;
+  #savedChunks: AsyncGenerator<string> | null = null;
   #closed: Promise<void> | null = null;
 
   private constructor(
@@ -75,12 +77,12 @@ export class DataTransfer {
 
   /** Streams one part of the user's files into the node. Resolves when the node is ready for more. @throws LabError */
   async write({ entry, base64 }: DataPart): Promise<void> {
-    const copy = requireEarlierResult(this.#copy);
+    const upload = requireEarlierResult(this.#upload);
     if (entry !== undefined) {
       const path = Buffer.from(entry.path);
-      await copy.send(entry.isFolder ? encodeCopyFrame('D', 0o755, path) : encodeCopyFrame('F', 0o644, path));
+      await upload.send(entry.isFolder ? encodeCopyFrame('D', 0o755, path) : encodeCopyFrame('F', 0o644, path));
     }
-    if (base64 !== '') await copy.send(encodeCopyFrame('B', 0, Buffer.from(base64, 'base64')));
+    if (base64 !== '') await upload.send(encodeCopyFrame('B', 0, Buffer.from(base64, 'base64')));
   }
 
   /**
@@ -92,8 +94,8 @@ export class DataTransfer {
     const { data, lab, title } = this.database;
     const server = this.#server;
     server.note(`Checking ${name}`);
-    await requireEarlierResult(this.#copy).end();
-    this.#copy = null;
+    await requireEarlierResult(this.#upload).end();
+    this.#upload = null;
     const names = request.inputs.map((input) => input.name);
     const unpacked = await unpackWorkspaceFiles(server, names, { unpacks: data.accepts.includes('archives') });
     const { nodes } = requireView(lab);
@@ -119,13 +121,13 @@ export class DataTransfer {
     const { data, title } = this.database;
     this.#server.note(`Saving the data on ${this.#server.workspace.node}`);
     const { format, has, leftOut, notes, content } = await data.save(this.#server);
-    this.#saved = encodeBase64Chunks(content);
+    this.#savedChunks = encodeBase64Chunks(content);
     return { database: title, format, has, leftOut, notes };
   }
 
   /** Returns the next part of the saved file in Base64, or null at its end. @throws LabError */
   async read(): Promise<string | null> {
-    const next = await requireEarlierResult(this.#saved).next();
+    const next = await requireEarlierResult(this.#savedChunks).next();
     return next.done === true ? null : next.value;
   }
 
@@ -145,10 +147,11 @@ export class DataTransfer {
   close(): Promise<void> {
     const close = async () => {
       this.#closing.abort();
-      await this.#copy?.cancel();
+      await this.#upload?.cancel();
       await waitForAll(this.#workspaces.map((workspace) => workspace.close()));
     };
-    return (this.#closed ??= close());
+    this.#closed ??= close();
+    return this.#closed;
   }
 
   async #start(): Promise<void> {
@@ -162,8 +165,8 @@ export class DataTransfer {
     this.#server = { lab, workspace, operator, signal, note };
     if (!isLoad) return;
     refuseFullDisk(this.name, this.request.bytes, [{ nodes: [writer], freeBytes: workspace.freeBytes }]);
-    this.#copy = await InboundCopy.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
-    await this.#copy.send(encodeCopyFrame('D', 0o755));
+    this.#upload = await InboundCopy.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
+    await this.#upload.send(encodeCopyFrame('D', 0o755));
   }
 }
 

@@ -34,6 +34,7 @@ export class DataTransfers {
     if (request.inputs.length > 0) this.runs.refuseBusy(request.lab);
     const id = randomUUID();
     this.#open.set(id, { transfer: await DataTransfer.open(await this.runs.getLabDeps(request.lab), request) });
+    // An empty call starts the idle timer, and closes the transfer if `signal` was aborted meanwhile.
     return this.use(id, signal, async () => id);
   }
 
@@ -58,7 +59,7 @@ export class DataTransfers {
 
   /** Subscribes to a transfer's progress messages; see {@link DataTransfer.watch}. */
   watch(id: string, listener: (text: string | null) => void): () => void {
-    listener(null);
+    listener(null); // A subscription sends a value at once, and there is no message yet.
     return this.#find(id).transfer.watch(listener);
   }
 
@@ -94,7 +95,11 @@ export class DataTransfers {
 
   async #whenEnded(runId: string): Promise<void> {
     let unwatch = () => {};
-    await new Promise<void>((ended) => (unwatch = this.runs.watch(runId, (run) => run.endedAt !== null && ended())));
+    await new Promise<void>((resolve) => {
+      unwatch = this.runs.watch(runId, (run) => {
+        if (run.endedAt !== null) resolve();
+      });
+    });
     unwatch();
   }
 

@@ -34,22 +34,22 @@ export interface DiskFaultRequest {
 export function requireFaultableDisk(
   { info, disk }: Pick<Recipe, 'info' | 'disk'>,
   request: LabRequest,
-  { is }: DiskFault,
+  { is: faultKind }: DiskFault,
 ): DiskSpec {
   const refusal = (message: string, fix?: string) =>
     new LabError('input/invalid', message, { field: 'lab', ...(fix && { fix }) });
   // A virtual machine that is killed loses its page cache, so it needs no fault injection.
-  if (is === 'power' && usesVirtualMachines(request)) return disk ?? { parts: [] };
+  if (faultKind === 'power' && usesVirtualMachines(request)) return disk ?? { parts: [] };
   if (disk === undefined)
     throw refusal(
       `The recipe ${info.kind} does not say where its servers keep their data.`,
       'Give a database `data` in recipe.yaml.',
     );
-  if (is === 'wipe') return disk;
+  if (faultKind === 'wipe') return disk;
   if (!supportsDiskFaults(disk))
     throw refusal(
       `This fault would not be real for ${info.title}: ${disk.whyNotReal ?? 'its recipe does not name the program that writes the data (`writtenBy`)'}.`,
-      is === 'power' ? 'In a lab of virtual machines (`--vm`), each kill is a power failure.' : undefined,
+      faultKind === 'power' ? 'In a lab of virtual machines (`--vm`), each kill is a power failure.' : undefined,
     );
   if (!hasDiskFaults(request))
     throw refusal(
@@ -60,7 +60,8 @@ export function requireFaultableDisk(
 }
 
 /**
- * Builds the steps that inject a disk fault: a power cut, a wipe or a failing disk.
+ * Builds the steps that inject a disk fault: a power cut (`power`), a wipe (`wipe`), or a slow, full or failing disk
+ * (`bad`).
  * @throws LabError 'input/*' before anything is changed
  */
 export async function buildDiskFaultSteps(
@@ -96,7 +97,7 @@ export async function buildDiskFaultSteps(
  * @param isVm whether the nodes are virtual machines, which need no marker
  */
 function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: boolean): Step {
-  const up = targets.filter(({ state }) => state === 'running' || state === 'paused');
+  const runningOrPaused = targets.filter(({ state }) => state === 'running' || state === 'paused');
   return {
     kind: 'work',
     id: 'power',
@@ -104,7 +105,7 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: bo
     timeout: 60_000,
     lines: [],
     run: async (task, onCommand) => {
-      const cutting = up.map(async ({ id, name, labels }) => {
+      const cutting = runningOrPaused.map(async ({ id, name, labels }) => {
         const killing = engine.nodes.kill(id);
         for (const line of fillNodeCommandTemplates(engine.traits.lines.actions, 'kill', name, []))
           onCommand(line, killing);
@@ -113,7 +114,7 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: bo
           await engine.copyInto(id, [{ path: diskFaultFiles.power, content: randomUUID(), mode: 0o644 }]);
       });
       await waitForAll(cutting);
-      task.note(up.length === 0 ? 'none was running' : 'what was not synced is lost');
+      task.note(runningOrPaused.length === 0 ? 'none was running' : 'what was not synced is lost');
     },
   };
 }

@@ -20,7 +20,7 @@ export async function healDisks(
   if (!hasDiskFaults(readRequestOrGuess(lab, found))) return [];
   const healed: string[] = [];
   const healing = found.nodes
-    .filter(({ node }) => only?.includes(node) !== false)
+    .filter(({ node }) => only === undefined || only.includes(node))
     .map(async ({ id, node }) => {
       const file = await engine.copyFrom(id, diskFaultFiles.faults);
       if (file === null || parseDiskFaults(Buffer.from(file).toString()) === null) return;

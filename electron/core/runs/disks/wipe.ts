@@ -25,6 +25,7 @@ export function buildWipeSteps(
   const { request, recipe } = lab;
   const { databases } = requireView(lab);
   const consent = { force, howToForce: `\`quorate disk ${request.name} ${nodes.join(' ')} --wipe --force\`` };
+  // Throws if there are losses and `force` is not set.
   acceptLosses(
     databases.flatMap((database) => listWipeLosses(database, nodes)),
     consent,
@@ -34,7 +35,8 @@ export function buildWipeSteps(
   const buildEraseCommands = (node: string) =>
     disk.parts.flatMap(({ folders, user }) => {
       const asUser = user === null ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups'];
-      // A running server keeps creating files, so the first attempt may not remove every folder.
+      // The folder is `$0`. A running server keeps creating files, so try three times. After that, fail only if regular
+      // files remain.
       const script =
         'cd "$0" 2>/dev/null || exit 0; for _ in 1 2 3; do find . -xdev -mindepth 1 -delete && exit; done; ! find . -xdev -type f | grep .';
       return folders.map((folder) => on(node, ...asUser, 'sh', '-c', script, folder));
@@ -75,7 +77,10 @@ export function listWipeLosses(database: DatabaseView, nodes: readonly string[])
         instead: `Wipe a ${getRolePhrases(database).backup} instead.`,
       }));
   const intactVoters = voting.filter((node) => !nodes.includes(node)).length;
-  if (withoutQuorum !== undefined || intactVoters >= needed || !members.some((node) => nodes.includes(node))) return [];
+  // Clients can write even while such a database has no quorum.
+  const onlyCoordinatesFailover = withoutQuorum !== undefined;
+  const wipesMember = members.some((node) => nodes.includes(node));
+  if (onlyCoordinatesFailover || intactVoters >= needed || !wipesMember) return [];
   return [
     {
       what: `Fewer than a majority of ${short} would keep their copy: ${intactVoters} of ${members.length}`,

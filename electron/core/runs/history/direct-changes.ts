@@ -71,7 +71,7 @@ export class DirectChanges {
     const disks = await healDisks({ engine, labs: this.deps.labs }, lab);
     const title = `Heal the ${plural(disks.length, 'disk', 'disks')} of ${formatList(disks)}`;
     if (disks.length > 0) {
-      const entry = new DirectEntry(title, (next) => this.history.store(lab, next));
+      const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
       for (const node of disks) entry.add([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
       await entry.completeWith(Promise.resolve());
     }
@@ -94,12 +94,13 @@ export class DirectChanges {
   ): Promise<LinksChanged> {
     const { checks } = this;
     await checks?.refuseDuringTrial(lab);
-    let isTimed = false;
+    let mustGuardExpiry = false;
+    // The guard throws to refuse the change. It returns true if the expiry of a timed fault must be guarded later.
     const check = async (edit: LinkEdit) => {
-      isTimed = force !== true && (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
+      mustGuardExpiry = force !== true && (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
     };
     const changed = await this.#withEntry(lab, { signal, check }, work);
-    if (isTimed) await checks?.guardEnd(lab);
+    if (mustGuardExpiry) await checks?.guardEnd(lab);
     return changed;
   }
 
@@ -110,7 +111,8 @@ export class DirectChanges {
   ): Promise<LinksChanged> {
     const { labs, images } = this.deps;
     const deps = { engine: await this.deps.engine.getForLab(lab), labs, images };
-    const entry = new DirectEntry('', (next) => this.history.store(lab, next));
+    // The title is not known until the change is planned; see `onTitle` below.
+    const entry = new DirectEntry('', (updatedEntry) => this.history.store(lab, updatedEntry));
     const onCommand = (line: string, done: Promise<unknown>) => entry.add([line], done);
     return entry.completeWith(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
@@ -123,10 +125,11 @@ export class DirectChanges {
     const { engine, labs } = this.deps;
     const found = await labs.find(lab);
     const { traits, nodes, snapshots } = await engine.getForLab(lab);
-    const entry = new DirectEntry(title, (next) => this.history.store(lab, next));
+    const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
     /** Records an engine call that is in progress, with the equivalent command line, and returns its promise. */
     const recordCall = (action: NodeAction, id: string, pending: Promise<void>, network = '', address = '') => {
       const name = found.nodes.find((node) => node.id === id)?.name ?? id;
+      // `connected` is the state before the action, which selects the networks that get a command line.
       const endpoints = [{ network, address, connected: action === 'cut' }];
       entry.add(fillNodeCommandTemplates(traits.lines.actions, action, name, endpoints), pending);
       return pending;

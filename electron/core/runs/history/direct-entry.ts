@@ -50,8 +50,8 @@ export class DirectEntry {
     }
   }
 
-  #update(next: Partial<HistoryEntry>): void {
-    this.#entry = { ...this.#entry, ...next };
+  #update(changes: Partial<HistoryEntry>): void {
+    this.#entry = { ...this.#entry, ...changes };
     if (this.#entry.rows.length > 0) this.store(this.#entry);
   }
 }

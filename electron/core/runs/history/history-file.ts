@@ -27,20 +27,25 @@ export function parseHistoryFile(text: string | null): readonly HistoryEntry[] {
 export function upsertHistoryEntry(text: string | null, entry: HistoryEntry): { text: string; isDamaged: boolean } {
   const lines = splitNonEmptyLines(text).map((line) => ({ line, value: tryParseJson(line) }));
   const readable = lines.filter(({ value }) => value !== undefined);
-  const current = readable.filter(({ value }) => {
-    if (!v.is(storedEntry, value)) return true;
-    return value.id === entry.id || entry.kind !== 'deploy' || value.startedAt >= entry.startedAt;
+  const linesOfThisLab = readable.filter(({ value }) => {
+    if (!v.is(storedEntry, value)) return true; // Written by a later version.
+    const isFromEarlierLab = entry.kind === 'deploy' && value.id !== entry.id && value.startedAt < entry.startedAt;
+    return !isFromEarlierLab;
   });
-  const previous = current.find(({ value }) => v.is(storedEntry, value) && value.id === entry.id);
-  const changes = current.filter(
-    (one) => one !== previous && v.is(storedEntry, one.value) && one.value.kind !== 'deploy',
+  const lineToReplace = linesOfThisLab.find(({ value }) => v.is(storedEntry, value) && value.id === entry.id);
+  const changes = linesOfThisLab.filter(
+    (one) => one !== lineToReplace && v.is(storedEntry, one.value) && one.value.kind !== 'deploy',
   );
-  const overLimit = new Set(changes.slice(0, 1 - maxHistoryEntries));
+  // The deploy is never dropped. Of the other entries, keep the newest, and leave one place for `entry`.
+  const retainedCount = maxHistoryEntries - 1;
+  const overLimit = new Set(changes.slice(0, -retainedCount));
   const newLine = JSON.stringify({ version: 1, pid: process.pid, ...entry } satisfies StoredEntry);
   // An updated entry keeps its position, which orders entries that started in the same millisecond.
-  const keptLines = current.filter((one) => !overLimit.has(one)).map((one) => (one === previous ? newLine : one.line));
+  const keptLines = linesOfThisLab
+    .filter((one) => !overLimit.has(one))
+    .map((one) => (one === lineToReplace ? newLine : one.line));
   return {
-    text: `${[...keptLines, ...(previous === undefined ? [newLine] : [])].join('\n')}\n`,
+    text: `${[...keptLines, ...(lineToReplace === undefined ? [newLine] : [])].join('\n')}\n`,
     isDamaged: readable.length < lines.length,
   };
 }
@@ -51,7 +56,7 @@ function isAbandoned({ state, pid, startedAt }: StoredEntry): boolean {
   // If the machine has rebooted since, the pid may belong to another process.
   if (startedAt < Date.now() - uptime() * 1000) return true;
   try {
-    process.kill(pid, 0);
+    process.kill(pid, 0); // Signal 0 only tests whether the process exists.
     return false;
   } catch {
     return true;

@@ -70,13 +70,17 @@ export class CommandHistory {
       const history = await this.read(lab);
       if (!this.#watchers.has(watcher)) return;
       clearTimeout(pollTimer);
+      // If the process of a running entry dies, the file does not change, so poll.
       if (history.entries.some(({ state }) => state === 'running'))
         pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
       const text = JSON.stringify(history);
       if (text !== lastJson) onHistory(history);
       lastJson = text;
     };
-    const poll = () => void (polling = polling.then(readAndNotify));
+    // Chain the reads, so that they never overlap.
+    const poll = () => {
+      polling = polling.then(readAndNotify);
+    };
     const watcher = { lab, poll };
     this.#watchers.add(watcher);
     const unwatch = this.#file(lab).watch(poll);

@@ -33,6 +33,7 @@ const historyStates: Readonly<Record<RunState, HistoryState>> = {
  * after the run.
  */
 export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine, 'list'>, run: LiveRun): void {
+  // Do not record the snapshots that a walkthrough takes automatically for its steps.
   if (run.kind === 'take-snapshot' && parseSnapshotStep(run.view().snapshot ?? '') !== null) return;
   const isGone = async () => {
     // If the engine does not respond, assume that the lab still exists.
@@ -45,10 +46,11 @@ export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine,
     const singleRowStepIds = run.record.steps
       .filter(({ step }) => singleRowKinds.includes(step.kind))
       .map(({ step }) => step.id);
-    // An 'input/*' error is a refusal, not a failed attempt. An undo clears the error, but the repair has still failed,
-    // so keep the earlier value then.
+    // An 'input/*' error is a refusal, not a failed attempt. An undo clears the run's error, so `hasFailed` is not
+    // updated during or after an undo.
     if (view.state !== 'undoing' && view.state !== 'undone')
       hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
+    // Record a failed remedy, so that the lab's warnings can take the failure into account.
     const repair = hasFailed && run.asRemedy !== undefined ? { failedRepair: getRepairKey(run.asRemedy) } : {};
     history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...repair });
     if (view.state === 'undone') history.forget(view.lab, isGone);

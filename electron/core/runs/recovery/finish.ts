@@ -35,18 +35,19 @@ import { getLabRecipe } from '../../recipes/catalogue.ts';
  *    (`follow-up-states.ts`).
  *
  * This function performs steps 4 to 6. It is also used when a user retries a failed deploy.
- * @param reused see {@link reuseVolumes}
+ * @param reusedVolumes see {@link reuseVolumes}
  */
 export async function planFinishSteps(
   deps: RunsDeps,
   subnetChoice: SubnetChoice,
   lab: string,
-  reused: Set<string>,
+  reusedVolumes: Set<string>,
 ): Promise<readonly Step[]> {
   const { engine, images, labs, recipes } = deps;
   await startStopped(deps, lab);
   await recreateMissingNodes(deps, lab);
-  // This changes no fault, but removes sidecars that apply none, such as those left by an interrupted change.
+  // This edit changes no link fault. It is made for its side effect: the engine removes idle sidecars, such as those
+  // left by an interrupted change.
   await engine.links.change(lab, (links) => links, { signal: new AbortController().signal });
   const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
   const request = readLabRequest(lab, found);
@@ -60,7 +61,7 @@ export async function planFinishSteps(
     imageInUse === null
       ? recipe.deploy(labState)
       : recipe.deploy({ ...labState, image: imageInUse }).filter(({ kind }) => kind !== 'image');
-  const steps = reuseVolumes(plan, { found, volumes }, reused);
+  const steps = reuseVolumes(plan, { found, volumes }, reusedVolumes);
   // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only
   // create the nodes.
   const { upgraded } = await getLabImages(deps, recipe, { request, found });
@@ -97,19 +98,20 @@ export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise
   const subnets = deriveLabSubnets(found, listNetworkRoles(recipe, request));
   if (recipe.upgrade === undefined || subnets === null) return;
   const images = await getLabImages(deps, recipe, { request, found });
+  // A recipe with an `upgrade` stores its data in volumes, which outlive the containers.
   const remains = { recipe, request, subnets, found, volumes, images };
   if (!needsRecreation(remains)) return;
   const view = hasRunningNode(found) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
-  const responds = view?.nodes.some(({ answers }) => answers.answers) === true;
-  const members = responds ? listCountedNodes(view, subnets) : null;
+  const hasRespondingNode = view?.nodes.some(({ answers }) => answers.answers) === true;
+  const members = hasRespondingNode ? listCountedNodes(view, subnets) : null;
   await recreateNodes(deps, { ...remains, members: found.nodes.length === 0 ? [] : members });
 }
 
 const hasRunningNode = ({ nodes }: FoundResources): boolean => nodes.some(({ state }) => state === 'running');
 
 /**
- * How long a node may take to respond once its daemons listen, and how long after its start the daemons may take to
- * listen. A busy machine needs this much.
+ * How long a node may take to respond once its daemons listen. The daemons get the same time to begin listening after
+ * the node's start. A busy machine needs this much.
  */
 const responseTimeoutMs = 10_000;
 
@@ -152,8 +154,10 @@ function getRemainingWaitMs(
   { answers, since }: NodeView,
   { respondsUnformed }: Pick<Recipe, 'respondsUnformed'>,
 ): number {
+  // `asking` means that the initial poll is still pending, and `observedAt` that the node has responded before.
   const listens = respondsUnformed === true || answers.asking === true || answers.observedAt !== null;
   if (listens) return responseTimeoutMs;
+  // Otherwise wait only for the rest of the time that the daemons have after the node's start (`since`).
   const now = Date.now();
   return (since ?? now) + responseTimeoutMs - now;
 }

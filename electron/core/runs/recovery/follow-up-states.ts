@@ -109,14 +109,17 @@ async function couldHaveStarted(
   { nodes }: FoundResources,
   nextImage: string | undefined,
 ): Promise<boolean> {
+  // Volumes without containers mean that the lab once had nodes.
   if (nodes.length === 0) return (await engine.volumes.list(lab)).length > 0;
   // An interrupted upgrade can have removed the only container with the states.
   if (nextImage !== undefined) {
-    const next = { folder: nextImage, tag: `quorate/${nextImage}:any` };
-    if (listNodesWithImage(nodes, await engine.images.list(), next).length > 0) return true;
+    // Only the repository of the tag is compared, so the part after the colon is arbitrary.
+    const upgradeImage = { folder: nextImage, tag: `quorate/${nextImage}:any` };
+    if (listNodesWithImage(nodes, await engine.images.list(), upgradeImage).length > 0) return true;
   }
-  // The node was recreated by a run that was killed before it could write the states.
+  // A node with the label `again` was recreated, by a run that was killed before it could write the states.
   if (nodes.some(({ labels }) => labels[labelKeys.again] !== undefined)) return true;
+  // A node that has never been started shows that the deploy did not complete.
   if (nodes.some(({ state }) => state === 'created')) return false;
   return (await labs.inspect(lab, { timeout: inspectTimeoutMs })).state !== 'incomplete';
 }
@@ -151,6 +154,6 @@ export function findFirstFollowUpToRun({ request, actions }: FollowUpList, from:
       `Choose where to continue, from 1 to ${count}, e.g. ${finishCommand(1)}. To skip all: ${finishCommand(count + 1)}`,
     );
   }
-  const next = actions.findIndex(({ state }) => state === 'todo');
-  return next < 0 ? count : next;
+  const firstTodoIndex = actions.findIndex(({ state }) => state === 'todo');
+  return firstTodoIndex < 0 ? count : firstTodoIndex;
 }

@@ -12,16 +12,20 @@ const openChangeSchema = v.object({
   title: v.string(),
   /**
    * The ids of the containers that the lab has once the change is past its point of no return. If the lab has any other
-   * set, the change never got that far or the user has moved on, and the record does not apply.
+   * set of containers, the record does not apply: either the change never got that far, or the user has changed the lab
+   * since.
    */
   containers: names,
   /**
-   * The containers that a quorum recovery deletes last. If the state of one has changed after `since`, it may have new
-   * writes, which invalidates the record.
+   * The containers that a quorum recovery deletes last. If one has been started or stopped after `since`, it may have
+   * new writes, which invalidates the record.
    */
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
   rest: v.variant('do', [
-    /** `rest` describes what remains to be done. `old` is the id of the container that is being replaced. */
+    /**
+     * `rest` describes what remains to be done. `old` is the id of the container that is being replaced. `gaveUp` lists
+     * the nodes that a recovery abandons.
+     */
     v.object({ do: v.literal('replace-member'), node: v.string(), old: v.optional(v.string()) }),
     v.object({
       do: v.literal('action'),
@@ -49,7 +53,10 @@ export const listContainerIds = (
 /** Returns a timestamp that changes with each start of a node, or null if the engine reports none. */
 export const getNodeChangeTime = ({ since, lastStartedAt }: FoundNode): number | null => since ?? lastStartedAt ?? null;
 
-/** Whether the change has yet to delete this container, or has created it. */
+/**
+ * Whether a container is left out when the lab is compared with `containers`. That is the new container of a
+ * replacement, or an unchanged container that a recovery has yet to delete.
+ */
 function isAffectedByChange({ retained = [], rest }: OpenChange, found: FoundNode): boolean {
   const { id, node } = found;
   if (rest.do === 'replace-member') return node === rest.node && rest.old !== undefined && id !== rest.old;

@@ -49,16 +49,18 @@ export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpe
   const { request, found, volumes, images, members } = remains;
   const existing = new Set(found.nodes.map(({ node }) => node));
   const hasRun = found.nodes.some(({ state }) => state !== 'created');
-  if (hasRun && members === null && images.upgraded.length === 0) return [];
+  const isUpgrading = images.upgraded.length > 0;
+  if (hasRun && members === null && !isUpgrading) return [];
   const specs = listPossibleNodes(remains);
-  const isMember = (node: string) => !hasRun || (members ?? []).length === 0 || members?.includes(node) === true;
+  const hasMemberList = hasRun && (members ?? []).length > 0;
+  const isMember = (node: string) => !hasMemberList || members?.includes(node) === true;
   const withData = specs.filter(
     ({ node, volumes: nodeVolumes = [] }) =>
       !existing.has(node) && nodeVolumes.some(({ name }) => volumes.includes(name)) && isMember(node),
   );
   if (withData.length === 0) return [];
-  // Once one container has run, a deploy creates no others (`requestedNodes`). So if none has run, create the nodes
-  // without data now as well.
+  // Once one container has run, a deploy assumes that missing nodes were removed on purpose, and does not create them.
+  // So if none has run yet, create the nodes without data now as well.
   const withoutData = hasRun ? [] : specs.slice(0, request.nodes).filter(({ node }) => !existing.has(node));
   return [...new Set([...withoutData, ...withData])];
 }
@@ -138,16 +140,18 @@ export async function recreateNodes(
     created = created.filter((one) => !nodes.includes(one));
     for (const { id } of nodes) toStart.delete(id);
   };
-  const { usual, next } = remains.images;
+  const { usual: usualImage, next: nextImage } = remains.images;
   try {
     // Create all containers before starting any: once one has run, missing ones count as deliberately removed.
-    await create(usual, missing);
-    const newer = next === null ? [] : await findNodesWithNewerData(engine, remains, [...unstarted, ...created]);
-    if (next !== null && newer.length > 0) {
-      await remove(newer);
+    await create(usualImage, missing);
+    // Whether a node needs the next version can only be read from its container. Replace those that do.
+    const withNewerData =
+      nextImage === null ? [] : await findNodesWithNewerData(engine, remains, [...unstarted, ...created]);
+    if (nextImage !== null && withNewerData.length > 0) {
+      await remove(withNewerData);
       await create(
-        next,
-        newer.map(({ spec }) => spec),
+        nextImage,
+        withNewerData.map(({ spec }) => spec),
       );
     }
   } catch (error) {
@@ -160,8 +164,10 @@ export async function recreateNodes(
 
 /**
  * Finds the containers that need the product's next version, because that version has used their data and the older one
- * might not be able to read it. The recipe's `trace` file shows this, and can be read before a container is started. If
- * all other nodes have the next version, the last one needs it too, because its upgrade was interrupted.
+ * might not be able to read it. There are two signs:
+ * - The recipe's `trace` file, which can be read before a container is started, contains the text that the next version
+ *   writes.
+ * - All other nodes have the next version, so this node was the last one, and its upgrade was interrupted.
  */
 async function findNodesWithNewerData(
   engine: Pick<Engine, 'copyFrom'>,
@@ -173,17 +179,19 @@ async function findNodesWithNewerData(
   const isVersionKnown = ({ node }: { readonly node: string }) =>
     trace === undefined || !nodes.some((one) => one.node === node);
   const withKnownVersion = new Set(found.nodes.filter(isVersionKnown).map(({ node }) => node));
-  const newer = new Set(images.upgraded);
+  const nodesOnNextVersion = new Set(images.upgraded);
   const readTrace = async ({ node, id }: NewNode) => {
     const content = trace === undefined ? null : await engine.copyFrom(id, trace.file);
     if (trace === undefined || content === null) return;
     withKnownVersion.add(node);
-    if (Buffer.from(content).includes(trace.text)) newer.add(node);
+    if (Buffer.from(content).includes(trace.text)) nodesOnNextVersion.add(node);
   };
   await Promise.all(nodes.map(readTrace));
   return nodes.filter(({ node }) => {
     const others = [...withKnownVersion].filter((other) => other !== node);
-    return newer.has(node) || (others.length > 0 && others.every((other) => newer.has(other)));
+    return (
+      nodesOnNextVersion.has(node) || (others.length > 0 && others.every((other) => nodesOnNextVersion.has(other)))
+    );
   });
 }
 

@@ -7,8 +7,9 @@ import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
 
 /**
- * Stores the plan's record of an unfinished change, if it has one, before the run starts. Otherwise removes a stored
- * record that does not apply now, since this run could make it apply by chance.
+ * Before a run starts, stores the plan's `open` record, which tells `quorate finish` how to complete the run if it is
+ * interrupted. If the plan has no such record, removes any stale record of an earlier change, because this run could by
+ * chance bring the lab into the state that the stale record expects.
  */
 export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
   if (open !== undefined) await openChanges?.store(lab, open);
@@ -44,6 +45,7 @@ async function planHalfRemoved(deps: RunsDeps, plans: RunPlanner, lab: string): 
   const node = (await deps.openChanges?.findHalfRemovedNode(lab, () => deps.labs.find(lab))) ?? null;
   if (node === null) return null;
   const { view } = await inspectLab(deps, lab);
+  // The node has left if a leader lists its members, all of them are known nodes, and this node is not among them.
   const hasLeft = view?.databases.some(({ replicas }) =>
     replicas.some(
       ({ answers, leads, servers }) =>

@@ -10,8 +10,9 @@ import type { RunsDeps } from '../deps.ts';
 import { planInspectTimeoutMs } from '../read-lab.ts';
 import { getNodeChangeTime, listContainerIds } from './open-changes.ts';
 
-// A quorum recovery rebuilds a cluster from one survivor, and deletes the lost nodes last. Until then these nodes are
-// "retained", and the recovery's record keeps them from coming back as a second cluster.
+// A quorum recovery rebuilds a cluster from one survivor, and abandons the other nodes (`gaveUp`). It deletes them
+// last. Until then these nodes are "retained", and the recovery's stored record keeps them from coming back as a second
+// cluster.
 
 type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
@@ -96,8 +97,8 @@ export async function refuseDuringRecovery(deps: Deps, lab: string): Promise<voi
 }
 
 /**
- * Checks that starting nodes which a recovery has abandoned would not create a second cluster. While the survivor is
- * unchanged, starting them is allowed: it is how the recovery is rolled back.
+ * Checks that starting nodes which a recovery has abandoned would not create a second cluster. As long as the recovery
+ * has not changed the survivor, starting those nodes is allowed, and rolls the recovery back.
  * @throws LabError 'input/invalid' if the survivor already runs without them
  */
 export async function refuseSecondCluster(
@@ -111,16 +112,16 @@ export async function refuseSecondCluster(
   const survivor = recovery?.node ?? null;
   if (survivor === null || nodes.length === 0) return;
   const { databases } = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
-  const separate = databases.find((database) => {
+  const databaseRunAlone = databases.find((database) => {
     const replica = findReplica(database, survivor);
     return (
       replica?.answers === true && (replica.leads === true || (hasVotes(database) && replica.servers.length === 1))
     );
   });
-  if (separate === undefined) return;
+  if (databaseRunAlone === undefined) return;
   throw new LabError(
     'input/invalid',
-    `${survivor} already runs ${separate.short} alone, so ${formatList(nodes)} could form a second cluster.`,
+    `${survivor} already runs ${databaseRunAlone.short} alone, so ${formatList(nodes)} could form a second cluster.`,
     {
       field: 'node',
       reason: 'loses-data',

@@ -32,7 +32,7 @@ export async function planWhenIdle(
   plan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
   const found = await labs.find(run.lab);
-  const step = await planWaitForCommands(
+  const waitStep = await planWaitForCommands(
     engine,
     findLabRecipe(recipes, readRequestOrGuess(run.lab, found), found),
     found,
@@ -40,12 +40,16 @@ export async function planWhenIdle(
   const openChange = await openChanges?.findApplicable(run.lab, () => Promise.resolve(found));
   const steps = [
     ...(openChange?.rest.do === 'load-data' ? [waitForLoadStep(found)] : []),
-    ...(step === null ? [] : [step]),
+    ...(waitStep === null ? [] : [waitStep]),
   ];
   if (steps.length === 0) return plan();
   return { ...run, steps, replan: () => Promise.resolve(steps), becomes: plan, closeTerminals: () => 0 };
 }
 
+/**
+ * The step that waits for an interrupted load. A load holds a lock in its node, so the step runs `true` under that
+ * lock.
+ */
 function waitForLoadStep({ nodes }: Pick<FoundResources, 'nodes'>): StepOf<'commands'> {
   const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [withLoadLock(on(node, 'true'))]);
   return commandsStep('rest-of-load', 'Wait for the end of the interrupted load', chains, {
@@ -66,6 +70,7 @@ async function planWaitForCommands(
   if (recipe?.waitUntilIdle === undefined) return null;
   const { waitUntilIdle } = recipe;
   const members = nodes.filter(({ state, labels }) => state === 'running' && getAuxiliaryRole(labels) === null);
+  // The recipe's `waitUntilIdle` command exits at once in an idle node, so a timeout means that the node is busy.
   const checks = members.map(async ({ id, node }) => {
     try {
       const argv = resolveArguments(waitUntilIdle(node).words, new Map());

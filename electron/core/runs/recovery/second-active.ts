@@ -20,8 +20,9 @@ export interface LabBeforeStart {
 }
 
 /**
- * Refuses to start stopped nodes if one of them would come up as a second primary, because it does not know that
- * another node was promoted in its place.
+ * Refuses to start stopped nodes if one of them would come up as a second primary ("active" below), because it does not
+ * know that another node was promoted in its place. A running node reports its role. For a stopped node, the recipe's
+ * `startsActive` says how to read the role from its files.
  * @throws LabError 'input/invalid' with field `lab`
  */
 export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, before: LabBeforeStart): Promise<void> {
@@ -39,18 +40,20 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     // With manual failover and no `startsActive` in the recipe, a stopped node can come back in any role, so its role
     // is unknown.
     const knownActive = hasManualFailover && recipe.startsActive === undefined ? [] : activeDatabasesByNode;
-    const claims = nodes.map(({ node }, index) => {
+    const nodeRoles = nodes.map(({ node }, index) => {
       const replica = findReplica(database, node);
       const isActive = respondsWithRole(database, node) ? replica?.leads : knownActive[index]?.includes(info.id);
-      return { node, isActive, wasPromoted: index > 0 || (replica?.term ?? 1) > 1 };
+      // A lab begins with its first node as the primary, in term 1. Any other primary was promoted.
+      const wasPromoted = index > 0 || (replica?.term ?? 1) > 1;
+      return { node, isActive, wasPromoted };
     });
-    const active = claims.filter(({ isActive }) => isActive === true);
+    const active = nodeRoles.filter(({ isActive }) => isActive === true);
     // Not every engine can read a stopped node's files. A node of unknown role is a risk only after a promotion;
     // otherwise it is still the standby that it was created as.
-    const unknown = active.some(({ wasPromoted }) => wasPromoted)
-      ? claims.filter(({ isActive }) => isActive === undefined)
+    const ofUnknownRole = active.some(({ wasPromoted }) => wasPromoted)
+      ? nodeRoles.filter(({ isActive }) => isActive === undefined)
       : [];
-    const possiblyActive = [...active, ...unknown].map(({ node }) => node);
+    const possiblyActive = [...active, ...ofUnknownRole].map(({ node }) => node);
     const second = possiblyActive.find((node) => stopped.includes(node));
     if (second === undefined || possiblyActive.length < 2) continue;
     const others = active.map(({ node }) => node).filter((node) => node !== second);
@@ -71,6 +74,7 @@ function secondActiveError(
   { second, others, isCertain }: Conflict,
   safeRemedy: Remedy | null,
 ): LabError {
+  // A role name without a plural is an adjective, such as "active".
   const role = words.leaders === undefined ? `${words.leader} server` : words.leader;
   const beside = others.length === 0 ? '' : `, beside ${formatList(others)}`;
   return new LabError(

@@ -14,8 +14,8 @@ export async function planSnapshotRollback(deps: RunsDeps, lab: string): Promise
   const snapshot = snapshots.find(({ underWay }) => underWay === 'restore') ?? snapshots.find(isProofSnapshot);
   if (snapshot === undefined) return null;
   const title = finishRestoreTitle(lab, snapshot.name);
-  // No restore is needed if the proof has killed nothing, which holds before its snapshot is complete and after it has
-  // begun to remove it, or if it recorded each kill, so that the kill can be undone directly.
+  // The restore can be skipped if the proof has killed nothing: its snapshot is still being taken, or is already partly
+  // removed. It can also be skipped if the proof has recorded each kill, since a kill can then be undone directly.
   const canSkipRestore =
     isProofSnapshot(snapshot) &&
     (snapshot.underWay === 'take' || !isSnapshotComplete(snapshot) || !needsSnapshotRestore(snapshot));

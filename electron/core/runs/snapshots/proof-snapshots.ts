@@ -15,8 +15,8 @@ type SnapshotEngine = Pick<Engines, 'snapshots'>;
 export const isProofSnapshot = ({ record }: FoundSnapshot): boolean => parseSnapshotRecord(record)?.proof !== undefined;
 
 /**
- * Whether `quorate finish` must restore this snapshot: either a restore was interrupted, or it belongs to a proof by an
- * earlier release, which did not record its kills and so cannot be undone in any other way.
+ * Whether `quorate finish` must restore this snapshot. It must if a restore was interrupted. It also must for a proof
+ * by an earlier release, because such a proof did not record its kills, and so cannot be undone in any other way.
  */
 export const needsSnapshotRestore = ({ record, underWay }: FoundSnapshot): boolean => {
   const proof = parseSnapshotRecord(record)?.proof;
@@ -24,8 +24,8 @@ export const needsSnapshotRestore = ({ record, underWay }: FoundSnapshot): boole
 };
 
 /**
- * Finds the unfinished proof of a lab through its snapshot, or returns null. Call it only for a lab without a run in
- * this process, because a proof of this process is reported as interrupted.
+ * Finds the unfinished proof of a lab through its snapshot, or returns null. Call it only while this process has no run
+ * for the lab, because it reports this process's own proof as interrupted.
  */
 export async function findOpenProof(engine: SnapshotEngine, lab: string): Promise<OpenProof | null> {
   const snapshot = (await engine.snapshots.list(lab, { onlyRecords: true })).find(isProofSnapshot);

@@ -30,7 +30,7 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
     .filter(({ spec }) => spec.node === node)
     .map(({ spec }) => ({ spec, state: 'stopped' as const, cut: [] }));
   const record: SnapshotRecord = { ...labRecord, version: 2, replaced: node, nodes: savedNodes };
-  const stopped = { ...lab, found: { ...lab.found, nodes: [{ ...oldNode, state: 'stopped' as const }] } };
+  const labWithOnlyOldNode = { ...lab, found: { ...lab.found, nodes: [{ ...oldNode, state: 'stopped' as const }] } };
   const kill: Step = {
     kind: 'node',
     id: 'kill-old',
@@ -47,7 +47,10 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
       id: 'keep-disk',
       title: `Keep the disk of ${node} until the new node works`,
       timeout: copyTimeoutMs,
-      lines: listSnapshotCommands(stopped, snapshot.name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
+      lines: listSnapshotCommands(labWithOnlyOldNode, snapshot.name, engine.traits.lines).map((line) => ({
+        on: 'engine',
+        line,
+      })),
       run: async ({ signal }) => {
         await engine.snapshots.remove(snapshot);
         await engine.snapshots.begin(snapshot, JSON.stringify(record));
@@ -70,7 +73,7 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
 export async function endReplacements({ engine, openChanges }: RunsDeps, lab: string, only?: string): Promise<void> {
   const found = await engine.list(lab);
   const isReplacementPresent = (name?: string) =>
-    found.nodes.some(({ node }) => node === name && node === (only ?? node));
+    (only === undefined || name === only) && found.nodes.some(({ node }) => node === name);
   for (const snapshot of await engine.snapshots.list(lab, { onlyRecords: true }))
     if (isReplacementPresent(parseSnapshotRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
   const openChange = await openChanges?.readStored(lab);
@@ -128,6 +131,7 @@ export async function buildRestoreDiskSteps(
       nodes: nodes.map(({ spec }) => ({
         ...spec,
         snapshot: name,
+        // A node with the label `idle` is created, but not started.
         labels: { ...spec.labels, [labelKeys.idle]: 'yes' },
       })),
     },

@@ -38,6 +38,7 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
   const plan = async (): Promise<readonly Step[]> => {
     const steps = await planRestoreSteps(deps, { lab, name });
     const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
+    // A snapshot that `member replace` has made holds only one node's disk, and is restored differently.
     if (record.replaced !== undefined) return buildRestoreDiskSteps(deps, { lab, name }, record);
     // Remove the snapshots of unfinished proofs, or a later `quorate finish` would roll the lab back to one of them.
     const proofSnapshots = (await engine.snapshots.list(lab)).filter(isProofSnapshot);
@@ -74,15 +75,15 @@ export async function planRestoreSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
 ): Promise<readonly Step[]> {
-  const found = await findSnapshot(engine, lab, name);
-  const record = requireSnapshotRecord(lab, name, found.record);
-  const lost = record.nodes
+  const snapshot = await findSnapshot(engine, lab, name);
+  const record = requireSnapshotRecord(lab, name, snapshot.record);
+  const missingNodes = record.nodes
     .map(({ spec }) => spec.node)
-    .filter((node) => !found.saved.some((one) => one.node === node));
-  if (lost.length > 0)
+    .filter((node) => !snapshot.saved.some((one) => one.node === node));
+  if (missingNodes.length > 0)
     throw new LabError(
       'input/invalid',
-      `The snapshot ${name} of ${lab} is incomplete: ${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} missing.`,
+      `The snapshot ${name} of ${lab} is incomplete: ${missingNodes.join(', ')} ${missingNodes.length === 1 ? 'is' : 'are'} missing.`,
       {
         field: 'name',
         fix: `Remove it: \`quorate snapshot remove ${lab} ${name}\``,
@@ -90,7 +91,7 @@ export async function planRestoreSteps(
     );
   const inventory = await takeInventory(engine, lab);
   await refuseTakenSubnets(engine, record.networks, inventory);
-  return buildRestoreSteps({ engine, images }, found, record, inventory);
+  return buildRestoreSteps({ engine, images }, snapshot, record, inventory);
 }
 
 /** The step that removes the snapshot of a proof, even if taking it was interrupted. */
@@ -134,10 +135,12 @@ function buildRestoreSteps(
       ? []
       : [
           {
-            ...({ kind: 'remove-networks', id: 'remove-networks', title: 'Remove the current networks' } as const),
+            kind: 'remove-networks',
+            id: 'remove-networks',
+            title: 'Remove the current networks',
             timeout: 60_000,
             networks: networksToRemove,
-          },
+          } as const,
         ]),
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks: record.networks },
     {
@@ -148,6 +151,7 @@ function buildRestoreSteps(
       nodes: nodes.map(({ spec, state }) => ({
         ...spec,
         snapshot: name,
+        // A node with the label `idle` is created, but not started.
         labels: { ...spec.labels, ...(state === 'stopped' ? { [labelKeys.idle]: 'yes' } : {}) },
       })),
     },

@@ -12,7 +12,10 @@ export async function findSnapshotInProgress(
   lab: string,
 ): Promise<SnapshotInProgress | null> {
   for (const { name, underWay, record } of await engine.snapshots.list(lab, { onlyRecords: true })) {
-    const { taker, proof } = (underWay === 'take' ? parseSnapshotRecord(record) : null) ?? {};
+    if (underWay !== 'take') continue;
+    // `taker` is the process that takes the snapshot. `proof` is set if it does so for a proof, rather than in a snapshot
+    // run.
+    const { taker, proof } = parseSnapshotRecord(record) ?? {};
     if (taker !== undefined && isOwnerRunning(taker))
       return { name, since: taker.at, isOwnRun: taker.pid === process.pid && proof === undefined };
   }

@@ -89,8 +89,8 @@ export async function chooseSnapshotName(engine: SnapshotEngine, lab: string, re
 }
 
 /**
- * Clears the marker of an interrupted restore. Called when the user changes the lab, because a later `quorate finish`
- * must not then restore the snapshot over that change.
+ * Clears the marker of an interrupted restore. Call it when the user changes the lab, or a later `quorate finish` would
+ * repeat the restore and discard that change.
  */
 export async function clearRestoreMarker(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab))

@@ -54,14 +54,15 @@ export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string
  * @throws LabError 'input/invalid' if a primary's files do not contain its writes
  */
 async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
-  // Run only this one of the guard's checks for a start. The others would write to the lab that is about to be saved.
-  const startsEmpty = lab.recipe.copies?.(lab).explainEmptyStart;
-  if (startsEmpty === undefined) return;
+  // A restore starts every node, so ask the guard about a start. Give it only the check for servers that start without
+  // their data, because its other checks would write to the lab that is about to be saved.
+  const explainEmptyStart = lab.recipe.copies?.(lab).explainEmptyStart;
+  if (explainEmptyStart === undefined) return;
   await runGuard(createUnrecordedOperator(engine, lab.found), {
     changes: (lab.view?.databases ?? []).flatMap((database) =>
       database.replicas.map(({ node }) => ({ does: 'start', database, node }) as const),
     ),
-    copies: { ...fallbackComparer, explainEmptyStart: startsEmpty },
+    copies: { ...fallbackComparer, explainEmptyStart: explainEmptyStart },
     consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
     instead: 'A snapshot only holds files, so store the writes on disk first.',
   });
@@ -169,10 +170,12 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
   const nodes = found.nodes.map((node): SnapshotNodeRecord => {
     const spec = specs.get(node.node);
     if (spec === undefined) throw new LabError('internal', `The plan of ${request.name} does not know ${node.node}.`);
+    // Drop `idle`, which marks a node that an earlier restore did not start. The next restore decides that by `state`.
     const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== labelKeys.idle));
     return {
       spec: { ...spec, labels },
       state: node.state === 'running' || node.state === 'paused' ? node.state : 'stopped',
+      // The networks that the node's labels list, but to which it is not attached now.
       cut: [...getLabelledAddresses(node).keys()].filter(
         (network) => !node.attached.some((attached) => attached.network === network),
       ),
