@@ -60,7 +60,8 @@ export class HeadlessScreen {
         return isHandled;
       });
     }
-    // `CSI TOP ; BOTTOM r` (DECSTBM) sets the scroll region. Without parameters, which arrive as 0, it removes the region.
+    // `CSI TOP ; BOTTOM r` (DECSTBM) sets the scroll region. Without parameters, which arrive as 0, it removes the
+    // region.
     this.#terminal.parser.registerCsiHandler({ final: 'r' }, (params) => {
       this.#hasScrollRegion = params.some((line) => line !== 0);
       return isHandled;
