@@ -39,7 +39,7 @@ export class DoubleClick {
   readonly ondblclick = (event: MouseEvent): void => {
     if (this.#node === null) return;
     event.stopPropagation();
-    this.lab.selectWhole(false);
+    this.lab.setLabSelected(false);
     this.openShell(this.#node);
     this.#node = null;
   };

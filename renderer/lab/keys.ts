@@ -39,7 +39,7 @@ export class LabKeys {
         // The browser pastes, and xterm turns that into a bracketed paste.
         return true;
       case 'find':
-        this.dock.finding = session?.key ?? null;
+        this.dock.searchedShellKey = session?.key ?? null;
         break;
       case 'leave':
         document.getElementById(`tab-${this.dock.tabs.left}`)?.focus();

@@ -100,7 +100,7 @@ export function buildLabPaletteActions(
         dock.show('recorder');
       },
     },
-    { id: 'select:lab', title: labWords.lab.about(view.name), group: view.name, run: () => lab.selectWhole(true) },
+    { id: 'select:lab', title: labWords.lab.about(view.name), group: view.name, run: () => lab.setLabSelected(true) },
     {
       id: 'dock:history',
       title: dockWords.showHistory,
@@ -118,7 +118,7 @@ export function buildLabPaletteActions(
     },
     {
       id: 'dock:all',
-      title: dock.broadcast ? words.typeOne : words.typeAll,
+      title: dock.isBroadcasting ? words.typeOne : words.typeAll,
       group: words.groups.dock,
       run: () => dock.toggleBroadcast(runningNodes),
     },

@@ -33,7 +33,7 @@
   const { breaks, tests, walkthrough, recording } = $derived(parts);
 
   function showRecipe(): void {
-    lab.selectWhole(!lab.isWhole);
+    lab.setLabSelected(!lab.isLabSelected);
     shell.router.go({ page: 'lab', lab: lab.name });
   }
 </script>
@@ -48,7 +48,7 @@
         {#snippet trigger()}<b class="cut">{lab.name}</b><Icon icon={ChevronDown} size={14} />{/snippet}
       </Menu>
     </span>
-    <button class="chip cut" aria-pressed={lab.isWhole} title={words.about(lab.name)} onclick={showRecipe}>
+    <button class="chip cut" aria-pressed={lab.isLabSelected} title={words.about(lab.name)} onclick={showRecipe}>
       {chip}
     </button>
     <ViewTabs />

@@ -36,7 +36,7 @@ export class LabScreenServices {
   readonly captures: CaptureState;
   readonly dock: DockState;
   readonly labTasks: LabTasks;
-  readonly made: LabOrigin;
+  readonly origin: LabOrigin;
   readonly network: NetworkState;
   readonly actions: ActionTasks;
   readonly repairs: RepairTasks;
@@ -45,10 +45,10 @@ export class LabScreenServices {
   readonly doubleClick: DoubleClick;
   readonly links: LinkTasks;
   readonly tests: TestState;
-  readonly tasks: NodeTasks;
+  readonly nodeTasks: NodeTasks;
   readonly breaks: BreakState;
   readonly menus: PointMenus;
-  readonly first: FirstStepsState;
+  readonly firstSteps: FirstStepsState;
   readonly walkthrough: WalkthroughState;
   readonly recording: RecordingState;
   readonly challenge: ChallengeState;
@@ -74,7 +74,7 @@ export class LabScreenServices {
       this.keys.handleTerminalKey(event),
     );
     this.labTasks = new LabTasks(shell);
-    this.made = new LabOrigin(lab);
+    this.origin = new LabOrigin(lab);
     this.writing = new WritingState(lab);
     this.network = new NetworkState(lab, this.dock);
     this.repairs = new RepairTasks(shell, lab, this);
@@ -85,11 +85,11 @@ export class LabScreenServices {
       lab,
       this.repairs,
       // Whether something else needs the screen: the side panel, a full-height dock or a run.
-      () => this.hasPanel || !this.dock.isLow || shell.findRun(lab.name) !== null,
+      () => this.hasPanel || !this.dock.isCompact || shell.findRun(lab.name) !== null,
     );
     this.links = new LinkTasks(shell, lab);
     this.tests = new TestState(shell, lab);
-    this.tasks = new NodeTasks(shell, lab, {
+    this.nodeTasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),
       openCapture: (node) => this.captures.open({ nodes: [node] }),
@@ -100,9 +100,9 @@ export class LabScreenServices {
       openBreak: (node) => requestAnimationFrame(() => this.breaks.open(node)),
       bringBack: (node) => this.repairs.findRejoinRepair(node),
     });
-    this.breaks = new BreakState(lab, this.tasks, this.drills, this.links, new DiskTasks(shell, lab));
+    this.breaks = new BreakState(lab, this.nodeTasks, this.drills, this.links, new DiskTasks(shell, lab));
     this.menus = new PointMenus(lab, this);
-    this.first = new FirstStepsState(lab, this, localStorage);
+    this.firstSteps = new FirstStepsState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);
     this.recording = new RecordingState(shell, lab.name);
     this.challenge = new ChallengeState(shell, lab.name, () => {
@@ -115,7 +115,7 @@ export class LabScreenServices {
     });
     this.keys = new LabKeys(lab, this.dock, {
       openBreak: this.breaks.open,
-      addNode: () => void this.tasks.askToAddMember(),
+      addNode: () => void this.nodeTasks.askToAddMember(),
     });
   }
 

@@ -246,7 +246,7 @@ export class LabState {
     return this.#isLabSelected || this.#isPartSelected;
   }
   /** Whether the lab as a whole is selected, so that the side panel describes the lab itself. */
-  get isWhole(): boolean {
+  get isLabSelected(): boolean {
     return this.#isLabSelected && !this.#isPartSelected;
   }
   get #isPartSelected(): boolean {
@@ -257,7 +257,7 @@ export class LabState {
   }
 
   /** Selects the lab as a whole, or nothing at all. */
-  selectWhole(isSelected: boolean): void {
+  setLabSelected(isSelected: boolean): void {
     this.selectDatabase(null);
     this.#isLabSelected = isSelected;
   }

@@ -66,7 +66,20 @@
   const lab = untrack(() => new LabState(client, name, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
   const services = new LabScreenServices(shell, lab);
-  const { dock, actions, drills, tests, tasks, breaks, made, menus, keys, first, walkthrough, recording } = services;
+  const {
+    dock,
+    actions,
+    drills,
+    tests,
+    nodeTasks: tasks,
+    breaks,
+    origin: made,
+    menus,
+    keys,
+    firstSteps: first,
+    walkthrough,
+    recording,
+  } = services;
   const { challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
@@ -137,10 +150,10 @@
   $effect(() => {
     if (!isUnfinished) return;
     untrack(() => {
-      if (!lab.hasSelection) lab.selectWhole(true);
+      if (!lab.hasSelection) lab.setLabSelected(true);
     });
     return () => {
-      if (lab.isWhole) lab.selectWhole(false);
+      if (lab.isLabSelected) lab.setLabSelected(false);
     };
   });
   $effect(() => {
@@ -231,7 +244,7 @@
       {canvas}
       cards={hasCards ? cards : null}
       dock={dockPlace}
-      isDockLow={dock.isLow}
+      isDockLow={dock.isCompact}
     />
   {/if}
   <Highlight {walkthrough} />

@@ -10,8 +10,8 @@
 <!-- Frames the canvas while it shows a past view. If nothing was recorded at that time, it says why. -->
 {#if lab.past.shown !== null}
   <div class="frame"></div>
-  {#if lab.past.why !== ''}
-    <div class="why"><Empty title={words.notRecorded} text={lab.past.why} /></div>
+  {#if lab.past.noViewReason !== ''}
+    <div class="why"><Empty title={words.notRecorded} text={lab.past.noViewReason} /></div>
   {/if}
 {/if}
 

@@ -10,7 +10,7 @@
 <!-- A label on the canvas with the time of the past view being shown, and a button that returns to the live view. -->
 {#if lab.past.shown !== null}
   <div class="past-label" role="status">
-    <b>{(lab.past.why === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>
+    <b>{(lab.past.noViewReason === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>
     <Button small onclick={() => lab.past.returnToLive()}>{words.backToLive}</Button>
   </div>
 {/if}

@@ -14,7 +14,7 @@ interface PastViewResponse {
   readonly at: number;
   /** The time for which the view was requested. */
   readonly asked: number;
-  readonly seen: PastView;
+  readonly recorded: PastView;
   /** Whether the request to the backend failed. */
   readonly failed: boolean;
 }
@@ -54,13 +54,13 @@ export class PastViewState {
 
   /** The recorded view, or null if nothing was recorded (see `why`). Only valid while `shown` is not null. */
   get view(): LabView | null {
-    return this.#response?.seen.view ?? null;
+    return this.#response?.recorded.view ?? null;
   }
 
   /** Why there is no view; empty if there is one. */
-  get why(): string {
-    if (this.#response === null || this.#response.seen.view !== null) return '';
-    const { from, until } = this.#response.seen;
+  get noViewReason(): string {
+    if (this.#response === null || this.#response.recorded.view !== null) return '';
+    const { from, until } = this.#response.recorded;
     if (this.#response.failed) return labWords.past.failed;
     return from === null ? labWords.past.before(until) : labWords.past.nobodyLooked(from, until);
   }
@@ -76,9 +76,9 @@ export class PastViewState {
     // A recorded view is valid from `from` to `until`, so a time in that range needs no new request.
     if (
       previous !== null &&
-      previous.seen.view !== null &&
-      (previous.seen.from ?? -Infinity) <= requestedAt &&
-      requestedAt < previous.seen.until
+      previous.recorded.view !== null &&
+      (previous.recorded.from ?? -Infinity) <= requestedAt &&
+      requestedAt < previous.recorded.until
     ) {
       this.#pendingRequest = null;
       this.#response = { ...previous, at, asked: requestedAt };
@@ -102,8 +102,8 @@ export class PastViewState {
       this.#pendingRequest = null;
       const { at, asked } = request;
       const response = await this.#fetchView(asked).then(
-        (seen): PastViewResponse => ({ at, asked: Math.max(asked, seen.from ?? asked), seen, failed: false }),
-        (): PastViewResponse => ({ at, asked, seen: { view: null, from: null, until: 0 }, failed: true }),
+        (seen): PastViewResponse => ({ at, asked: Math.max(asked, seen.from ?? asked), recorded: seen, failed: false }),
+        (): PastViewResponse => ({ at, asked, recorded: { view: null, from: null, until: 0 }, failed: true }),
       );
       if (this.#cursor !== null) this.#response = response;
     }

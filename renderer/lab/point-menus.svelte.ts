@@ -19,7 +19,7 @@ interface OpenMenu {
 
 /** The sources of the menus' entries. */
 interface PointMenuDependencies {
-  readonly tasks: NodeTasks;
+  readonly nodeTasks: NodeTasks;
   readonly actions: ActionTasks;
 }
 
@@ -52,7 +52,7 @@ export class PointMenus {
 
   /** Opens the menu of everything that can be done with a node. */
   openNode(node: string, at: WindowPoint): void {
-    const content = () => ({ items: this.parts.tasks.items(node) });
+    const content = () => ({ items: this.parts.nodeTasks.items(node) });
     this.#show({ name: labWords.lab.actionsFor(node), at, content });
   }
 

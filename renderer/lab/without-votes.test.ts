@@ -65,7 +65,7 @@ describe('node cards', () => {
 describe('leader according to each node', () => {
   test('a backup names its source; only a split, a lost source and no active copy need a sentence', () => {
     const well = activeBackup(['active', 'backup', 'backup']);
-    expect(listLeaderBeliefs(well).map(({ names, disagrees }) => [names, disagrees])).toEqual([
+    expect(listLeaderBeliefs(well).map(({ text, disagrees }) => [text, disagrees])).toEqual([
       ['itself', false],
       ['node-1', false],
       ['node-1', false],

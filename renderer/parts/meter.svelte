@@ -19,7 +19,9 @@
 
   // There are at least as many bars as a majority needs, because the line follows the last of those.
   const bars = $derived(Array.from({ length: Math.max(voters, needed) }, (_, index) => index));
-  /** Returns the CSS classes of a bar. The responding voters come first, and the first of them stands for the leader. */
+  /**
+   * Returns the CSS classes of a bar. The responding voters come first, and the first of them stands for the leader.
+   */
   function getBarClass(bar: number): string {
     if (bar >= answering) return 'off';
     return bar === 0 && led ? 'on lead' : 'on';

@@ -49,7 +49,12 @@ export function buildPromotionQuestion(
 ): ConfirmationQuestion | null {
   if (action.verb !== 'do' || action.node == null || promotes === undefined) return null;
   const { node, settings } = action;
-  const forecast = forecastPromotion(view.databases, { node, promotes, settings, far: listNodesBeyondCut(view, node) });
+  const forecast = forecastPromotion(view.databases, {
+    node,
+    promotes,
+    settings,
+    beyondPartition: listNodesBeyondCut(view, node),
+  });
   if (forecast === null) return null;
   const { lead, split, effects } = forecast;
   return {

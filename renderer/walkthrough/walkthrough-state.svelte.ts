@@ -24,7 +24,7 @@ import { WalkthroughTasks } from './walkthrough-tasks.ts';
 const text = words.walkthrough;
 
 interface WalkthroughStateDependencies {
-  readonly first: { dismiss(): void };
+  readonly firstSteps: { dismiss(): void };
   typeInto(node: string, command: string, busy?: readonly string[]): void;
   showShell(node: string, key?: string | null): void;
 }
@@ -70,7 +70,7 @@ export class WalkthroughState {
     const runId = view?.work?.runId ?? null;
     if (runId !== null) this.#ownRuns.add(runId);
     // Dismiss the first steps, because a user who does a walkthrough needs no second introduction.
-    if (view !== null && this.#view === null) this.parts.first.dismiss();
+    if (view !== null && this.#view === null) this.parts.firstSteps.dismiss();
     this.#view = view;
   }
 

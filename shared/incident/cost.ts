@@ -20,7 +20,7 @@ export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: r
   const { promotes, loses, repairs } = actions.find(({ id }) => id === remedy.action) ?? {};
   if (promotes !== undefined && node !== undefined) {
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
-    const forecast = forecastPromotion(lab.databases, { node, promotes, settings, far });
+    const forecast = forecastPromotion(lab.databases, { node, promotes, settings, beyondPartition: far });
     if (forecast?.split != null) return forecast.split;
     if (forecast !== null && forecast.leftBehind.length > 0)
       return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => describeLag(one, node)))].join(' ');

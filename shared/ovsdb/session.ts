@@ -15,7 +15,7 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 interface PendingCall {
   resolve(result: Json): void;
   reject(error: LabError): void;
-  stop(): void;
+  cancelTimeout(): void;
 }
 
 /**
@@ -78,7 +78,7 @@ export class JsonRpcSession {
         this.#pendingCalls.delete(id);
         reject(new LabError('source/silent', `${this.name} did not respond to ${method} within ${timeoutMs} ms`));
       });
-      this.#pendingCalls.set(id, { resolve, reject, stop });
+      this.#pendingCalls.set(id, { resolve, reject, cancelTimeout: stop });
       this.stream.write(JSON.stringify({ method, params, id }));
     });
   }
@@ -109,7 +109,7 @@ export class JsonRpcSession {
       const pendingCall = this.#pendingCalls.get(message.id);
       if (pendingCall === undefined) return;
       this.#pendingCalls.delete(message.id);
-      pendingCall.stop();
+      pendingCall.cancelTimeout();
       if (message.error === null || message.error === undefined) pendingCall.resolve(message.result ?? null);
       else {
         const text = typeof message.error === 'string' ? message.error : JSON.stringify(message.error);
@@ -122,7 +122,7 @@ export class JsonRpcSession {
     if (this.closed) return;
     this.#closeReason = reason;
     for (const pendingCall of this.#pendingCalls.values()) {
-      pendingCall.stop();
+      pendingCall.cancelTimeout();
       pendingCall.reject(new LabError('source/silent', `${this.name} is closed: ${reason}`));
     }
     this.#pendingCalls.clear();

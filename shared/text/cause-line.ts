@@ -8,7 +8,7 @@ const errorLinePattern = /^(?:panic: |fatal error: |thread '.*' panicked|Excepti
 const stackFramePattern = /^\s|^goroutine \d|^created by |^[\w./*()-]+\(.*\)$|^Node\.js v|^note: run with /;
 
 /** Matches what psql prints after its error: a position in the statement, or a hint. */
-const psqlHintPattern = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+Is the server running /;
+const clientHintPattern = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+Is the server running /;
 
 /**
  * Returns the index of the line that says why a program has failed. That is the last line, unless the output ends in a
@@ -23,6 +23,6 @@ export function findCauseLineIndex(lines: readonly string[]): number {
 
 /** Extracts from a program's output the line that says why it has failed. Empty if there is none. */
 export function findCauseLine(output: string): string {
-  const lines = output.split('\n').filter((line) => line.trim() !== '' && !psqlHintPattern.test(line));
+  const lines = output.split('\n').filter((line) => line.trim() !== '' && !clientHintPattern.test(line));
   return lines[findCauseLineIndex(lines)]?.trim() ?? '';
 }

@@ -18,7 +18,7 @@ const forecast = (database: DatabaseView, more: Partial<PromotionRequest> = {}) 
     node: 'node-2',
     promotes: { ends: ['responding', 'hung'] },
     settings: {},
-    far: [],
+    beyondPartition: [],
     ...more,
   });
 
@@ -31,7 +31,7 @@ test('beside a working primary, says who follows, and compares with that primary
 });
 
 test('a primary beyond a partition splits the lab, and its writes are no reason to refuse', () => {
-  expect(forecast(working, { far: ['node-1'] })).toMatchObject({
+  expect(forecast(working, { beyondPartition: ['node-1'] })).toMatchObject({
     split: expect.stringMatching(
       /^node-1 is beyond the partition .* the lab will be split\. Writes that node-1 has not/,
     ),
@@ -60,7 +60,7 @@ test('a primary that is down or paused causes no split now', () => {
 
 test('announces no promotion that cannot begin', () => {
   const alone = changed({ cutFrom: ['node-2'] }, { cutFrom: ['node-1', 'node-3'] }, { cutFrom: ['node-2'] });
-  expect(forecast(alone, { far: ['node-1', 'node-3'] })).toMatchObject({
+  expect(forecast(alone, { beyondPartition: ['node-1', 'node-3'] })).toMatchObject({
     lead: expect.stringMatching(/will be refused/),
     split: null,
   });
@@ -83,7 +83,7 @@ test('covers all databases unless one is named, and says each effect once', () =
       node: 'node-2',
       promotes: { ends: ['responding'] },
       settings,
-      far: [],
+      beyondPartition: [],
     });
   expect(both({})).toEqual({ ...forecast(working), lead: 'node-2 becomes the active server of OVN NB and OVN SB.' });
   expect(both({ database: 'sb' })?.lead).toBe('node-2 becomes the active server of OVN SB.');

@@ -15,7 +15,7 @@ export interface PromotionRequest {
    */
   readonly settings: Readonly<Record<string, Setting>>;
   /** The nodes on the other side of a partition. */
-  readonly far: readonly string[];
+  readonly beyondPartition: readonly string[];
 }
 
 /** The predicted effect of a promotion, which is shown before the user confirms it. */
@@ -87,14 +87,14 @@ const replacesOthers = (promotion: PromotionRequest) =>
 
 /** Predicts the effect of the promotion on the other replicas of one database. */
 function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
-  const { node, far } = promotion;
+  const { node, beyondPartition } = promotion;
   const others = database.replicas.filter((one) => one.node !== node && one.kind !== 'none');
   // If the role of an unresponsive server is unknown, it counts as a primary if a follower names it as its source.
   const isSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
   const primaries = others.filter((one) => willReturnAsPrimary(one) ?? isSource(one.node));
   const oldPrimaryOutcomes = primaries.map((one) => forecastOldPrimary(one, database, promotion));
   const followers = others.filter((one) => responds(one) && !primaries.includes(one));
-  const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !far.includes(one.node);
+  const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !beyondPartition.includes(one.node);
   const following = listNodeNames(
     followers.filter((one) => isReconfigured(one) && one.cut !== true && !isCutFrom(one, node)),
   );
@@ -128,7 +128,7 @@ function forecastOldPrimary(
   database: DatabaseView,
   promotion: PromotionRequest,
 ): { text: string; splits: boolean } {
-  const { node, far, promotes } = promotion;
+  const { node, beyondPartition, promotes } = promotion;
   const { theActive, backup } = getRolePhrases(database);
   const missingWrites = describeMissingWrites(old.node, node);
   const noSplit = (text: string) => ({ text, splits: false });
@@ -139,7 +139,7 @@ function forecastOldPrimary(
     );
   const runningState = responds(old) ? 'responding' : 'hung';
   const state = old.kind === 'frozen' ? 'paused' : runningState;
-  const isBeyondPartition = far.includes(old.node);
+  const isBeyondPartition = beyondPartition.includes(old.node);
   if (!isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state)) {
     if (state === 'paused') return noSplit(`${old.node} is paused, and is killed first. ${missingWrites}`);
     if (state === 'hung') return noSplit(`The server on ${old.node} does not respond, and is killed first.`);

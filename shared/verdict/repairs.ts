@@ -64,7 +64,8 @@ function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Re
     if (safeReturn?.action === action) return { ...safeReturn, ...remedy };
     const promotes = actions.find(({ id }) => id === action)?.promotes;
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
-    const splitCaution = promotes && forecastPromotion(lab.databases, { node, promotes, settings, far })?.split;
+    const splitCaution =
+      promotes && forecastPromotion(lab.databases, { node, promotes, settings, beyondPartition: far })?.split;
     if (splitCaution != null) return { ...remedy, caution: splitCaution };
   }
   const caution = findRemedySecondPrimaryRisk(lab, remedy, actions)?.caution;

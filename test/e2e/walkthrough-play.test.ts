@@ -35,7 +35,7 @@ test('only a command that succeeded is ticked, and one that failed offers a way 
   const blocks = pane(page).locator('.command');
   await expect(blocks).toHaveText([
     /Ran on node-2.*keeps its value/s,
-    /Failed as expected on node-3.*time limit/s,
+    /Failed as expected on node-3.*timed out/s,
     /Problem on node-3.*ls-del \$token.*exit code 1.*no such switch/s,
   ]);
   await expect(blocks.locator('.mark.ok')).toHaveCount(1);

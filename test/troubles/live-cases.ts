@@ -61,7 +61,15 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
   return async (testCase: RecipeTestCase, { skipsSlowKills = false, usesUpLab = false } = {}) => {
     const moments: RecordedMoment[] = [];
     const witness = (moment: JudgedMoment) => void moments.push(recordMoment(moment));
-    const context = { recipe: tested, bench, quick: false, tried, skipsSlowKills, witness, note: () => undefined };
+    const context = {
+      recipe: tested,
+      labFixture: bench,
+      quick: false,
+      tried,
+      skipsSlowKills,
+      witness,
+      note: () => undefined,
+    };
     const { ended, error } = await runCase(testCase, context, signal);
     if (usesUpLab || ended.result === 'failed' || error !== undefined) await bench.discard();
     if (error !== undefined) throw error;

@@ -35,7 +35,7 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
     lab: request.name,
     engine: new FakeEngine(),
     recipes: new Map([[request.recipe, replayed]]),
-    endings: new NodeExitTracker(),
+    exitTracker: new NodeExitTracker(),
     recorder: new FlightRecorder(now, false),
     now,
     records: {},

@@ -83,7 +83,7 @@ export async function readDeployInput(
     if (!(error instanceof LabError) || error.field === undefined) return error;
     return toValidationError(labFile?.locate(flattenErrors(error), fieldsFromOptions) ?? flattenErrors(error));
   };
-  return { input, review, addErrorLocation: addErrorLocation };
+  return { input, review, addErrorLocation };
 }
 
 /** Reads a text file, and prints the reader's note about it, if any. @param what names the file in an error message */

@@ -48,11 +48,11 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
   const jobs = readJobs(options);
   const quick = options.quick === true;
   const selection = { only: options.only.flatMap((names) => names.split(',')), quick };
-  const { tested, plan, file, approved } =
+  const { tested, plan, file, approveAndGetHash } =
     findBuiltInTarget(cli, target, selection) ?? (await loadFolderTarget(cli, target, selection, options));
   if (options.list) return listCases(cli, plan);
   const { name } = tested;
-  const hash = await approved();
+  const hash = await approveAndGetHash();
   await requireEngine(cli);
   const { on, vm } = options;
   const version = hash === null ? {} : { recipeVersion: hash };
@@ -70,8 +70,8 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
     quick,
     keep: options.keep === true,
     signal: cli.signal,
-    onProgress: (id, activity) => progress.doing(id, activity),
-    onCase: (result) => progress.ended(result),
+    onProgress: (id, activity) => progress.showActivity(id, activity),
+    onCase: (result) => progress.printCaseResult(result),
   }).finally(() => progress.close());
   printResult(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
     formatRecipeTestReport(recipeLabel, report, hash !== null),
@@ -93,7 +93,7 @@ interface TestTarget {
   /** The parsed `recipe.yaml`, or null for a built-in recipe. */
   readonly file: RecipeFile | null;
   /** Asks for approval if the recipe is a folder. @returns its version hash, or null for a built-in recipe */
-  readonly approved: () => Promise<string | null>;
+  readonly approveAndGetHash: () => Promise<string | null>;
 }
 
 function findBuiltInTarget({ recipes }: CliContext, target: string, selection: CaseSelection): TestTarget | null {
@@ -103,7 +103,7 @@ function findBuiltInTarget({ recipes }: CliContext, target: string, selection: C
   if (recipe === undefined || troubles === undefined) return null;
   const tested = toRecipeUnderTest(recipe.info, troubles);
   const plan = planBuiltInTest(tested, recipe, troubles.troubles, selection);
-  return { tested, plan, file: null, approved: () => Promise.resolve(null) };
+  return { tested, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
 }
 
 async function loadFolderTarget(
@@ -115,7 +115,7 @@ async function loadFolderTarget(
   const review = await reviewRecipeFolder(cli, target);
   const { file, lineOf } = readReviewed(review);
   const approved = async () => (await approveRecipeReview(cli, review, options)).hash;
-  return { tested: file, plan: planFolderTest(file, lineOf, selection), file, approved };
+  return { tested: file, plan: planFolderTest(file, lineOf, selection), file, approveAndGetHash: approved };
 }
 
 /** Prints a hint if the machine is overloaded, since status scripts and failovers that wait for a CPU can time out. */
@@ -163,21 +163,21 @@ function listCases(cli: CliContext, plan: TestPlan): 0 {
 /** Prints each case as it finishes. In a terminal, a status line shows what the running cases are doing. */
 class TestProgress {
   readonly #activities = new Map<string, string>();
-  readonly #onAbort = () => this.doing(null, 'Cancelling, and removing the labs.');
+  readonly #onAbort = () => this.showActivity(null, 'Cancelling, and removing the labs.');
 
   constructor(private readonly cli: CliContext) {
     cli.signal.addEventListener('abort', this.#onAbort);
   }
 
   /** Shows what a case is doing. If `id` is null, the activity belongs to no case, and gets a line of its own. */
-  doing(id: string | null, activity: string): void {
+  showActivity(id: string | null, activity: string): void {
     this.#clear();
     if (id === null) printNote(this.cli, activity);
     else this.#activities.set(id, activity);
     this.#show();
   }
 
-  ended(result: CaseResult): void {
+  printCaseResult(result: CaseResult): void {
     const { cli } = this;
     this.#activities.delete(result.id);
     this.#clear();

@@ -7,8 +7,8 @@ const storeIntervalMs = 10_000;
 
 interface TrackedLab {
   readonly tracker: IncidentTracker;
-  pages: number;
-  stop: () => void;
+  openPages: number;
+  stopWatching: () => void;
   lastStored: StoredIncident | null;
 }
 
@@ -31,8 +31,8 @@ export class IncidentRecorder {
   follow(lab: string): () => void {
     const tracked = this.#labs.get(lab) ?? {
       tracker: new IncidentTracker(),
-      pages: 0,
-      stop: () => undefined,
+      openPages: 0,
+      stopWatching: () => undefined,
       lastStored: null,
     };
     const { tracker } = tracked;
@@ -41,9 +41,9 @@ export class IncidentRecorder {
       tracker.stopObserving(this.now());
       this.#store(tracked, tracker.incident, true);
     };
-    tracked.pages++;
-    if (tracked.pages === 1)
-      tracked.stop = this.labs.watch(
+    tracked.openPages++;
+    if (tracked.openPages === 1)
+      tracked.stopWatching = this.labs.watch(
         lab,
         (view) => {
           const replacedIncident = tracker.observe(view, this.now());
@@ -56,9 +56,9 @@ export class IncidentRecorder {
         },
       );
     return () => {
-      tracked.pages--;
-      if (tracked.pages > 0) return;
-      tracked.stop();
+      tracked.openPages--;
+      if (tracked.openPages > 0) return;
+      tracked.stopWatching();
       finishTracking();
     };
   }

@@ -64,7 +64,9 @@ export class LabObservers {
         : new StartRoles((id) => readDatabasesActiveOnStart(engine, recipe, id), onChange);
     const onTaking = this.#recordSnapshot.bind(this);
     this.snapshot =
-      beingTaken === undefined ? null : new SnapshotMask({ ask: () => beingTaken(lab), onChange, onTaking, now });
+      beingTaken === undefined
+        ? null
+        : new SnapshotMask({ findSnapshot: () => beingTaken(lab), onChange, onStartOrEnd: onTaking, now });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
   }
 

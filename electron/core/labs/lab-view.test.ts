@@ -77,11 +77,11 @@ describe('a lab in which node-2 is not a member', () => {
       request: { name: 'a', recipe: 'microovn', nodes: 2, memoryMiB: 256, settings: {} },
       recipeTitle: '',
       networkTitles: new Map(),
-      forms: true,
+      formsCluster: true,
       runId: null,
       observations: { ...members('node-1'), services: new Map(), answers: new Map(), warnings },
       usage: new Map(),
-      endings: new NodeExitTracker(),
+      exitTracker: new NodeExitTracker(),
       now: 60_000,
       ...more,
     });
@@ -93,7 +93,7 @@ describe('a lab in which node-2 is not a member', () => {
   });
 
   it('has no warning while a run or the user forms it', () => {
-    expect([codes({ forms: false }), codes({ runId: 'run-1' })]).toEqual([[], []]);
+    expect([codes({ formsCluster: false }), codes({ runId: 'run-1' })]).toEqual([[], []]);
   });
 
   it('has no warning of a lost quorum during its deploy, unless a node is broken', () => {
@@ -109,8 +109,8 @@ describe('a lab in which node-2 is not a member', () => {
   it('also warns for a minute of a program that was killed for memory', () => {
     const endings = new NodeExitTracker();
     endings.record({ at: 10_000, kind: 'node', action: 'oom', lab: 'a', name: 'node-1', id: 'node-1', exitCode: null });
-    expect(codes({ endings })).toContain('node/out-of-memory');
-    expect(codes({ endings, now: 70_000 })).not.toContain('node/out-of-memory');
+    expect(codes({ exitTracker: endings })).toContain('node/out-of-memory');
+    expect(codes({ exitTracker: endings, now: 70_000 })).not.toContain('node/out-of-memory');
   });
 
   it('does not warn about a node that the user has removed', () => {

@@ -33,7 +33,7 @@ export interface LabViewInput {
   /** The titles of the networks, by role. */
   readonly networkTitles: ReadonlyMap<string, string>;
   /** False if the user asked for nodes without a cluster. */
-  readonly forms: boolean;
+  readonly formsCluster: boolean;
   readonly runId: string | null;
   /** True if the run is a deploy. */
   readonly isDeploy?: boolean;
@@ -44,7 +44,7 @@ export interface LabViewInput {
   /** Nodes that were members at some time. */
   readonly wereMembers?: ReadonlySet<string>;
   readonly usage: ReadonlyMap<string, NodeUsage>;
-  readonly endings: NodeExitTracker;
+  readonly exitTracker: NodeExitTracker;
   readonly now: Millis;
 }
 
@@ -62,7 +62,7 @@ export function buildLabView(input: LabViewInput): LabView {
     request,
     recipeTitle: input.recipeTitle,
     createdAt: getLabCreationTime(found),
-    state: deriveLabState(found.nodes, observations, runId, input.forms),
+    state: deriveLabState(found.nodes, observations, runId, input.formsCluster),
     runId,
     observed: observations !== null,
     nodes: found.nodes.map((node) => nodeView(node, input, nonMembers.has(node.node))),
@@ -81,8 +81,8 @@ export function buildLabView(input: LabViewInput): LabView {
     entities: observations?.entities ?? null,
     ...(observations?.config === undefined ? {} : { config: observations.config }),
     warnings: [
-      ...outOfMemoryWarnings(found.nodes, input.endings),
-      ...killedProgramWarnings(found.nodes, input.endings, now),
+      ...outOfMemoryWarnings(found.nodes, input.exitTracker),
+      ...killedProgramWarnings(found.nodes, input.exitTracker, now),
       ...hostWarnings(found.nodes),
       ...(observations === null ? [] : nonMemberWarnings(lab, found.nodes, observations, now)),
       ...(observations?.warnings ?? []),
@@ -112,14 +112,14 @@ export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
  */
 function isIntended(
   warning: Warning,
-  { runId, forms, wereMembers }: LabViewInput,
+  { runId, formsCluster, wereMembers }: LabViewInput,
   nonMembers: ReadonlySet<string>,
 ): boolean {
   if (runId !== null) return isAboutSetUp(warning);
   const { code, node = '', unfinished } = warning;
-  if (code === 'node/not-a-member') return !forms || wereMembers?.has(node) === true;
-  if (code === 'database/even-voters') return !forms && nonMembers.size > 0;
-  return unfinished === true && !forms;
+  if (code === 'node/not-a-member') return !formsCluster || wereMembers?.has(node) === true;
+  if (code === 'database/even-voters') return !formsCluster && nonMembers.size > 0;
+  return unfinished === true && !formsCluster;
 }
 
 /** Returns the engine target on which a lab runs, if several engines are in use. */
@@ -174,7 +174,7 @@ export function getAuxiliaryFields(
 }
 
 function nodeView(node: FoundNode, input: LabViewInput, isOutside: boolean): NodeView {
-  const { observations, endings: exitTracker } = input;
+  const { observations, exitTracker } = input;
   const attached = new Set(node.attached.map(({ network }) => network));
   const addresses = [...getLabelledAddresses(node)].map(([network, address]) => ({
     network,

@@ -43,7 +43,7 @@ export interface RunFacts {
 
 export interface LabWatchDependencies extends LabObserverDependencies {
   readonly recipes: Catalogue;
-  readonly endings: NodeExitTracker;
+  readonly exitTracker: NodeExitTracker;
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummary: () => void;
 }
@@ -164,7 +164,7 @@ export class LabWatch {
 
   /** Builds the current view. Null if the lab has no containers or networks. */
   view(observations = this.#observations()): LabView | null {
-    const { lab, endings, now } = this.dependencies;
+    const { lab, exitTracker, now } = this.dependencies;
     if (this.#resources.isEmpty) return null;
     const { found, nodes, links, request, recipe } = this.#resources;
     const networks = recipe?.networks(request) ?? [];
@@ -176,14 +176,14 @@ export class LabWatch {
       entryRole: recipe?.info.entryRole,
       connections: recipe?.info.connections,
       networkTitles: new Map(networks.map(({ role, title }) => [role, title])),
-      forms: recipe?.formsCluster?.(request) ?? true,
+      formsCluster: recipe?.formsCluster?.(request) ?? true,
       runId: this.#runId,
       isDeploy: this.#isDeploy,
       observations,
       links,
       wereMembers: this.#formerMembers.update(observations, this.#runId !== null),
       usage: this.#observers?.usage?.usage ?? new Map(),
-      endings,
+      exitTracker,
       now: now(),
     });
     const view = this.#healed.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);

@@ -259,7 +259,7 @@ export class Labs {
       lab,
       engine: this.#engine,
       recipes: this.#recipes,
-      endings,
+      exitTracker: endings,
       recorder,
       now: this.#now,
       records: this.#records,

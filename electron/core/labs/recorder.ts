@@ -54,7 +54,7 @@ interface LabRecord {
   events: LabEvent[];
   readonly listeners: Set<(events: readonly LabEvent[]) => void>;
   /** The events that have not been sent to the listeners yet. */
-  fresh: LabEvent[];
+  unsent: LabEvent[];
   /** Turns successive views into events. Null while the lab is not observed. */
   changes: ViewChanges | null;
   readonly past: PastViews;
@@ -97,8 +97,8 @@ export class FlightRecorder {
     const event = { timestamp: new Date(at).toISOString(), ...draft };
     record.events.push(event);
     if (record.events.length > maxRecordedEvents) record.events.shift();
-    record.fresh.push(event);
-    if (record.fresh.length === 1) setImmediate(() => this.#flush(record));
+    record.unsent.push(event);
+    if (record.unsent.length === 1) setImmediate(() => this.#flush(record));
   }
 
   /** Records that the observation of a lab starts or ends. */
@@ -186,7 +186,7 @@ export class FlightRecorder {
     const record: LabRecord = {
       events: [],
       listeners: new Set(),
-      fresh: [],
+      unsent: [],
       changes: null,
       past: new PastViews(),
       networks: new PastNetworks(),
@@ -198,10 +198,10 @@ export class FlightRecorder {
   }
 
   #flush(record: LabRecord): void {
-    const { fresh } = record;
-    if (fresh.length === 0) return;
-    record.fresh = [];
-    for (const listener of record.listeners) listener(fresh);
+    const { unsent } = record;
+    if (unsent.length === 0) return;
+    record.unsent = [];
+    for (const listener of record.listeners) listener(unsent);
   }
 }
 

@@ -15,9 +15,9 @@ const killed = labView({ nodes: 3, fate: { 2: 'killed' } });
 function watched(first: SnapshotInProgress | null) {
   const state = { taking: first, edges: [] as string[] };
   const calm = new SnapshotMask({
-    ask: async () => state.taking,
+    findSnapshot: async () => state.taking,
     onChange: () => undefined,
-    onTaking: (edge) => void state.edges.push(edge),
+    onStartOrEnd: (edge) => void state.edges.push(edge),
     now: Date.now,
   });
   const show = async (view: LabView, after = 0) => {

@@ -18,9 +18,9 @@ export interface SnapshotInProgress {
 }
 
 interface SnapshotMaskDependencies {
-  readonly ask: () => Promise<SnapshotInProgress | null>;
+  readonly findSnapshot: () => Promise<SnapshotInProgress | null>;
   readonly onChange: () => void;
-  readonly onTaking: (edge: 'start' | 'end', taking: SnapshotInProgress) => void;
+  readonly onStartOrEnd: (edge: 'start' | 'end', taking: SnapshotInProgress) => void;
   readonly now: () => Millis;
 }
 
@@ -76,11 +76,11 @@ export class SnapshotMask {
   }
 
   async #poll(): Promise<void> {
-    const { ask, onChange, onTaking, now } = this.dependencies;
+    const { findSnapshot, onChange, onStartOrEnd, now } = this.dependencies;
     const before = this.#snapshot;
     this.#isPolling = true;
     try {
-      this.#snapshot = await ask();
+      this.#snapshot = await findSnapshot();
     } catch (error) {
       // Ignore the error: the nodes' states already show that their engine does not respond.
       if (!(error instanceof LabError)) throw error;
@@ -89,9 +89,9 @@ export class SnapshotMask {
       this.#isPolling = false;
     }
     if (this.#isClosed) return;
-    if (before === null && this.#snapshot !== null) onTaking('start', this.#snapshot);
+    if (before === null && this.#snapshot !== null) onStartOrEnd('start', this.#snapshot);
     if (before !== null && this.#snapshot === null) {
-      onTaking('end', before);
+      onStartOrEnd('end', before);
       this.#endedAt = now();
     }
     // During the snapshot, poll again. After it, request a view for when the recovery time is over.

@@ -11,7 +11,7 @@ interface Reading {
    * The ids of the databases in which the node would start as the primary. Null if its files cannot be read, and
    * undefined until they have been read.
    */
-  leading?: readonly string[] | null;
+  primaryOf?: readonly string[] | null;
 }
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
@@ -30,7 +30,7 @@ export class StartRoles {
 
   /** False while files are being read. */
   get settled(): boolean {
-    return [...this.#readings.values()].every(({ leading }) => leading !== undefined);
+    return [...this.#readings.values()].every(({ primaryOf }) => primaryOf !== undefined);
   }
 
   /**
@@ -47,7 +47,7 @@ export class StartRoles {
     return databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((replica) => {
-        const leading = isDown(replica) ? this.#readings.get(replica.node)?.leading : null;
+        const leading = isDown(replica) ? this.#readings.get(replica.node)?.primaryOf : null;
         return leading == null ? replica : { ...replica, startsLeading: leading.includes(database.id) };
       }),
     }));
@@ -59,7 +59,7 @@ export class StartRoles {
     const reading: Reading = { nodeKey };
     this.#readings.set(node, reading);
     void this.read(id).then((leading) => {
-      reading.leading = leading;
+      reading.primaryOf = leading;
       this.onChange();
     });
   }

@@ -26,7 +26,7 @@ export interface PathResult {
 }
 
 export interface PathOptions {
-  readonly pace: 'often' | 'rarely';
+  readonly frequency: 'often' | 'rarely';
   /** The nodes on which clients can run now, the preferred one first. */
   readonly clients: () => readonly string[];
   /**
@@ -39,7 +39,7 @@ export interface PathOptions {
   readonly now: () => Millis;
   readonly onChange: () => void;
   /** Called when the path begins to fail, before the failure is confirmed and reported. */
-  readonly onDoubt?: () => void;
+  readonly onFirstFailure?: () => void;
 }
 
 /**
@@ -76,7 +76,7 @@ export class ClientPath {
   }
 
   async #check(): Promise<void> {
-    const { now, pace, onChange, onDoubt } = this.options;
+    const { now, frequency, onChange, onFirstFailure } = this.options;
     const startedAt = now();
     this.#isChecking = true;
     const latest = await this.#tryClients();
@@ -86,11 +86,11 @@ export class ClientPath {
     const wasWorking = this.#failingSince === null;
     this.#failingSince = latest === null || latest.error === null ? null : (this.#failingSince ?? startedAt);
     if (this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.confirm) this.result = latest;
-    const settledIntervalMs = this.#failingSince === null ? pathTimesMs[pace] : pathTimesMs.failing;
+    const settledIntervalMs = this.#failingSince === null ? pathTimesMs[frequency] : pathTimesMs.failing;
     // While the result is pending, check again after the shortest delay.
     const delayMs = this.isPending ? pathTimesMs.secondClient : settledIntervalMs;
     this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
-    if (wasWorking && this.#failingSince !== null) onDoubt?.();
+    if (wasWorking && this.#failingSince !== null) onFirstFailure?.();
     if (this.#summary() !== before) onChange();
   }
 

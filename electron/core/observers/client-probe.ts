@@ -24,9 +24,9 @@ export interface ClientTarget {
   /** True if the server currently accepts writes. */
   readonly writes: boolean;
   /** Set if this is not the server's usual address: the nodes whose clients are configured with it. */
-  readonly only?: readonly string[];
+  readonly configuredOn?: readonly string[];
   /** Set if this target tests one client's own login: the node of that client. See {@link ClientProbe.hasOwnLogin}. */
-  readonly own?: string;
+  readonly loginOf?: string;
 }
 
 /** One attempt of a client to connect to a server. */
@@ -137,10 +137,10 @@ class ClientPaths implements ObserverPart {
     this.#replicas = database.replicas;
     this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const allPaths = this.#updatePaths(this.#closed ? [] : this.#listTargets(database));
-    const sharedPaths = allPaths.filter(({ target }) => target.own === undefined);
+    const sharedPaths = allPaths.filter(({ target }) => target.loginOf === undefined);
     const failures = listFailures(sharedPaths);
     // A single client's login is only to blame if other clients get through to the same address.
-    const loginFailures = listFailures(allPaths.filter(({ target }) => target.own !== undefined)).filter(
+    const loginFailures = listFailures(allPaths.filter(({ target }) => target.loginOf !== undefined)).filter(
       ({ address }) =>
         sharedPaths.some(({ target, path }) => target.address === address && path.result?.error === null),
     );
@@ -206,11 +206,11 @@ class ClientPaths implements ObserverPart {
     ].map((address) => ({
       ...usual,
       address,
-      only: possibleClients.filter((from) => this.#getConfiguredAddress(from, usual) === address),
+      configuredOn: possibleClients.filter((from) => this.#getConfiguredAddress(from, usual) === address),
     }));
     const { hasOwnLogin = false, sharesLogins = false } = this.probe;
     const loginTargets =
-      usual.writes && hasOwnLogin && !sharesLogins ? possibleClients.map((own) => ({ ...usual, own })) : [];
+      usual.writes && hasOwnLogin && !sharesLogins ? possibleClients.map((loginOf) => ({ ...usual, loginOf })) : [];
     return [...(this.#listTargetClients(usual).length > 0 ? [usual] : []), ...configuredTargets, ...loginTargets];
   }
 
@@ -219,8 +219,8 @@ class ClientPaths implements ObserverPart {
   }
 
   #listTargetClients(target: ClientTarget): readonly string[] {
-    if (target.own !== undefined) return [target.own];
-    if (target.only !== undefined) return target.only;
+    if (target.loginOf !== undefined) return [target.loginOf];
+    if (target.configuredOn !== undefined) return target.configuredOn;
     const isUsual = (from: string) => this.#getConfiguredAddress(from, target) === undefined;
     const usual = this.#listPreferredClients(target.node).filter(isUsual);
     return usual.length > 0 ? usual : this.#listPossibleClients(target.node).filter(isUsual);
@@ -236,7 +236,7 @@ class ClientPaths implements ObserverPart {
       // `isLocal` is true while only the server's own node can run a client, e.g. because no other has responded yet.
       const isLocal = this.#listPreferredClients(target.node).includes(target.node);
       // The key leaves out which clients use a wrong address: repairing one must not reset the result for the others.
-      const identity = { ...target, only: target.only !== undefined };
+      const identity = { ...target, configuredOn: target.configuredOn !== undefined };
       const key = JSON.stringify([identity, id, since, this.#reachedBy(target.node), isLocal]);
       return { key, target, path: this.#paths.get(key) ?? this.#open(key, target) };
     });
@@ -250,8 +250,9 @@ class ClientPaths implements ObserverPart {
   #open(key: string, target: ClientTarget): ClientPath {
     const { lab, probe } = this;
     return new ClientPath({
-      pace: target.writes && target.own === undefined ? 'often' : 'rarely',
-      witness: probe.hasOwnLogin === true && (target.own ?? target.only) === undefined ? target.node : undefined,
+      frequency: target.writes && target.loginOf === undefined ? 'often' : 'rarely',
+      witness:
+        probe.hasOwnLogin === true && (target.loginOf ?? target.configuredOn) === undefined ? target.node : undefined,
       clients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
       attempt: (from) => {
         const sockets = lab.sockets(lab.nodes.findByName(from)?.id ?? '');
@@ -260,7 +261,7 @@ class ClientPaths implements ObserverPart {
       now: lab.now,
       onChange: lab.changed,
       // The same fault may keep clients from the other servers, whose next check can be 20 s away.
-      onDoubt: () => this.#paths.forEach((path) => path.checkNow()),
+      onFirstFailure: () => this.#paths.forEach((path) => path.checkNow()),
     });
   }
 

@@ -158,7 +158,13 @@ class PeerProbe implements ObserverPart {
       if (why !== null) throw new LabError('source/silent', why);
     };
     const pace = check.isCheap ? 'often' : 'rarely';
-    return new ClientPath({ pace, clients: () => [route.from], attempt, now: lab.now, onChange: lab.changed });
+    return new ClientPath({
+      frequency: pace,
+      clients: () => [route.from],
+      attempt,
+      now: lab.now,
+      onChange: lab.changed,
+    });
   }
 }
 

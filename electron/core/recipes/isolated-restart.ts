@@ -14,7 +14,7 @@ export interface IsolatedRestart {
   readonly wake: readonly Step[];
   readonly reconnect: Step;
   /** True if `wake` starts the node's servers, so they do not respond at once. */
-  readonly starts: boolean;
+  readonly startsServers: boolean;
 }
 
 /**
@@ -67,6 +67,6 @@ export function planIsolatedRestart(
       // By the time this step runs, `wake` has disconnected every address.
       addresses: addresses.map((address) => ({ ...address, connected: false })),
     }),
-    starts: startsServers,
+    startsServers,
   };
 }

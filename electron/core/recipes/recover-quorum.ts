@@ -19,9 +19,9 @@ import { nodeAction, type RecipeAction } from './recipe.ts';
 /** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
 export interface QuorumRecovery {
   /** Ids of the databases whose replicas the comparer of `copies` can compare by their files, even on stopped nodes. */
-  readonly byFiles: readonly string[];
+  readonly comparedByFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
-  readonly madeAgain: readonly string[];
+  readonly disposableDatabases: readonly string[];
   copies(request: NodeActionRequest): ReplicaComparer;
   /**
    * Returns the steps that make the survivor (`request.node`) the only voter. Steps that are checks run first. The
@@ -91,9 +91,9 @@ function listLostMembers(request: NodeActionRequest): readonly string[] {
 function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
   const { node: survivor } = request;
   const listChanges = (database: DatabaseView, node: string): readonly GuardedChange[] => {
-    if (recovery.madeAgain.includes(database.id)) return [];
+    if (recovery.disposableDatabases.includes(database.id)) return [];
     // A replica that cannot be compared with the survivor's counts as simply erased.
-    const canCompare = hasVotes(database) || recovery.byFiles.includes(database.id);
+    const canCompare = hasVotes(database) || recovery.comparedByFiles.includes(database.id);
     return canCompare ? [{ does: 'replace', database, source: node, survivor }] : [{ does: 'erase', database, node }];
   };
   const guarded = {

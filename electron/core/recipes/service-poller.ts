@@ -40,10 +40,10 @@ interface PolledNode {
   /** Identifies one start of the node's container, so it changes when the container restarts. */
   readonly key: string;
   readonly restarts: CrashLoopDetector;
-  wantedAt: Millis;
-  count: number;
+  lastRequestedAt: Millis;
+  pollCount: number;
   report: ServiceReport | null;
-  stop: () => void;
+  cancelNextPoll: () => void;
 }
 
 /**
@@ -87,15 +87,15 @@ export class ServicePoller implements ObserverPart {
   request(node: string): ServiceReport | null {
     const key = this.#getStartKey(node);
     const existing = this.#nodes.get(node);
-    if (existing !== undefined) existing.wantedAt = this.lab.now();
+    if (existing !== undefined) existing.lastRequestedAt = this.lab.now();
     else if (key !== null) {
       const polled = {
         key,
         restarts: new CrashLoopDetector(),
-        wantedAt: this.lab.now(),
-        count: 0,
+        lastRequestedAt: this.lab.now(),
+        pollCount: 0,
         report: null,
-        stop: () => {},
+        cancelNextPoll: () => {},
       };
       this.#nodes.set(node, polled);
       void this.#poll(node, polled);
@@ -110,7 +110,7 @@ export class ServicePoller implements ObserverPart {
   }
 
   #forget(node: string): void {
-    this.#nodes.get(node)?.stop();
+    this.#nodes.get(node)?.cancelNextPoll();
     this.#nodes.delete(node);
   }
 
@@ -126,13 +126,13 @@ export class ServicePoller implements ObserverPart {
     const services = polled.restarts.record(parseServiceStates(states), at);
     if (output !== null) polled.report = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
     // An unresponsive node gets no more quick polls.
-    polled.count = output === null ? maxQuickPolls : polled.count + 1;
+    polled.pollCount = output === null ? maxQuickPolls : polled.pollCount + 1;
     const pollAgain = () => {
-      if (lab.now() - polled.wantedAt <= timesMs.linger) return void this.#poll(node, polled);
+      if (lab.now() - polled.lastRequestedAt <= timesMs.linger) return void this.#poll(node, polled);
       this.#forget(node);
       lab.changed();
     };
-    polled.stop = nodeTimers.after(isInconclusive(polled) ? timesMs.quick : timesMs.usual, pollAgain);
+    polled.cancelNextPoll = nodeTimers.after(isInconclusive(polled) ? timesMs.quick : timesMs.usual, pollAgain);
     lab.changed();
   }
 
@@ -156,7 +156,7 @@ export class ServicePoller implements ObserverPart {
  * Whether the next poll can still change a warning: there is no report yet, or a service has only just started and may
  * exit again.
  */
-const isInconclusive = ({ report, count }: PolledNode): boolean =>
-  count < maxQuickPolls &&
+const isInconclusive = ({ report, pollCount }: PolledNode): boolean =>
+  pollCount < maxQuickPolls &&
   (report === null ||
     [...report.services.values()].some((one) => one.isWanted && one.seconds < justStartedSeconds && !one.isCrashing));

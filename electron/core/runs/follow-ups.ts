@@ -28,12 +28,12 @@ export class FollowUps {
   }
 
   /** Returns the steps of the next action, or null if there are no more actions. */
-  async steps(done: number): Promise<readonly Step[] | null> {
+  async planNext(done: number): Promise<readonly Step[] | null> {
     return this.from + done < this.#states.length ? this.plan(this.from + done) : null;
   }
 
   /** Stores the initial states, in which no action has started. Called as soon as the nodes are running. */
-  async ready(): Promise<void> {
+  async storeInitialStates(): Promise<void> {
     await this.#write(this.#states);
   }
 

@@ -41,7 +41,7 @@ export class PlannedSteps {
   /** Runs all steps that are not done. @throws LabError of the failed step, or 'cancelled' */
   async run(signal: AbortSignal): Promise<void> {
     await this.#runPlanSteps(signal);
-    const followUps = this.plan.next;
+    const followUps = this.plan.followUps;
     if (followUps === undefined) return;
     for (;;) {
       // If a follow-up action is in the record, its steps have just finished. Count it before storing its state, so
@@ -52,7 +52,7 @@ export class PlannedSteps {
         this.#isFollowUpInRecord = false;
         await followUps.mark(completedIndex, 'done');
       }
-      const steps = await followUps.steps(this.#completedFollowUps);
+      const steps = await followUps.planNext(this.#completedFollowUps);
       if (steps === null) return;
       await followUps.mark(this.#completedFollowUps, 'begun');
       this.record.append(steps);

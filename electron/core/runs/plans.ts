@@ -125,7 +125,7 @@ export class RunPlanner {
     request: LabRequest,
     from: number,
     storedFollowUps: Pick<FollowUpList, 'actions' | 'seq'>,
-  ): Pick<RunPlan, 'next' | 'nodesMade'> {
+  ): Pick<RunPlan, 'followUps' | 'nodesMade'> {
     const { name: lab, then = [] } = request;
     if (then.length === 0) return {};
     const plan = async (index: number) => {
@@ -135,7 +135,7 @@ export class RunPlanner {
       return steps.map((step) => ({ ...step, id: `then-${index + 1}:${step.id}` }));
     };
     const followUps = new FollowUps(this.deps.engine, lab, from, storedFollowUps, plan);
-    return { next: followUps, nodesMade: () => followUps.ready() };
+    return { followUps, nodesMade: () => followUps.storeInitialStates() };
   }
 
   /** Plans the steps of one follow-up action. */

@@ -65,7 +65,7 @@ export interface RunPlan {
   /** For a run that decides its steps as it goes. It is used instead of `steps`. */
   readonly conducted?: ConductedRun;
   /** The follow-up actions of a lab file, which run after the deploy. Each is planned when the previous one is done. */
-  readonly next?: FollowUps;
+  readonly followUps?: FollowUps;
   /** Called as soon as the nodes of this plan are running, to store data on them. */
   readonly nodesMade?: () => Promise<void>;
   /** Called when all steps are done. */

@@ -112,7 +112,7 @@ async function followEvents(
     signal,
   });
   const lookup = new LabLookupCache(api);
-  await lookup.addNetworks();
+  await lookup.loadNetworks();
   const stop = () => stream.destroy();
   signal.addEventListener('abort', stop, { once: true });
   // Events are processed sequentially, so that they stay in order although some need a lookup.
@@ -146,11 +146,11 @@ async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<Engin
   if (line.Type === 'network') {
     if (action === 'connect' || action === 'disconnect') {
       // Docker reports the node's id in an attribute, and Podman as the id of the event.
-      const node = await lookup.node(attributes['container'] ?? id);
+      const node = await lookup.findNode(attributes['container'] ?? id);
       return node && { at, kind: 'node', action, ...node, exitCode: null };
     }
     const name = attributes['name'] ?? '';
-    const lab = await lookup.network(name, action === 'destroy');
+    const lab = await lookup.findLabOfNetwork(name, action === 'destroy');
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
   // An event of a sidecar that applies link faults means that the faults of its lab may have changed. `kill` and `stop`
@@ -161,7 +161,7 @@ async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<Engin
   const lab = attributes[labelKeys.lab];
   if (lab === undefined || lab === '') return null;
   const name = attributes[labelKeys.node] ?? attributes['name'] ?? '';
-  lookup.addNode(id, lab, name, action === 'destroy');
+  lookup.updateNode(id, lab, name, action === 'destroy');
   const code = action === 'die' ? (attributes['exitCode'] ?? attributes['containerExitCode']) : undefined;
   return { at, kind: 'node', action, lab, name, id, exitCode: code === undefined ? null : Number(code) };
 }
@@ -176,25 +176,25 @@ class LabLookupCache {
 
   constructor(private readonly api: DockerApi) {}
 
-  addNode(id: string, lab: string, name: string, isDestroyed: boolean): void {
+  updateNode(id: string, lab: string, name: string, isDestroyed: boolean): void {
     if (isDestroyed) this.nodes.delete(id);
     else this.nodes.set(id, { lab, name, id });
   }
 
-  async node(id: string): Promise<{ readonly lab: string; readonly name: string; readonly id: string } | null> {
+  async findNode(id: string): Promise<{ readonly lab: string; readonly name: string; readonly id: string } | null> {
     const cached = this.nodes.get(id);
     if (cached !== undefined || id === '') return cached ?? null;
     const node = await inspectNode(this.api, id).catch(() => null);
-    if (node !== null) this.addNode(node.id, node.lab, node.node, /* isDestroyed */ false);
+    if (node !== null) this.updateNode(node.id, node.lab, node.node, /* isDestroyed */ false);
     return this.nodes.get(id) ?? null;
   }
 
-  async addNetworks(): Promise<void> {
+  async loadNetworks(): Promise<void> {
     for (const network of await listNetworks(this.api)) this.networks.set(network.name, network.lab);
   }
 
-  async network(name: string, isDestroyed: boolean): Promise<string | null> {
-    if (!this.networks.has(name) && !isDestroyed) await this.addNetworks().catch(() => undefined);
+  async findLabOfNetwork(name: string, isDestroyed: boolean): Promise<string | null> {
+    if (!this.networks.has(name) && !isDestroyed) await this.loadNetworks().catch(() => undefined);
     const lab = this.networks.get(name) ?? null;
     if (isDestroyed) this.networks.delete(name);
     return lab;

@@ -3,7 +3,7 @@ import { detectForwardingProblems } from './forwarding.ts';
 
 const notes = (bridged: string | null, chain: string | null, nftables = false) =>
   detectForwardingProblems({
-    bridged: () => Promise.resolve(bridged),
+    readBridgeFilterSetting: () => Promise.resolve(bridged),
     rules: () => Promise.resolve(chain),
     usesNftables: () => Promise.resolve(nftables),
   });

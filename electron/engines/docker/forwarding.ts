@@ -10,7 +10,7 @@ export interface PacketFilter {
    * Returns `1` if iptables also filters packets between ports of the same bridge, and null if the kernel does not have
    * this setting.
    */
-  bridged(): Promise<string | null>;
+  readBridgeFilterSetting(): Promise<string | null>;
   /** Output of `iptables -S`; null without permission or without iptables. */
   rules(): Promise<string | null>;
   /** Checks whether Podman keeps its rules in an nftables table. It creates them along with its first network. */
@@ -27,7 +27,7 @@ async function run(program: string, ...args: readonly string[]): Promise<string 
 }
 
 const thisMachine: PacketFilter = {
-  bridged: () => readFile('/proc/sys/net/bridge/bridge-nf-call-iptables', 'utf8').catch(() => null),
+  readBridgeFilterSetting: () => readFile('/proc/sys/net/bridge/bridge-nf-call-iptables', 'utf8').catch(() => null),
   rules: () => run('iptables', '-S'),
   usesNftables: async () => (await run('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
 };
@@ -64,7 +64,7 @@ function collectChainRules(allRules: string, chain: string): string {
 export async function detectForwardingProblems(
   filter: PacketFilter = thisMachine,
 ): Promise<readonly UnsupportedFeature[]> {
-  const [bridged, usesNftables] = await Promise.all([filter.bridged(), filter.usesNftables()]);
+  const [bridged, usesNftables] = await Promise.all([filter.readBridgeFilterSetting(), filter.usesNftables()]);
   const filtersBridges = bridged?.trim() === '1';
   if (!filtersBridges && !usesNftables) return [];
   const allRules = await filter.rules();

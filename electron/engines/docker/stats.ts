@@ -17,7 +17,7 @@ interface StatsResponse {
 
 interface CpuSample {
   readonly at: number;
-  readonly nanos: number;
+  readonly cpuNanos: number;
 }
 
 /**
@@ -43,7 +43,7 @@ export class ContainerStatsReader {
     const memory = response.memory_stats;
     const cacheBytes = memory?.stats?.['total_inactive_file'] ?? memory?.stats?.['inactive_file'] ?? 0;
     return {
-      cpuPercent: elapsedNanos <= 0 ? 0 : (Math.max(0, current.nanos - previous.nanos) / elapsedNanos) * 100,
+      cpuPercent: elapsedNanos <= 0 ? 0 : (Math.max(0, current.cpuNanos - previous.cpuNanos) / elapsedNanos) * 100,
       memoryMiB: Math.max(0, (memory?.usage ?? 0) - cacheBytes) / (1024 * 1024),
     };
   }
@@ -58,5 +58,5 @@ export class ContainerStatsReader {
 function toSample(response: StatsResponse): CpuSample {
   const at = Date.parse(response.read ?? '');
   if (response.cpu_stats === undefined || !(at > 0)) throw new LabError('node/not-running', 'The node is not running.');
-  return { at, nanos: response.cpu_stats.cpu_usage.total_usage };
+  return { at, cpuNanos: response.cpu_stats.cpu_usage.total_usage };
 }

@@ -43,7 +43,7 @@ export interface ClusterLinksDependencies {
 /** A node whose faults change. */
 interface NodeChange {
   readonly node: FoundNode;
-  readonly before: RecordedFaults | null;
+  readonly previousFaults: RecordedFaults | null;
   readonly links: readonly LabLink[];
 }
 
@@ -62,9 +62,11 @@ export class ClusterLinks implements EngineLinks {
       // Plan twice: copying the tools into the nodes takes seconds, which must not be deducted from a fault that has a
       // duration.
       const preliminary = await this.#plan(lab, edit);
-      const hasNewlyFaultedNode = preliminary.changes.some(({ before, links }) => before === null && links.length > 0);
+      const hasNewlyFaultedNode = preliminary.changes.some(
+        ({ previousFaults, links }) => previousFaults === null && links.length > 0,
+      );
       const newImage = (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminary.image;
-      const getImage = ({ before }: NodeChange) => before?.image ?? newImage;
+      const getImage = ({ previousFaults }: NodeChange) => previousFaults?.image ?? newImage;
       const changesOfRunningNodes = preliminary.changes.filter(({ node }) => node.state === 'running');
       await waitForAll(
         changesOfRunningNodes.map((change) => this.deps.tools.ensure(change.node, getImage(change), options.signal)),
@@ -80,7 +82,7 @@ export class ClusterLinks implements EngineLinks {
         await applyAll(({ links }) => links);
       } catch (error) {
         // Roll back, but report the original error even if the rollback fails too.
-        await Promise.allSettled([applyAll(({ before }) => filterUnexpiredLinks(before?.links ?? []))]);
+        await Promise.allSettled([applyAll(({ previousFaults }) => filterUnexpiredLinks(previousFaults?.links ?? []))]);
         throw error;
       }
       return desiredLinks;
@@ -89,8 +91,10 @@ export class ClusterLinks implements EngineLinks {
 
   async previewCommands(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]> {
     const { resources, changes } = await this.#plan(lab, edit);
-    return changes.flatMap(({ node, before, links }) =>
-      node.state === 'running' ? [formatCommand(resources, node, { links, image: before?.image ?? image })] : [],
+    return changes.flatMap(({ node, previousFaults, links }) =>
+      node.state === 'running'
+        ? [formatCommand(resources, node, { links, image: previousFaults?.image ?? image })]
+        : [],
     );
   }
 
@@ -123,17 +127,17 @@ export class ClusterLinks implements EngineLinks {
     );
     const perNode: readonly NodeChange[] = resources.nodes.map((node) => ({
       node,
-      before: readRecordedFaults(node, records),
+      previousFaults: readRecordedFaults(node, records),
       links: desiredLinks.filter((link) => getFaultHolder(link) === node.node),
     }));
     const changes = perNode.filter(
-      ({ before, links }) =>
-        JSON.stringify(normaliseLinks(filterUnexpiredLinks(before?.links ?? []))) !== JSON.stringify(links),
+      ({ previousFaults, links }) =>
+        JSON.stringify(normaliseLinks(filterUnexpiredLinks(previousFaults?.links ?? []))) !== JSON.stringify(links),
     );
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
     // The sidecar image that another node with faults already uses, if any.
-    const image = perNode.find(({ before }) => before !== null)?.before?.image ?? '';
+    const image = perNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.image ?? '';
     return { resources, desiredLinks, changes, image };
   }
 

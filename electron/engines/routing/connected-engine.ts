@@ -33,7 +33,7 @@ export class ConnectedEngine {
   /**
    * The names of this engine's labs that are hidden because an engine of higher priority has labs with the same names.
    */
-  hidden: readonly string[] = [];
+  hiddenLabs: readonly string[] = [];
 
   constructor(
     readonly watch: EngineWatch,
@@ -55,7 +55,7 @@ export class ConnectedEngine {
   }
 
   /** The nodes and networks that the engine had when it last responded. */
-  get last(): FoundResources {
+  get lastListing(): FoundResources {
     return this.#lastListing;
   }
 

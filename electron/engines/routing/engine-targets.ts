@@ -226,7 +226,9 @@ export class EngineTargets {
       }),
     );
     const removed = this.#others.filter((_connected, index) => stillExists[index] === false);
-    const labs = removed.flatMap(({ last }) => [...last.nodes, ...last.networks].map(({ lab }) => lab));
+    const labs = removed.flatMap(({ lastListing }) =>
+      [...lastListing.nodes, ...lastListing.networks].map(({ lab }) => lab),
+    );
     for (const connected of removed) connected.forget();
     this.#others = this.#others.filter((connected) => !removed.includes(connected));
     await Promise.all(removed.map(({ watch }) => watch.close()));
@@ -325,9 +327,9 @@ export class EngineTargets {
   }
 }
 
-function describeHiddenLabs({ hidden, target }: ConnectedEngine): readonly EngineNote[] {
-  if (hidden.length === 0 || target === null) return [];
-  const message = `${target.title} has another lab named ${hidden.join(', ')}, which is not shown.`;
+function describeHiddenLabs({ hiddenLabs, target }: ConnectedEngine): readonly EngineNote[] {
+  if (hiddenLabs.length === 0 || target === null) return [];
+  const message = `${target.title} has another lab named ${hiddenLabs.join(', ')}, which is not shown.`;
   const variable = ['docker', 'podman'].includes(target.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';
   return [
     { message, why: 'An engine before it has a lab of the same name.', fix: `${variable}=${target.name} quorate list` },

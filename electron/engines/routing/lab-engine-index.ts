@@ -33,7 +33,7 @@ export class LabEngineIndex {
     else if (!this.#claim(connected, lab)) return { nodes: [], networks: [], missing: [] };
     const ofOtherLabs = <T extends { readonly lab: string }>(items: readonly T[]) =>
       items.filter((item) => item.lab !== lab);
-    const { nodes, networks } = connected.last;
+    const { nodes, networks } = connected.lastListing;
     this.#record(
       connected,
       {
@@ -52,12 +52,12 @@ export class LabEngineIndex {
    */
   recordAll(connected: ConnectedEngine, found: FoundResources, requestedAt: number): FoundResources {
     const isUnreachable = found.missing.length > 0;
-    const listing = isUnreachable ? connected.last : found;
+    const listing = isUnreachable ? connected.lastListing : found;
     const labNames = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
     for (const [lab, owner] of this.#enginesByLab)
       if (owner === connected && !labNames.has(lab)) this.#enginesByLab.delete(lab);
-    connected.hidden = [...labNames].filter((lab) => !this.#claim(connected, lab));
-    const isVisible = ({ lab }: { readonly lab: string }) => !connected.hidden.includes(lab);
+    connected.hiddenLabs = [...labNames].filter((lab) => !this.#claim(connected, lab));
+    const isVisible = ({ lab }: { readonly lab: string }) => !connected.hiddenLabs.includes(lab);
     const visible = {
       nodes: listing.nodes.filter(isVisible),
       networks: listing.networks.filter(isVisible),
@@ -71,8 +71,8 @@ export class LabEngineIndex {
   }
 
   recordNode(connected: ConnectedEngine, node: FoundNode, requestedAt: number): FoundNode {
-    if (connected.last.nodes.every(({ id }) => id !== node.id))
-      this.#record(connected, { ...connected.last, nodes: [...connected.last.nodes, node] }, requestedAt);
+    if (connected.lastListing.nodes.every(({ id }) => id !== node.id))
+      this.#record(connected, { ...connected.lastListing, nodes: [...connected.lastListing.nodes, node] }, requestedAt);
     return this.#annotateNode(connected, node);
   }
 
@@ -83,7 +83,7 @@ export class LabEngineIndex {
     if (event.action === 'destroy') {
       this.#enginesByNodeId.delete(event.id);
       const remains = ({ id }: { readonly id: string }) => id !== event.id;
-      const { nodes, networks } = connected.last;
+      const { nodes, networks } = connected.lastListing;
       this.#record(
         connected,
         { nodes: nodes.filter(remains), networks: networks.filter(remains), missing: [] },

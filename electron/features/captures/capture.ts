@@ -16,9 +16,9 @@ export interface RunningCaptureDependencies {
   readonly facts: CaptureLabFacts;
   /** One tap for each interface, already listening. */
   readonly taps: readonly PacketTap[];
-  readonly looks: CaptureLabPoller;
+  readonly poller: CaptureLabPoller;
   /** Resolves when a tap has new packets or has ended, or after the timeout. */
-  readonly changed: (timeoutMs: number) => Promise<void>;
+  readonly waitForTaps: (timeoutMs: number) => Promise<void>;
   readonly onNote: (text: string) => void;
 }
 
@@ -40,14 +40,14 @@ export class Capture {
   readonly #deduplicator: FrameDeduplicator | null;
 
   constructor(private readonly parts: RunningCaptureDependencies) {
-    const { request, taps, looks, onNote } = parts;
+    const { request, taps, poller, onNote } = parts;
     this.facts = parts.facts;
-    this.cuts = looks.cuts;
+    this.cuts = poller.cuts;
     this.#deduplicator = new Set(taps.map(({ point }) => point.node)).size > 1 ? new FrameDeduplicator() : null;
     const { seconds = captureLimits.seconds.usual } = request;
     const endAtTimeLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
     this.#timer = setTimeout(endAtTimeLimit, seconds * 1000);
-    looks.follow(taps, { onNote, onEnd: (reason, text) => this.#end({ reason, text }) });
+    poller.follow(taps, { onNote, onEnd: (reason, text) => this.#end({ reason, text }) });
   }
 
   get packets(): number {
@@ -77,9 +77,9 @@ export class Capture {
   }
 
   async #stopTaps(cause: EndCause): Promise<CaptureEnd> {
-    const { taps, looks } = this.parts;
+    const { taps, poller } = this.parts;
     clearTimeout(this.#timer);
-    looks.close();
+    poller.close();
     const results = await Promise.allSettled(taps.map((tap) => tap.stop()));
     const failure = results.find((result) => result.status === 'rejected');
     const dropCounts = taps.flatMap(({ dropped }) => dropped ?? []);
@@ -96,7 +96,7 @@ export class Capture {
    * pause.
    */
   async *batches(): AsyncGenerator<readonly TappedPacket[]> {
-    const { taps, changed } = this.parts;
+    const { taps, waitForTaps } = this.parts;
     try {
       while (!this.#isFull) {
         const haveAllTapsEnded = this.#endCause !== null && taps.every(({ hasEnded }) => hasEnded);
@@ -105,7 +105,7 @@ export class Capture {
         if (batch.length > 0) yield batch;
         // `dueIn` is the time until the next queued packet can be taken, or null if no packet is queued.
         if (dueIn === null && haveAllTapsEnded) return;
-        if (dueIn !== 0 && packets.length === 0) await changed(dueIn ?? 100);
+        if (dueIn !== 0 && packets.length === 0) await waitForTaps(dueIn ?? 100);
         // Yield to the event loop, so that after a stall of this process all taps can read before a packet counts as
         // overdue.
         await setImmediate();
@@ -116,11 +116,11 @@ export class Capture {
   }
 
   #isWanted(packet: TappedPacket): boolean {
-    const { request, facts, looks } = this.parts;
+    const { request, facts, poller } = this.parts;
     // A capture of links only wants packets that go from one of the chosen nodes to another.
     if (request.link === true) {
       const { from, to } = resolveFrameEndpoints(parseFrameHeaders(packet.bytes), facts.nodeAt);
-      const nodes = request.nodes.length > 0 ? request.nodes : looks.nodes;
+      const nodes = request.nodes.length > 0 ? request.nodes : poller.nodes;
       if (from === to || !nodes.includes(from) || !nodes.includes(to)) return false;
     }
     return this.#deduplicator?.isFirst(packet) ?? true;

@@ -83,8 +83,8 @@ export async function openCapture(
     request,
     facts: { nodeAt: poller.findNodeByAddress, ports },
     taps,
-    looks: poller,
-    changed: waitForTaps,
+    poller,
+    waitForTaps,
     onNote: work.onNote,
   });
 }

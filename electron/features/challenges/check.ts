@@ -67,7 +67,7 @@ async function tryGoals(subject: ChallengeRecipe, client: CanaryClient, setUp: C
     describeLostRedundancy(lab.view, setUp.before) ?? describeRemainingTrouble(subject, lab, setUp);
   const [workedAtOnce] = await Promise.all([
     doClientsWorkImmediately(client),
-    lab.waitUntil(repairGraceMs * lab.factor, () => lab.isSteady && describeProblem() === null),
+    lab.waitUntil(repairGraceMs * lab.timeoutFactor, () => lab.isSteady && describeProblem() === null),
   ]);
   // Retry after a first failure, because a client can need a moment to find a server that has just returned.
   const doClientsWork = workedAtOnce || (describeProblem() === null && (await describeClientFailure(client)) === null);
@@ -111,7 +111,7 @@ async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> 
   // `prepare` recreates a table that the learner has dropped, so that the data counts as erased, and not as unknown.
   await client.run('prepare', first);
   const worksOn = async (node: string) =>
-    (await client.run('write', node, { n: client.next() })).exitCode === 0 &&
+    (await client.run('write', node, { n: client.nextWriteNumber() })).exitCode === 0 &&
     (await client.run('works', node)).exitCode === 0;
   return (await Promise.all(members.map(worksOn))).every(Boolean) && waitUntilWritesWork(client);
 }

@@ -24,7 +24,7 @@ export async function awaitWarningHints(
   if (lastStaged === undefined || trouble === undefined) return null;
   const { recipe } = await SimulatedUser.create(lab);
   const tryDiagnose = () => addHintsFromWarning(lab.view, trouble, lastStaged, recipe.actions);
-  const timeoutMs = Math.max((setUp.noticeBy ?? 0) - Date.now(), minWaitMs * lab.factor);
+  const timeoutMs = Math.max((setUp.noticeBy ?? 0) - Date.now(), minWaitMs * lab.timeoutFactor);
   await lab.waitUntil(timeoutMs, () => tryDiagnose() !== null || !isStillNeeded());
   const diagnosed = tryDiagnose();
   return diagnosed === null ? null : { ...setUp, troubles: [diagnosed, ...earlier] };

@@ -37,7 +37,7 @@ export async function stageChallenge(
   tasks: readonly ChallengeTask[],
 ): Promise<ChallengeSetUp> {
   const describeProblem = () => explainUnhealthy({ ...lab.view, warnings: [] });
-  if (!(await lab.waitUntil(timeoutsMs.notice * lab.factor, () => describeProblem() === null)))
+  if (!(await lab.waitUntil(timeoutsMs.notice * lab.timeoutFactor, () => describeProblem() === null)))
     throw new LabError('step/timeout', `The new lab does not work: ${describeProblem()}.`);
   const before = measureRedundancy(lab.view);
   const client = new CanaryClient(tested, lab);
@@ -98,7 +98,8 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
  */
 const hasFixedReport = ({ challenge, mayHeal }: Trouble): boolean => challenge?.report != null && mayHeal !== true;
 
-const getNoticeTimeoutMs = ({ lab, failoverMs }: CanaryClient): number => failoverMs + timeoutsMs.notice * lab.factor;
+const getNoticeTimeoutMs = ({ lab, failoverMs }: CanaryClient): number =>
+  failoverMs + timeoutsMs.notice * lab.timeoutFactor;
 
 /** Stages one trouble, and returns its hints. Null if it has no effect in this lab, or no repair is known. */
 async function stageOne(
@@ -118,7 +119,7 @@ async function stageOne(
   const startedAt = Date.now();
   const tryDiagnose = () => addHintsFromWarning(lab.view, trouble, initialHints, user.recipe.actions);
   const hasHealed = () =>
-    mayHeal === true && lab.verdict.healthy && Date.now() - startedAt > timeoutsMs.harmless * lab.factor;
+    mayHeal === true && lab.verdict.healthy && Date.now() - startedAt > timeoutsMs.harmless * lab.timeoutFactor;
   await lab.waitUntil(getNoticeTimeoutMs(client), () => tryDiagnose() !== null || hasHealed());
   return tryDiagnose();
 }

@@ -70,12 +70,12 @@ it.each([
   ['a scroll region', '\x1b[2;4r', '\x1b[r'],
 ])('knows how many lines it keeps, except during %s', async (_what, begin, end) => {
   const one = screen();
-  expect(one.keptLines).toBe(10_005);
+  expect(one.capacityInLines).toBe(10_005);
   one.write(Buffer.from(begin));
   await snapshot(one);
-  expect(one.keptLines).toBe(Infinity);
+  expect(one.capacityInLines).toBe(Infinity);
   one.write(Buffer.from(end));
-  expect(one.keptLines).toBe(Infinity);
+  expect(one.capacityInLines).toBe(Infinity);
   await snapshot(one);
-  expect(one.keptLines).toBe(10_005);
+  expect(one.capacityInLines).toBe(10_005);
 });

@@ -79,13 +79,15 @@ export class HeadlessScreen {
    * It is Infinity, so that nothing is dropped, while bytes are pending, an escape sequence is incomplete, or new lines
    * do not scroll the whole screen.
    */
-  get keptLines(): number {
+  get capacityInLines(): number {
     const isIncomplete = findIncompleteTail(this.#tail) < this.#tail.length;
-    return this.#pendingBytes === 0 && !isIncomplete && this.scrolls ? scrollbackLines + this.#terminal.rows : Infinity;
+    return this.#pendingBytes === 0 && !isIncomplete && this.scrollsWholeScreen
+      ? scrollbackLines + this.#terminal.rows
+      : Infinity;
   }
 
   /** Whether new lines move the whole screen into the scrollback, as far as the output has been processed. */
-  get scrolls(): boolean {
+  get scrollsWholeScreen(): boolean {
     return !this.isAlternate && !this.#hasScrollRegion;
   }
 

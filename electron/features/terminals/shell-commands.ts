@@ -32,7 +32,7 @@ interface RunningCommand {
   readonly output: Buffer[];
   bytes: number;
   /** The exit code of the first part that has failed, or 0 so far. */
-  failure: number;
+  firstFailureCode: number;
 }
 
 /**
@@ -122,7 +122,7 @@ export class ShellCommands {
   #handleMark(mark: string): void {
     const [kind, status = '', pipe = '', ...text] = mark.split(';');
     if (kind === 'failed') {
-      if (this.#watchedCommand?.failure === 0) this.#watchedCommand.failure = Number(status);
+      if (this.#watchedCommand?.firstFailureCode === 0) this.#watchedCommand.firstFailureCode = Number(status);
       return;
     }
     // Both `start` and `prompt` end the previous command, because of several pasted commands only the last one is
@@ -140,15 +140,15 @@ export class ShellCommands {
         .replace(/^ *\d+[* ] /, '')
         .replaceAll('\r', ''),
     );
-    if (onEnd !== null) this.#watchedCommand = { onEnd, output: [], bytes: 0, failure: 0 };
+    if (onEnd !== null) this.#watchedCommand = { onEnd, output: [], bytes: 0, firstFailureCode: 0 };
   }
 
   #finish(exitCode: number | null): void {
     if (this.#watchedCommand === null) return;
-    const { onEnd, output, bytes, failure } = this.#watchedCommand;
+    const { onEnd, output, bytes, firstFailureCode } = this.#watchedCommand;
     this.#watchedCommand = null;
     onEnd({
-      exitCode: exitCode !== null && failure !== 0 ? failure : exitCode,
+      exitCode: exitCode !== null && firstFailureCode !== 0 ? firstFailureCode : exitCode,
       output: bytes > maxCaptureBytes ? null : extractPrintedText(Buffer.concat(output).toString(), this.#typed),
     });
   }

@@ -214,7 +214,7 @@ export class Terminal {
     this.#isFlushing = true;
     const canScreenTakeMore = () => this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes;
     while (!this.#isAnyFeedLagging && canScreenTakeMore()) {
-      this.#backlog.dropOld(this.#screen.keptLines);
+      this.#backlog.dropOld(this.#screen.capacityInLines);
       if (this.#isFlooded || !this.#flushPiece()) break;
     }
     this.#isFlushing = false;
@@ -241,7 +241,7 @@ export class Terminal {
   }
 
   get #canDropOldOutput(): boolean {
-    return this.#backlog.beginsPlain && this.#screen.scrolls;
+    return this.#backlog.beginsPlain && this.#screen.scrollsWholeScreen;
   }
 
   get #isAnyFeedLagging(): boolean {

@@ -48,7 +48,7 @@ export async function planTrialCleanup(
     deps,
     { kind: 'finish', lab: name, title: `End the ${record.kind} in ${name}` },
     {
-      isRolledBack: () => trial.isBack,
+      isRolledBack: () => trial.isRolledBack,
       conduct: async (stage) => {
         const force = false;
         const actions = new TrialActions(stage, trial, (request) => plans.actionSteps(name, request), force);

@@ -35,7 +35,7 @@ export class Trial {
   /** The failures of the rollback: what is left to clean up. */
   readonly left: RollbackFailure[] = [];
   /** Whether the lab is rolled back. False while `quorate finish` would have something to clean up. */
-  isBack = true;
+  isRolledBack = true;
 
   constructor(
     readonly deps: RunsDeps,
@@ -57,7 +57,7 @@ export class Trial {
    */
   async begin(): Promise<void> {
     await this.open.begin(this.name, this.lab.found, this.record);
-    this.isBack = false;
+    this.isRolledBack = false;
   }
 
   async stopClients(): Promise<boolean> {
@@ -73,7 +73,7 @@ export class Trial {
   }
 
   end(isRolledBack: boolean): Promise<void> {
-    this.isBack = isRolledBack;
+    this.isRolledBack = isRolledBack;
     return isRolledBack ? this.open.forget(this.name, this.record.id) : this.updateRecord({ process: null });
   }
 
@@ -94,7 +94,7 @@ export class Trial {
   async trackReplacedContainers(): Promise<void> {
     const known = this.record.containers ?? [];
     const added = (await this.deps.labs.find(this.name)).nodes.filter(({ id }) => !known.includes(id));
-    for (const { node, id } of added) this.sockets.replaced.set(node, id);
+    for (const { node, id } of added) this.sockets.replacedContainerIds.set(node, id);
     if (added.length > 0) await this.updateRecord({ containers: [...known, ...added.map(({ id }) => id)] });
   }
 
@@ -127,7 +127,7 @@ export class Trial {
 
   /** Whether the lab was destroyed or restored from a snapshot during the trial. */
   async #isGone(): Promise<boolean> {
-    const containerIds = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replaced.values()];
+    const containerIds = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replacedContainerIds.values()];
     try {
       return !(await this.deps.labs.find(this.name)).nodes.some(({ id }) => containerIds.includes(id));
     } catch (error) {

@@ -68,7 +68,12 @@
     const { promotes } = action;
     const { live } = lab;
     if (promotes === undefined || live === null) return null;
-    return forecastPromotion(live.databases, { node, promotes, settings: values, far: listNodesBeyondCut(live, node) });
+    return forecastPromotion(live.databases, {
+      node,
+      promotes,
+      settings: values,
+      beyondPartition: listNodesBeyondCut(live, node),
+    });
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
   /**

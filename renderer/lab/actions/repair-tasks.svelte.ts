@@ -14,7 +14,7 @@ import type { RepairOption } from './repair.ts';
 import { RemedyRunner } from '../../lib/remedies.ts';
 
 interface RepairDependencies {
-  readonly tasks: NodeTasks;
+  readonly nodeTasks: NodeTasks;
   readonly actions: ActionTasks;
   typeInto(node: string, command: string): void;
 }
@@ -92,7 +92,7 @@ export class RepairTasks {
   };
 
   async #startRemedy({ remedy, refusal }: PendingRemedy): Promise<void> {
-    const { tasks, actions } = this.parts;
+    const { nodeTasks, actions } = this.parts;
     if (remedy.do === 'action') {
       const action = this.lab.recipe?.actions.find(({ id }) => id === remedy.action);
       if (action === undefined) return;
@@ -100,10 +100,10 @@ export class RepairTasks {
         await this.shell.attempt(actions.start(action, remedy.node ?? null, {}));
       else actions.openDialog(action, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#typeCommand(remedy.command, remedy.node);
-    else if (remedy.do === 'add-member') await tasks.askToAddMember();
-    else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);
-    else if (remedy.do === 'replace-member') await tasks.replaceMember(remedy.node, remedy.force);
-    else if ('nodes' in remedy) for (const node of remedy.nodes) await tasks.act(node, remedy.do);
+    else if (remedy.do === 'add-member') await nodeTasks.askToAddMember();
+    else if (remedy.do === 'remove-member') await nodeTasks.removeMember(remedy.node, remedy.force);
+    else if (remedy.do === 'replace-member') await nodeTasks.replaceMember(remedy.node, remedy.force);
+    else if ('nodes' in remedy) for (const node of remedy.nodes) await nodeTasks.act(node, remedy.do);
   }
 
   /** Types a command into the given node's shell, or else into that of a responsive member. */

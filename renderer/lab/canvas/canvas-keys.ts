@@ -70,7 +70,7 @@ export class CanvasKeys {
     const { lab, callbacks } = this;
     switch (findShortcut('node', event)) {
       case 'neighbour':
-        return this.#goTo(findNearestNode(this.canvas.places, name, direction));
+        return this.#goTo(findNearestNode(this.canvas.positions, name, direction));
       case 'pan':
         callbacks.panBy(...getPanOffset(direction));
         return true;

@@ -22,7 +22,7 @@ import { layoutReplicationNodes } from './replication/arrange.ts';
 import { routeReplicationArrows, type ReplicationArrow } from './replication/arrows.ts';
 import type { ReplicationEnds, ReplicationLink } from './replication/links.ts';
 import { layoutPartition } from './sides/arrange.ts';
-import { findPartitionPicture, omitFullCuts, type PartitionPicture } from './sides/shape.ts';
+import { findPartitionPicture, omitFullCuts, type PartitionPicture } from './sides/partition-picture.ts';
 import { listBusNetworks } from './wires.ts';
 
 /**
@@ -57,28 +57,28 @@ export class CanvasState {
 
   readonly layout: CanvasLayout;
   /** The partition that the layout depicts, or null if the nodes are in their usual positions. */
-  readonly shape: PartitionPicture | null;
+  readonly partitionPicture: PartitionPicture | null;
   /** The link faults that are drawn with lines and tags. */
   readonly faults: LinkOverview;
-  readonly places: ReadonlyMap<string, WorldPoint>;
+  readonly positions: ReadonlyMap<string, WorldPoint>;
   /** The y coordinate at which the lower layer starts, in world units. */
-  readonly floor: number;
+  readonly lowerLayerTop: number;
   /** The x coordinate of the layout's centre, in world units. */
-  readonly center: number;
+  readonly centreX: number;
   /** The form in which nodes are drawn at the current zoom. */
   readonly form: NodeForm;
   /** Size of a node on the screen in CSS pixels. */
-  readonly box: BoxSize;
+  readonly nodeScreenSize: BoxSize;
   /**
    * The scale applied to a node's content, in world units per CSS pixel. It cancels out a zoom below 100 %, so that
    * nodes keep their size on the screen.
    */
-  readonly inverse: number;
+  readonly contentScale: number;
   /** The size of a node as currently drawn, in world units. */
-  readonly drawnBox: BoxSize;
+  readonly nodeWorldSize: BoxSize;
   readonly arrows: readonly ReplicationArrow<ReplicationLink>[];
   /** The lines of faulty links. Empty when nodes are drawn as cells, which leaves no room for them. */
-  readonly routes: readonly FaultLineRoute<FaultyLink>[];
+  readonly faultLines: readonly FaultLineRoute<FaultyLink>[];
   /** The height that the lines of faulty links need below the nodes and their tunnels, in world units. */
   readonly #faultLineDepth: number;
   /** The board of objects below the nodes, or null if none is drawn. */
@@ -119,10 +119,10 @@ export class CanvasState {
       const layout = shape === null ? null : layoutPartition(shape, this.#usableSize);
       return layout === null ? null : { shape, layout };
     });
-    this.shape = $derived(partition?.shape ?? null);
+    this.partitionPicture = $derived(partition?.shape ?? null);
     // `lab.faults.others` gets lines, and already leaves out the cuts between `lab.faults.sides`. If the layout depicts
     // a partition without such sides (e.g. a ring), the layout itself shows the cuts, so they are removed here.
-    const layoutShowsCuts = $derived(this.shape !== null && lab.faults.sides === null);
+    const layoutShowsCuts = $derived(this.partitionPicture !== null && lab.faults.sides === null);
     this.faults = $derived(layoutShowsCuts ? omitFullCuts(lab.faults) : lab.faults);
 
     // The layout is one of three: a partition, a plain grid, or an arrangement along the replication links.
@@ -132,33 +132,35 @@ export class CanvasState {
       const linkEnds = JSON.parse(linkEndsJson) as readonly ReplicationEnds[];
       return linkEnds.length === 0
         ? layoutNodes(nodeNames, this.#usableSize, lowerLayerHeight, {
-            buses: busCount,
-            arcs: hasTunnelArcs,
-            belowTiles: lowerLayerHeightForTiles,
+            busCount,
+            hasTunnelArcs,
+            lowerLayerHeightForTiles,
           })
         : layoutReplicationNodes(nodeNames, linkEnds, this.#usableSize, {
-            buses: shownBusCount,
-            arcs: showsTunnelArcs,
-            below: lowerLayerHeight,
-            belowTiles: lowerLayerHeightForTiles,
-            frames: hasHostFrames,
+            busCount: shownBusCount,
+            hasTunnelArcs: showsTunnelArcs,
+            lowerLayerHeight,
+            lowerLayerHeightForTiles,
+            hasHostFrames,
           });
     });
-    this.places = $derived(applyCustomPositions(this.layout, partition === null ? this.#customPositions : {}));
+    this.positions = $derived(applyCustomPositions(this.layout, partition === null ? this.#customPositions : {}));
     // The depth must not depend on the current zoom or selection, because the zoom that fits everything depends on the
     // depth. If there are too many faulty links to draw, those of the first faulty link's node serve as a sample.
     this.#faultLineDepth = $derived.by(() => {
-      const { layout, places: positions } = this;
+      const { layout, positions } = this;
       const sampleNode = lab.faults.others[0]?.from ?? '';
       const drawnLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
-      if (drawnLinks.length === 0 || partition !== null || layout.base === 'cell') return 0;
+      if (drawnLinks.length === 0 || partition !== null || layout.baseForm === 'cell') return 0;
       const depthAt = (zoom: number): number => {
-        const nodeWorldSize = { width: layout.box.width, height: layout.box.height / zoom };
+        const nodeWorldSize = { width: layout.nodeSize.width, height: layout.nodeSize.height / zoom };
         const arrows =
-          layout.links === undefined ? [] : routeReplicationArrows(links, positions, nodeWorldSize, layout.links);
+          layout.linkRouting === undefined
+            ? []
+            : routeReplicationArrows(links, positions, nodeWorldSize, layout.linkRouting);
         return getFaultLineDepth(
           drawnLinks,
-          { layout, places: positions, drawnBox: nodeWorldSize, inverse: 1 / zoom, arrows },
+          { layout, positions, nodeWorldSize, contentScale: 1 / zoom, arrows },
           hasHostFrames,
         );
       };
@@ -167,40 +169,43 @@ export class CanvasState {
       const firstEstimate = depthAt(this.#getFitZoom(0));
       return depthAt(this.#getFitZoom(firstEstimate));
     });
-    const lowestNodeY = $derived(Math.max(0, ...[...this.places.values()].map((at) => at.y)));
-    this.floor = $derived(
-      lowestNodeY + this.layout.box.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth,
+    const lowestNodeY = $derived(Math.max(0, ...[...this.positions.values()].map((at) => at.y)));
+    this.lowerLayerTop = $derived(
+      lowestNodeY + this.layout.nodeSize.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth,
     );
-    this.center = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
-    this.form = $derived(chooseNodeForm(this.layout.room, this.zoom));
-    this.box = $derived.by(() => {
+    this.centreX = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
+    this.form = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
+    this.nodeScreenSize = $derived.by(() => {
       // Above 100 %, a node in the layout's own form is magnified with the canvas, so its size is the one at 100 %.
-      const isMagnified = this.form === this.layout.base && this.zoom > 1;
-      const { base: baseForm, box: nodeSize, room: spacePerNode } = this.layout;
-      const size = getNodeScreenSize(this.form, { base: baseForm, pitch: spacePerNode }, isMagnified ? 1 : this.zoom);
+      const isMagnified = this.form === this.layout.baseForm && this.zoom > 1;
+      const { baseForm, nodeSize, spacePerNode } = this.layout;
+      const size = getNodeScreenSize(this.form, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
       // A layout can make its nodes narrower than their form usually is.
       return this.form === baseForm ? { ...size, width: Math.min(size.width, nodeSize.width) } : size;
     });
-    this.inverse = $derived(this.zoom < 1 || this.form !== this.layout.base ? 1 / this.zoom : 1);
-    this.drawnBox = $derived({ width: this.box.width * this.inverse, height: this.box.height * this.inverse });
+    this.contentScale = $derived(this.zoom < 1 || this.form !== this.layout.baseForm ? 1 / this.zoom : 1);
+    this.nodeWorldSize = $derived({
+      width: this.nodeScreenSize.width * this.contentScale,
+      height: this.nodeScreenSize.height * this.contentScale,
+    });
     this.arrows = $derived(
-      this.layout.links === undefined
+      this.layout.linkRouting === undefined
         ? []
-        : routeReplicationArrows(links, this.places, this.drawnBox, this.layout.links),
+        : routeReplicationArrows(links, this.positions, this.nodeWorldSize, this.layout.linkRouting),
     );
-    this.routes = $derived.by(() => {
+    this.faultLines = $derived.by(() => {
       if (this.form === 'cell' || lab.faults.others.length === 0) return [];
       // If there are too many faulty links to draw, only those of the selected or hovered node get a line.
       const nodesOfInterest = lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? ''];
       const drawnLinks = selectDrawnLinks(this.faults, this.layout, nodesOfInterest);
       return routeFaultLines(
         drawnLinks,
-        this.places,
+        this.positions,
         getRoutingSpace(this, hasHostFrames),
         listReplicationLabelRects(this),
       );
     });
-    this.board = $derived(hasBoard && objectCount > 0 && this.layout.beneath ? this.#placeBoard() : null);
+    this.board = $derived(hasBoard && objectCount > 0 && this.layout.hasLowerLayer ? this.#placeBoard() : null);
   }
 
   /**
@@ -208,20 +213,21 @@ export class CanvasState {
    * than the layout has reserved.
    */
   #placeBoard(): PlacedBoard {
-    const { bounds, base: baseForm, box: nodeSize, pitch, columns, rows } = this.layout;
+    const { bounds, baseForm, nodeSize, pitch, columns, rows } = this.layout;
     // If the nodes are cards in one row, the board lists each node's own objects in a stack below that node.
-    const hasStacks = rows.length === 1 && (baseForm === 'card' || baseForm === 'small') && !this.arranged;
-    const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], hasStacks);
+    const hasStacks = rows.length === 1 && (baseForm === 'card' || baseForm === 'small') && !this.hasCustomPositions;
+    const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.positions.keys()], hasStacks);
     const zoom = this.#getFitZoom(this.#faultLineDepth);
     const width = hasStacks
       ? (columns - 1) * pitch.width + nodeSize.width
       : this.#usableSize.width / zoom - 2 * sideMargin;
-    const neededHeightPx = getBoardHeight(board, { stack: nodeSize.width * zoom, all: width * zoom });
-    const preferredBottom = this.floor + (neededHeightPx + 8 + nodeSize.height / 2) / zoom - nodeSize.height / 2;
+    const neededHeightPx = getBoardHeight(board, { stackWidthPx: nodeSize.width * zoom, boardWidthPx: width * zoom });
+    const preferredBottom =
+      this.lowerLayerTop + (neededHeightPx + 8 + nodeSize.height / 2) / zoom - nodeSize.height / 2;
     const reservedBottom = bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical;
     const screenBottom = bounds.y + this.#usableSize.height / zoom;
     const bottom = Math.max(reservedBottom, Math.min(preferredBottom, screenBottom));
-    return { ...board, left: this.center - width / 2, width, bottom };
+    return { ...board, left: this.centreX - width / 2, width, bottom };
   }
 
   /**
@@ -259,7 +265,7 @@ export class CanvasState {
   }
 
   /** Whether the user moved any node. */
-  get arranged(): boolean {
+  get hasCustomPositions(): boolean {
     return Object.keys(this.#customPositions).length > 0;
   }
 
@@ -271,15 +277,17 @@ export class CanvasState {
 
   /** Returns the viewport that shows everything, centred, with a zoom of at most 100 %. */
   fit(): { x: number; y: number; zoom: number } {
-    const { bounds, box: nodeSize } = this.layout;
-    const xs = [...this.places.values()].map((at) => at.x);
-    const ys = [...this.places.values()].map((at) => at.y);
+    const { bounds, nodeSize } = this.layout;
+    const xs = [...this.positions.values()].map((at) => at.x);
+    const ys = [...this.positions.values()].map((at) => at.y);
     const paddedHalfSize = { x: nodeSize.width / 2 + sideMargin, y: nodeSize.height / 2 + 24 };
     const left = Math.min(bounds.x, ...xs.map((x) => x - paddedHalfSize.x));
     const top = Math.min(bounds.y, ...ys.map((y) => y - paddedHalfSize.y));
     const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + paddedHalfSize.x));
     const faultLinesBottom =
-      this.#faultLineDepth === 0 ? -Infinity : Math.max(this.floor, bounds.y + bounds.height + this.#faultLineDepth);
+      this.#faultLineDepth === 0
+        ? -Infinity
+        : Math.max(this.lowerLayerTop, bounds.y + bounds.height + this.#faultLineDepth);
     const bottom = Math.max(
       bounds.y + bounds.height,
       faultLinesBottom,
@@ -289,7 +297,7 @@ export class CanvasState {
     const { width, height } = this.#usableSize;
     const topInset = this.#topInset;
     // The layout of a partition already fills the screen at 100 %.
-    if (this.shape !== null) return { zoom: 1, x: 0, y: topInset };
+    if (this.partitionPicture !== null) return { zoom: 1, x: 0, y: topInset };
     const fitZoom = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
     // Close to 100 %, shrink the margins instead of zooming out, because text is sharpest at 100 %.
     const zoom = fitZoom > 0.985 ? 1 : fitZoom;

@@ -90,7 +90,7 @@ describe('cardsOf', () => {
       },
     });
     const floating = (lab: LabView) =>
-      [...buildNodeCards(lab).values()].map((card) => card.floating.map(({ address }) => address));
+      [...buildNodeCards(lab).values()].map((card) => card.virtualAddresses.map(({ address }) => address));
     expect(floating(on('node-1'))).toEqual([['172.28.31.100'], []]);
     expect(floating(on('node-2'))).toEqual([[], ['172.28.31.100']]);
     expect(floating(on('node-1', false))).toEqual([[], []]);
@@ -114,7 +114,7 @@ describe('cardsOf', () => {
     expect(balancer(['node-1'])).toMatchObject({
       state: 'running',
       roles: [],
-      weakest: null,
+      mostUrgentRole: null,
       label: 'balancer, running, OVN NB to node-1',
       routes: [{ short: 'OVN NB', to: 'node-1', tone: 'lead' }],
     });
@@ -159,17 +159,19 @@ describe('cardsOf', () => {
     const member = (status: string, facts: Partial<MemberView> = {}) =>
       ({ name: 'node-1', status, message: 'No heartbeat', answers: true, ...facts }) as MemberView;
     const statusOf = (one: MemberView, facts: Partial<NodeView> = {}) =>
-      buildNodeCards({ ...view([node(1, facts)]), members: [one] }).get('node-1')?.member;
-    expect(statusOf(member('Online'))).toMatchObject({ status: 'Online', odd: false });
+      buildNodeCards({ ...view([node(1, facts)]), members: [one] }).get('node-1')?.memberStatus;
+    expect(statusOf(member('Online'))).toMatchObject({ status: 'Online', isBad: false });
     expect(statusOf(member('Offline'))).toEqual({
       status: 'Offline',
-      odd: true,
-      butAnswers: true,
+      isBad: true,
+      respondsAnyway: true,
       label: 'Status of node-1 in the cluster: Offline, No heartbeat',
     });
-    expect(statusOf(member('Offline'), { answers: silent })?.butAnswers).toBe(false);
+    expect(statusOf(member('Offline'), { answers: silent })?.respondsAnyway).toBe(false);
     expect(statusOf(member('Online', { answers: false }))).toBeNull();
     const two = [database([replica(1, {})]), database([replica(1, {})], { id: 'sb' })];
-    expect(buildNodeCards({ ...view([node(1)], two), members: [member('Online')] }).get('node-1')?.member).toBeNull();
+    expect(
+      buildNodeCards({ ...view([node(1)], two), members: [member('Online')] }).get('node-1')?.memberStatus,
+    ).toBeNull();
   });
 });

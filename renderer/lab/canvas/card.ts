@@ -10,7 +10,7 @@ import { labWords } from '../words.ts';
 import { mapFailureDomains, isOnline } from '../../lib/members.ts';
 import { listMovingAddresses, type MovingAddress } from './addresses.ts';
 import { summariseNodeEntities, type NodeEntitySummary } from './node-entities.ts';
-import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, type CellTone } from './role.ts';
+import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, type FieldTone } from './role.ts';
 import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
 
 /**
@@ -28,29 +28,29 @@ export interface CardRoute {
   readonly short: string;
   /** The names of the target nodes, or `no server`, or `unknown`. */
   readonly to: string;
-  readonly tone: CellTone;
+  readonly tone: FieldTone;
 }
 
 /** The product's status of the node. It may be wrong: a member may respond although the product calls it `Offline`. */
 export interface CardMember {
   readonly status: string;
   /** Whether the node responds although its status is bad. */
-  readonly butAnswers: boolean;
+  readonly respondsAnyway: boolean;
   /** Whether the status is bad. */
-  readonly odd: boolean;
+  readonly isBad: boolean;
   readonly label: string;
 }
 
 /** The replication position of a node's replica, for a database with a primary and standbys. */
-export interface CardHistory {
+export interface CardReplicationPosition {
   /** The product's name for the counter of promotions, e.g. `timeline`. `term` is its value. */
-  readonly name: string;
+  readonly counterName: string;
   readonly term: string;
   /** The position in the log, as the product prints it. */
-  readonly position: string | null;
+  readonly logPosition: string | null;
   /** How the replica compares with the others while none is primary, e.g. `48 kB behind`. */
-  readonly rank: string | null;
-  readonly tone: CellTone;
+  readonly comparison: string | null;
+  readonly tone: FieldTone;
   readonly label: string;
 }
 
@@ -62,7 +62,7 @@ export interface NodeCardModel {
   /** The address on the management network. Empty while the node has none. */
   readonly address: string;
   /** The virtual IP addresses that the node holds. */
-  readonly floating: readonly MovingAddress[];
+  readonly virtualAddresses: readonly MovingAddress[];
   readonly state: CardState;
   /** What happened to the node, and when, e.g. `killed`. Null while it runs normally. */
   readonly incident: {
@@ -77,18 +77,18 @@ export interface NodeCardModel {
   /** A load balancer's routes. Only load balancers have routes, and they have no roles. */
   readonly routes: readonly CardRoute[];
   /** The role that needs most attention. When the node is drawn too small for all roles, it shows only this one. */
-  readonly weakest: CardRole | null;
+  readonly mostUrgentRole: CardRole | null;
   /** The product's status of the node. Null in labs with several databases, whose cards have no room for it. */
-  readonly member: CardMember | null;
+  readonly memberStatus: CardMember | null;
   /**
    * The replication position. Null if the replica is unresponsive or counts no promotions, and in labs with several
    * databases.
    */
-  readonly history: CardHistory | null;
+  readonly replicationPosition: CardReplicationPosition | null;
   /**
    * A summary of the product's objects (such as instances) that are specific to this node, or null if there are none.
    */
-  readonly holds: NodeEntitySummary | null;
+  readonly entitySummary: NodeEntitySummary | null;
   /** The node's failure domain. Empty if all nodes share one. */
   readonly domain: string;
   readonly footer: string;
@@ -184,13 +184,13 @@ function findMemberStatus(view: LabView, node: NodeView): CardMember | null {
   const isBad = !isOnline(member.status) && member.outdated !== true;
   return {
     status: member.status,
-    odd: isBad,
-    butAnswers: isBad && node.answers.answers,
+    isBad,
+    respondsAnyway: isBad && node.answers.answers,
     label: labWords.node.called(node.name, member.status, member.message ?? ''),
   };
 }
 
-function findReplicationPosition({ databases }: LabView, node: NodeView): CardHistory | null {
+function findReplicationPosition({ databases }: LabView, node: NodeView): CardReplicationPosition | null {
   const [database] = databases;
   const replica = database?.replicas.find((one) => one.node === node.name);
   if (databases.length !== 1 || database === undefined || hasVotes(database)) return null;
@@ -202,13 +202,13 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardHi
   const missingAmount = replica.sync?.lacks;
   const rank = missingAmount === undefined ? null : formatRank(missingAmount);
   const positionText = `${name} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
-  let tone: CellTone = 'plain';
+  let tone: FieldTone = 'plain';
   if (missingAmount !== undefined) tone = missingAmount === 0 ? 'lead' : 'warn';
   return {
-    name,
+    counterName: name,
     term,
-    position: replica.log,
-    rank,
+    logPosition: replica.log,
+    comparison: rank,
     tone,
     label: rank === null ? positionText : `${positionText}. ${compared}: ${rank}`,
   };
@@ -244,15 +244,15 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     name: node.name,
     host: node.host ?? '',
     address,
-    floating: listMovingAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
+    virtualAddresses: listMovingAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
     state,
     incident,
     roles,
     routes,
-    weakest: findMostUrgentRole(roles),
-    member: findMemberStatus(view, node),
-    history: findReplicationPosition(view, node),
-    holds: entitySummary,
+    mostUrgentRole: findMostUrgentRole(roles),
+    memberStatus: findMemberStatus(view, node),
+    replicationPosition: findReplicationPosition(view, node),
+    entitySummary,
     footer: hasExited || state === 'silent' || state === 'paused' ? lastSeenText : node.services.join(' · '),
     footerEnd: hasExited && node.exitCode !== null ? `exit ${String(node.exitCode)}` : formatShortVersion(node),
     label: [

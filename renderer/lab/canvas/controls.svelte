@@ -52,7 +52,7 @@
 
 <div class="corner">
   <ZoomButtons {zoom} {zoomBy} {fit}>
-    {#if canvas.arranged && canvas.shape === null}<button
+    {#if canvas.hasCustomPositions && canvas.partitionPicture === null}<button
         title="Reset the positions of all nodes"
         onclick={() => canvas.resetPositions()}
       >
@@ -85,7 +85,7 @@
           <div>
             <b>{words.legend}</b>
             {#each legend as [kind, word] (kind)}<span><Glyph {kind} size={14} />{word}</span>{/each}
-            {#if canvas.layout.links !== undefined}
+            {#if canvas.layout.linkRouting !== undefined}
               {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}<span>
                   <i class={kind}></i>{word}
                 </span>{/each}

@@ -42,8 +42,11 @@
 
 {#if canvas.board !== null && chipKeys.length > 0}
   {@const { stacks, shared, left, width, bottom } = canvas.board}
-  {@const { inverse: contentScale, layout } = canvas}
-  {@const top = canvas.floor + (canvas.box.height * contentScale - layout.box.height) / 2 + 8 * contentScale}
+  {@const { contentScale, layout } = canvas}
+  {@const top =
+    canvas.lowerLayerTop +
+    (canvas.nodeScreenSize.height * contentScale - layout.nodeSize.height) / 2 +
+    8 * contentScale}
   <div
     class="board nopan nowheel"
     role="group"
@@ -51,14 +54,14 @@
     style="left:{left}px;top:{top}px;width:{width / contentScale}px;height:{Math.max(0, bottom - top) / contentScale}px"
     style:--gap="{chipSize.gap}px"
   >
-    <div class="own part" style:column-gap="{(layout.pitch.width - layout.box.width) / contentScale}px">
+    <div class="own part" style:column-gap="{(layout.pitch.width - layout.nodeSize.width) / contentScale}px">
       {#each stacks as chips, index (index)}{@render grid(chips, chipSize.minStackedWidth)}{/each}
     </div>
     <div class="tray part">{@render grid(shared, chipSize.minSharedWidth)}</div>
     <span class="caption cut" title={caption}>{caption}</span>
   </div>
-{:else if canvas.places.size > 0}
-  <BeneathNote x={canvas.center} y={canvas.floor + 32}>
+{:else if canvas.positions.size > 0}
+  <BeneathNote x={canvas.centreX} y={canvas.lowerLayerTop + 32}>
     {#if isUnformed}
       <b>{words.unformed}</b>
       {#if initCommand !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}

@@ -41,8 +41,8 @@ test('an object of one node is under it, or names it; failed objects come first,
 test('a board is as high as its highest stack and its shared objects', () => {
   const height = (instances: number) =>
     getBoardHeight(buildEntityBoard([pool, ...Array<EntityView>(instances).fill(c1)], nodes, true), {
-      stack: 320,
-      all: 1064,
+      stackWidthPx: 320,
+      boardWidthPx: 1064,
     });
   expect([1, 2, 3, 9].map((instances) => height(instances) - height(0))).toEqual([28, 28, 56, 140]);
 });

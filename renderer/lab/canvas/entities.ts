@@ -103,13 +103,13 @@ function getSortRank(entity: EntityView): number {
 /** Returns the height at which a board needs no scroll bar, in CSS pixels. */
 export function getBoardHeight(
   { stacks, shared }: EntityBoard,
-  widths: { readonly stack: number; readonly all: number },
+  widths: { readonly stackWidthPx: number; readonly boardWidthPx: number },
 ): number {
   const { rowHeight, gap, trayPadding, captionHeight } = chipSize;
   const countRows = (chips: readonly EntityChipModel[], width: number, minWidth: number): number =>
     Math.ceil(chips.length / Math.max(1, Math.floor((width + gap) / (minWidth + gap))));
-  const stackRows = stacks.map((chips) => countRows(chips, widths.stack, chipSize.minStackedWidth));
-  const trayRows = countRows(shared, widths.all - trayPadding, chipSize.minSharedWidth);
+  const stackRows = stacks.map((chips) => countRows(chips, widths.stackWidthPx, chipSize.minStackedWidth));
+  const trayRows = countRows(shared, widths.boardWidthPx - trayPadding, chipSize.minSharedWidth);
   return (Math.max(0, ...stackRows) + trayRows) * rowHeight + trayPadding + 2 * gap + captionHeight;
 }
 

@@ -10,11 +10,11 @@ function card(name: string, state: NodeCardModel['state'] = 'running'): [string,
     incident: null,
     roles: [],
     routes: [],
-    weakest: null,
-    member: null,
-    history: null,
-    holds: null,
-    floating: [],
+    mostUrgentRole: null,
+    memberStatus: null,
+    replicationPosition: null,
+    entitySummary: null,
+    virtualAddresses: [],
     domain: '',
     host: '',
     footer: '',
@@ -24,8 +24,8 @@ function card(name: string, state: NodeCardModel['state'] = 'running'): [string,
   return [name, { name, state, ...rest }];
 }
 const cards = new Map([card('node-1'), card('node-2'), card('node-3')]);
-const { places } = layoutNodes([...cards.keys()], { width: 1096, height: 430 });
-const shown = { cards, places, selected: [], box: formBox.card };
+const { positions } = layoutNodes([...cards.keys()], { width: 1096, height: 430 });
+const shown = { cards, positions, selected: [], box: formBox.card };
 const first = buildFlowNodes(shown, []);
 const kept = (after: readonly CardNode[]) => after.map((node, index) => node === first[index]);
 
@@ -35,7 +35,7 @@ it('reuses the object of an unchanged node', () => {
 });
 
 it.each([
-  ['place', { places: new Map([...places, ['node-2', { x: 16, y: 480 }]]) }],
+  ['place', { positions: new Map([...positions, ['node-2', { x: 16, y: 480 }]]) }],
   ['selection', { selected: ['node-2'] }],
 ])('replaces the object of a node whose %s changed, with the same data', (_what, change) => {
   const after = buildFlowNodes({ ...shown, ...change }, first);

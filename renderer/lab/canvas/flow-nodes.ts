@@ -9,7 +9,7 @@ export type CardNode = Node<{ card: NodeCardModel }>;
 /** What the canvas currently shows of the nodes: their cards (the content drawn for each), positions and selection. */
 export interface FlowNodeInputs {
   readonly cards: ReadonlyMap<string, NodeCardModel>;
-  readonly places: ReadonlyMap<string, WorldPoint>;
+  readonly positions: ReadonlyMap<string, WorldPoint>;
   readonly selected: readonly string[];
   /** Size of a node in world units. */
   readonly box: BoxSize;
@@ -20,7 +20,7 @@ export interface FlowNodeInputs {
  * redraws every new object. Nodes with problems are stacked above the others, and selected nodes above all.
  */
 export function buildFlowNodes(
-  { cards, places: positions, selected, box }: FlowNodeInputs,
+  { cards, positions, selected, box }: FlowNodeInputs,
   before: readonly CardNode[],
 ): CardNode[] {
   const previousById = new Map(before.map((node) => [node.id, node]));

@@ -43,7 +43,7 @@
    * otherwise null.
    */
   const lowerLayerView = $derived(
-    lab.layers.logical && canvas.layout.beneath && lab.view?.concealed !== true ? lab.view : null,
+    lab.layers.logical && canvas.layout.hasLowerLayer && lab.view?.concealed !== true ? lab.view : null,
   );
 
   let nodes = $state.raw<CardNode[]>([]);
@@ -56,10 +56,10 @@
 
   $effect(() => {
     const { cards, nodes: selected } = lab;
-    const { places: positions } = canvas;
-    const { box } = canvas.layout;
+    const { positions } = canvas;
+    const { nodeSize: box } = canvas.layout;
     nodes = buildFlowNodes(
-      { cards, places: positions, selected, box },
+      { cards, positions, selected, box },
       untrack(() => nodes),
     );
   });
@@ -69,7 +69,7 @@
   });
 
   // A partition and its healing move all nodes, so the user's earlier pan and zoom are discarded.
-  const isPartitioned = $derived(canvas.shape !== null);
+  const isPartitioned = $derived(canvas.partitionPicture !== null);
   $effect(() => {
     void isPartitioned;
     hasUserMovedView = false;
@@ -131,11 +131,11 @@
 
   /** Centres the view on a node, unless the node is already fully visible. */
   function reveal(name: string): void {
-    const at = canvas.places.get(name);
+    const at = canvas.positions.get(name);
     if (at === undefined) return;
     const x = at.x * viewport.zoom + viewport.x;
     const y = at.y * viewport.zoom + viewport.y;
-    const half = { x: canvas.box.width / 2, y: canvas.box.height / 2 };
+    const half = { x: canvas.nodeScreenSize.width / 2, y: canvas.nodeScreenSize.height / 2 };
     const { width, height } = canvas.screen;
     if (x - half.x >= 0 && y - half.y >= 0 && x + half.x <= width && y + half.y <= height) return;
     hasUserMovedView = true;
@@ -189,7 +189,8 @@
   onkeydown={(event) => keys.onkeydown(event)}
   {ondblclick}
   {onfocusin}
-  style="--inverse:{canvas.inverse};--node-width:{canvas.box.width}px;--node-height:{canvas.box.height}px"
+  style="--inverse:{canvas.contentScale};--node-width:{canvas.nodeScreenSize.width}px;--node-height:{canvas
+    .nodeScreenSize.height}px"
   role="group"
   aria-label="Nodes and networks"
 >
@@ -202,7 +203,7 @@
     minZoom={0.1}
     maxZoom={3}
     snapGrid={[gridStep, gridStep]}
-    nodesDraggable={canvas.shape === null}
+    nodesDraggable={canvas.partitionPicture === null}
     nodesConnectable={false}
     nodesFocusable={false}
     edgesFocusable={false}
@@ -236,10 +237,10 @@
     onselectionend={() => lab.selectNodes(nodes.filter((node) => node.selected === true).map((node) => node.id))}
   >
     <ViewportPortal target="back">
-      {#if canvas.shape === null}
+      {#if canvas.partitionPicture === null}
         <Hosts />
         <Wires />
-      {:else if canvas.shape.is === 'ring'}<Ring members={canvas.shape.members} />
+      {:else if canvas.partitionPicture.is === 'ring'}<Ring members={canvas.partitionPicture.members} />
       {:else}<Sides zones={canvas.layout.zones ?? []} />{/if}
       <ArrowLines />
       <FaultLines />

@@ -31,7 +31,7 @@ describe('boxAt', () => {
       for (let zoom = 0.2; zoom < 3; zoom += 0.01) {
         const form = chooseNodeForm(formPitch[base], zoom);
         if (form === 'cell') continue;
-        expect(getNodeScreenSize(form, { base, pitch: formPitch[base] }, zoom).width).toBeLessThan(
+        expect(getNodeScreenSize(form, { baseForm: base, spacePerNode: formPitch[base] }, zoom).width).toBeLessThan(
           formPitch[base].width * zoom,
         );
       }
@@ -41,7 +41,7 @@ describe('boxAt', () => {
   it('stays within the margin of its layout at every zoom that shows the whole layout', () => {
     for (const base of ['card', 'small', 'tile'] as const) {
       for (let zoom = 0.75; zoom <= 1; zoom += 0.01) {
-        const { width } = getNodeScreenSize(base, { base, pitch: formPitch[base] }, zoom);
+        const { width } = getNodeScreenSize(base, { baseForm: base, spacePerNode: formPitch[base] }, zoom);
         expect(width, `${base} at ${String(zoom)}`).toBeLessThanOrEqual((formBox[base].width + 2 * sideMargin) * zoom);
       }
     }
@@ -49,7 +49,7 @@ describe('boxAt', () => {
 
   it('does not cover the trunk between the buses of several rows', () => {
     const layout = layoutNodes(['node-1', 'node-2', 'node-3', 'node-4'], { width: 640, height: 700 }, 92);
-    const bus = buildNetworkBus(layout, layout.places);
+    const bus = buildNetworkBus(layout, layout.positions);
     for (let zoom = 0.76; zoom <= 1; zoom += 0.01) {
       const left = -getNodeScreenSize('card', layout, zoom).width / 2 / zoom;
       expect(left, String(zoom)).toBeGreaterThan(bus.start.x + 2);
@@ -58,7 +58,7 @@ describe('boxAt', () => {
 
   it('keeps the full size at 100 %', () => {
     const full = (form: 'card' | 'small' | 'tile') =>
-      getNodeScreenSize(form, { base: form, pitch: formPitch[form] }, 1);
+      getNodeScreenSize(form, { baseForm: form, spacePerNode: formPitch[form] }, 1);
     expect(full('card')).toEqual({ width: 320, height: 112 });
     expect(full('small')).toEqual({ width: 208, height: 84 });
     expect(full('tile')).toEqual({ width: 96, height: 28 });

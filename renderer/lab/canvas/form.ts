@@ -84,12 +84,12 @@ export function chooseNodeForm(pitch: BoxSize, zoom: number): NodeForm {
  */
 export function getNodeScreenSize(
   form: NodeForm,
-  layout: { readonly base: NodeForm; readonly pitch: BoxSize },
+  layout: { readonly baseForm: NodeForm; readonly spacePerNode: BoxSize },
   zoom: number,
 ): BoxSize {
   const box = formBox[form];
-  const maxWidthForGap = layout.pitch.width * zoom - minGap[form];
-  const maxWidthForMargin = form === layout.base ? (box.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
+  const maxWidthForGap = layout.spacePerNode.width * zoom - minGap[form];
+  const maxWidthForMargin = form === layout.baseForm ? (box.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
   const width = Math.max(minSize[form].width, Math.min(box.width, maxWidthForGap, maxWidthForMargin));
   return { width: Math.round(width), height: box.height };
 }

@@ -6,7 +6,7 @@
   // The labelled frames in the Cluster view around nodes that run on the same host.
   const lab = getLab();
   const canvas = getCanvas();
-  const frames = $derived(buildHostFrames(lab.cards, canvas.places, canvas.drawnBox, canvas.layout.pitch));
+  const frames = $derived(buildHostFrames(lab.cards, canvas.positions, canvas.nodeWorldSize, canvas.layout.pitch));
 </script>
 
 {#each frames as { id, host, x, y, width, height, isAway } (id)}

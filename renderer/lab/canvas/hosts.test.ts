@@ -14,8 +14,8 @@ const cards = (hosts: readonly string[], away = '') =>
 it('puts nodes of the same host next to each other, with one frame around them', () => {
   const lab = cards(['m1', 'm2', 'm1'], 'm2');
   expect(sortNodesByHost(lab)).toEqual(['node-1', 'node-3', 'node-2']);
-  const { places, pitch } = layoutNodes(sortNodesByHost(lab), { width: 1400, height: 600 });
-  const frames = buildHostFrames(lab, places, { width: 320, height: 112 }, pitch);
+  const { positions, pitch } = layoutNodes(sortNodesByHost(lab), { width: 1400, height: 600 });
+  const frames = buildHostFrames(lab, positions, { width: 320, height: 112 }, pitch);
   expect(frames.map(({ host, width, isAway }) => [host, width, isAway])).toEqual([
     ['m1', pitch.width + 320 + 14, false],
     ['m2', 320 + 14, true],
@@ -24,8 +24,8 @@ it('puts nodes of the same host next to each other, with one frame around them',
 
 it('has several frames for a host whose nodes are apart', () => {
   const lab = cards(['m1', 'm1', 'm1']);
-  const { places, pitch } = layoutNodes(sortNodesByHost(lab), { width: 1400, height: 600 });
-  const moved = new Map([...places, ['node-3', { x: 0, y: 400 }]]);
+  const { positions, pitch } = layoutNodes(sortNodesByHost(lab), { width: 1400, height: 600 });
+  const moved = new Map([...positions, ['node-3', { x: 0, y: 400 }]]);
   expect(buildHostFrames(lab, moved, { width: 320, height: 112 }, pitch).map(({ id }) => id)).toEqual([
     'node-1',
     'node-3',

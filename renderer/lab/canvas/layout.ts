@@ -17,26 +17,26 @@ export interface WorldPoint {
 /** The elements around the nodes for which a layout must leave space. */
 export interface LayoutSurroundings {
   /** The number of networks, each drawn as a horizontal line (a bus) above the nodes. */
-  readonly buses: number;
+  readonly busCount: number;
   /** Whether tunnels are drawn as arcs below the nodes. */
-  readonly arcs: boolean;
+  readonly hasTunnelArcs: boolean;
   /** The height of the lower layer when the nodes are tiles. The layer is only shown if it fits. */
-  readonly belowTiles?: number;
+  readonly lowerLayerHeightForTiles?: number;
 }
-const oneBus: LayoutSurroundings = { buses: 1, arcs: true };
+const oneBus: LayoutSurroundings = { busCount: 1, hasTunnelArcs: true };
 
 /** How replication links are routed past the nodes. Distances are in world units. */
 export interface LinkRouting {
   /** `tree`: each source is left of its replicas. `row`: the links run above the nodes. */
   readonly shape: 'tree' | 'row';
   /** The gap between a row and the labels of its links. */
-  readonly clear: number;
+  readonly labelClearance: number;
   /** How far the networks are raised to make room for the links. */
-  readonly lift: number;
+  readonly busLift: number;
   /** The horizontal offset from a node's centre at which its links start. */
-  readonly outAt: number;
+  readonly linkOffsetX: number;
   /** The horizontal offset from a node's centre at which its line to the first network starts. */
-  readonly dropAt: number;
+  readonly busLineOffsetX: number;
 }
 
 /** The area of a side of a partition, or of the nodes between the sides. */
@@ -62,23 +62,23 @@ export interface CanvasLayout {
   /** The zones of a partition. Absent in other layouts, including the ring. */
   readonly zones?: readonly PartitionZone[];
   /** The node form that the spacing was chosen for. */
-  readonly base: NodeForm;
+  readonly baseForm: NodeForm;
   /** Size of a node at a zoom of 100 %. */
-  readonly box: BoxSize;
+  readonly nodeSize: BoxSize;
   /** The distance between the centres of neighbours. */
   readonly pitch: BoxSize;
   /** The part of the pitch that a node may fill. */
-  readonly room: BoxSize;
+  readonly spacePerNode: BoxSize;
   /** The routing of replication links. Absent if none are drawn. */
-  readonly links?: LinkRouting;
+  readonly linkRouting?: LinkRouting;
   /** Whether there are tunnels below the nodes. */
-  readonly arcs: boolean;
+  readonly hasTunnelArcs: boolean;
   /** Whether there is space for the lower layer. */
-  readonly beneath: boolean;
+  readonly hasLowerLayer: boolean;
   readonly columns: number;
   /** The y coordinate of each row's centre, from top to bottom. */
   readonly rows: readonly number[];
-  readonly places: ReadonlyMap<string, WorldPoint>;
+  readonly positions: ReadonlyMap<string, WorldPoint>;
   /** The area that contains everything. */
   readonly bounds: { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 }
@@ -113,10 +113,10 @@ export function layoutNodes(
   lowerLayerHeight = 0,
   surroundings: LayoutSurroundings = oneBus,
 ): CanvasLayout {
-  const above = margin.above + Math.max(0, surroundings.buses - 1) * margin.bus;
+  const above = margin.above + Math.max(0, surroundings.busCount - 1) * margin.bus;
   const allowed = listAllowedForms(names.length);
   for (const form of allowed.filter((one) => one === 'card' || one === 'small')) {
-    const reserved: ReservedSpace = { above, below: lowerLayerHeight, arcs: surroundings.arcs };
+    const reserved: ReservedSpace = { above, below: lowerLayerHeight, hasTunnelArcs: surroundings.hasTunnelArcs };
     const oneRowZoom = getFitZoom(measureGrid(names.length, form, names.length, reserved), screen);
     const fitsInOneRow = chooseNodeForm(formPitch[form], oneRowZoom) === form;
     if (fitsInOneRow) return buildGridLayout(names, form, Math.max(1, names.length), reserved);
@@ -127,15 +127,15 @@ export function layoutNodes(
       return buildGridLayout(names, form, columns, reserved);
   }
   for (const form of allowed) {
-    for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.belowTiles ?? 0)) {
-      const reserved: ReservedSpace = { above, below: height, arcs: surroundings.arcs };
+    for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.lowerLayerHeightForTiles ?? 0)) {
+      const reserved: ReservedSpace = { above, below: height, hasTunnelArcs: surroundings.hasTunnelArcs };
       const best = findBestColumns(names.length, form, screen, reserved);
       const fits = chooseNodeForm(formPitch[form], Math.min(1, best.zoom)) === form;
       const isLastResort = height === 0 && form === allowed.at(-1);
       if (fits || isLastResort) return buildGridLayout(names, form, best.columns, reserved);
     }
   }
-  return buildGridLayout(names, 'cell', 1, { above, below: 0, arcs: surroundings.arcs });
+  return buildGridLayout(names, 'cell', 1, { above, below: 0, hasTunnelArcs: surroundings.hasTunnelArcs });
 }
 
 /**
@@ -151,14 +151,14 @@ function listLowerLayerHeights(form: NodeForm, below: number, belowTiles: number
 interface ReservedSpace {
   readonly above: number;
   readonly below: number;
-  readonly arcs: boolean;
+  readonly hasTunnelArcs: boolean;
 }
 
 function measureGrid(
   count: number,
   form: NodeForm,
   columns: number,
-  { above, below, arcs: hasTunnelArcs }: ReservedSpace,
+  { above, below, hasTunnelArcs }: ReservedSpace,
 ): BoxSize {
   const rows = Math.max(1, Math.ceil(count / columns));
   const pitch = formPitch[form];
@@ -208,15 +208,15 @@ function buildGridLayout(
   const rows = Array.from({ length: Math.ceil(names.length / columns) }, (_, row) => row * pitch.height);
   const box = formBox[form];
   return {
-    base: form,
-    box,
+    baseForm: form,
+    nodeSize: box,
     pitch,
-    room: pitch,
-    arcs: reserved.arcs,
-    beneath: form === 'card' || form === 'small' || reserved.below > 0,
+    spacePerNode: pitch,
+    hasTunnelArcs: reserved.hasTunnelArcs,
+    hasLowerLayer: form === 'card' || form === 'small' || reserved.below > 0,
     columns,
     rows,
-    places: positions,
+    positions,
     bounds: {
       x: -box.width / 2 - sideMargin - getTrunkWidth(rows.length),
       y: -box.height / 2 - reserved.above,
@@ -233,7 +233,7 @@ export function applyCustomPositions(
   layout: CanvasLayout,
   customPositions: Readonly<Record<string, WorldPoint>>,
 ): ReadonlyMap<string, WorldPoint> {
-  return new Map([...layout.places].map(([name, at]) => [name, customPositions[name] ?? at]));
+  return new Map([...layout.positions].map(([name, at]) => [name, customPositions[name] ?? at]));
 }
 
 /**
@@ -246,7 +246,7 @@ export function getArcDepth(form: NodeForm, span: number): number {
 
 /** Returns the height of the arcs below the last row, in world units. */
 export function getLayoutArcHeight(layout: CanvasLayout): number {
-  return layout.arcs ? getRowArcHeight(layout.base, Math.min(layout.columns, layout.places.size)) : 0;
+  return layout.hasTunnelArcs ? getRowArcHeight(layout.baseForm, Math.min(layout.columns, layout.positions.size)) : 0;
 }
 
 /** Returns the height of the arcs below a row of `columns` nodes, in world units. */

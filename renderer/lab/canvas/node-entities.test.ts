@@ -31,7 +31,7 @@ test('the summary of a node leaves out objects that all nodes have', () => {
     count: 3,
     pending: false,
     failed: false,
-    old: false,
+    isStale: false,
     label: 'has 2 instances, 1 storage volume',
   });
   expect(summariseNodeEntities(all, 'node-1', 3)).toBeNull();
@@ -58,7 +58,7 @@ test('pending and failed objects are named even if all nodes have them', () => {
 test('last known objects are not shown as current', () => {
   const old = { ...kept(c1), answers: false };
   expect(summariseNodeEntities(old, 'node-2', 3)).toMatchObject({
-    old: true,
+    isStale: true,
     label: expect.stringMatching(/^has 1 instance as of /) as string,
   });
 });

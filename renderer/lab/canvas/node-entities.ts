@@ -16,7 +16,7 @@ export interface NodeEntitySummary {
   /** Whether any object has failed. */
   readonly failed: boolean;
   /** Whether these are the last known values, because their source is unresponsive. */
-  readonly old: boolean;
+  readonly isStale: boolean;
   /** The full description, e.g. `2 instances, 1 storage volume; c1 Error`. */
   readonly label: string;
 }
@@ -45,7 +45,7 @@ export function summariseNodeEntities(
     count: specific.length,
     pending: specific.some(({ pending }) => pending),
     failed: specific.some((one) => hasEntityFailed(one, node)),
-    old: !entitiesView.answers,
+    isStale: !entitiesView.answers,
     label: words.holds(parts.join('; '), entitiesView.answers ? null : entitiesView.observedAt),
   };
 }

@@ -59,7 +59,7 @@
     >
       {card.domain}
     </span>{/if}
-  {#each card.floating as { name, address } (name)}
+  {#each card.virtualAddresses as { name, address } (name)}
     <span class="floating cut" title="{name} {address}">
       {name}{#if whole}&nbsp;<code>{address}</code>{/if}
     </span>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { labWords } from '../words.ts';
   import type { CardMember } from './card.ts';
-  import NodeCell from './node-cell.svelte';
+  import NodeField from './node-field.svelte';
 
   /**
    * The field on a node's card with the status that the product reports. The product can call a member offline although
@@ -16,10 +16,10 @@
   const words = labWords.node;
 </script>
 
-<NodeCell
+<NodeField
   of="member"
-  tone={member.odd ? 'warn' : 'plain'}
-  name={member.butAnswers && !whole ? words.answers : words.member}
-  word={member.butAnswers && whole ? `${member.status}, ${words.answers}` : member.status}
+  tone={member.isBad ? 'warn' : 'plain'}
+  name={member.respondsAnyway && !whole ? words.answers : words.member}
+  word={member.respondsAnyway && whole ? `${member.status}, ${words.answers}` : member.status}
   title={member.label}
 />

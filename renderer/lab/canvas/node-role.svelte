@@ -3,7 +3,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import { getRoleGlyph, type CardRole } from './role.ts';
-  import NodeCell from './node-cell.svelte';
+  import NodeField from './node-field.svelte';
 
   /** The field on a node's card with its role in one database. A click selects that replica. */
   interface Props {
@@ -25,7 +25,7 @@
   }
 </script>
 
-<NodeCell
+<NodeField
   as="button"
   of="role"
   tone={role.tone}
@@ -39,4 +39,4 @@
   {onclick}
 >
   {#snippet icon()}<Glyph kind={getRoleGlyph(role)} size={22} disagrees={role.tone === 'warn'} />{/snippet}
-</NodeCell>
+</NodeField>

@@ -4,7 +4,7 @@
   import Mark from '../../parts/mark.svelte';
   import { labWords } from '../words.ts';
   import type { CardRoute } from './card.ts';
-  import NodeCell from './node-cell.svelte';
+  import NodeField from './node-field.svelte';
 
   /** The field on a load balancer's card that shows where it sends the clients of one database. */
   interface Props {
@@ -14,7 +14,7 @@
 </script>
 
 <!-- The accessible name of the card also has this information. -->
-<NodeCell
+<NodeField
   of="route"
   tone={route.tone}
   name={route.short}
@@ -24,4 +24,4 @@
   {#snippet icon()}
     {#if route.tone === 'warn'}<Mark kind="warn" size={14} />{:else}<Icon icon={ArrowRight} size={14} />{/if}
   {/snippet}
-</NodeCell>
+</NodeField>

@@ -10,8 +10,8 @@
   import NodeTag from './faults/node-tag.svelte';
   import { buildFaultTag } from './faults/tags.ts';
   import NodeHead from './node-head.svelte';
-  import NodeHistory from './node-history.svelte';
-  import NodeHolds from './node-holds.svelte';
+  import NodeReplicationPosition from './node-replication-position.svelte';
+  import NodeEntityCount from './node-entity-count.svelte';
   import NodeMember from './node-member.svelte';
   import NodeRole from './node-role.svelte';
   import NodeRoute from './node-route.svelte';
@@ -45,27 +45,27 @@
    * beside the role. If the node has a member status, the status takes that field, and the position goes into the
    * footer.
    */
-  const positionField = $derived(card.member === null ? card.history : null);
+  const positionField = $derived(card.memberStatus === null ? card.replicationPosition : null);
   const footer = $derived(
-    card.history === null || positionField !== null
+    card.replicationPosition === null || positionField !== null
       ? card.footer
-      : `${card.history.name} ${card.history.term} · ${card.footer}`,
+      : `${card.replicationPosition.counterName} ${card.replicationPosition.term} · ${card.footer}`,
   );
   /**
    * The fault tag: the letter of the node's side of a partition, and the number of its faulty links if not all are
    * drawn.
    */
-  const fullTag = $derived(buildFaultTag(canvas.faults, canvas.layout, id, canvas.shape));
+  const fullTag = $derived(buildFaultTag(canvas.faults, canvas.layout, id, canvas.partitionPicture));
   /**
    * The fault tag to draw. When the layout depicts a partition, each side's frame already shows its letter, so the tag
    * omits the letter.
    */
-  const tag = $derived(canvas.shape === null ? fullTag : { ...fullTag, side: null });
+  const tag = $derived(canvas.partitionPicture === null ? fullTag : { ...fullTag, side: null });
   const label = $derived(
     [
       card.label,
       ...(fullTag.side === null ? [] : [labWords.links.side(fullTag.side)]),
-      ...(tag.hidden === 0 ? [] : [labWords.links.badOf(tag.hidden)]),
+      ...(tag.faultyLinkCount === 0 ? [] : [labWords.links.badOf(tag.faultyLinkCount)]),
     ].join('; '),
   );
   const isFullCard = $derived(form === 'card');
@@ -86,29 +86,34 @@
 >
   {#if form === 'cell'}
     {#if card.state === 'dead'}<Mark kind="danger" size={14} />
-    {:else if card.weakest === null || card.weakest.kind === 'spare' || card.weakest.kind === 'none'}<i class="spare"
+    {:else if card.mostUrgentRole === null || card.mostUrgentRole.kind === 'spare' || card.mostUrgentRole.kind === 'none'}<i
+        class="spare"
       ></i>
-    {:else}<Glyph kind={getRoleGlyph(card.weakest)} size={14} disagrees={card.weakest.tone === 'warn'} />{/if}
-  {:else if form === 'tile'}
-    {#if card.state === 'dead'}<Mark kind="danger" size={14} />{:else if card.weakest}<Glyph
-        kind={getRoleGlyph(card.weakest)}
-        size={16}
-        disagrees={card.weakest.tone === 'warn'}
+    {:else}<Glyph
+        kind={getRoleGlyph(card.mostUrgentRole)}
+        size={14}
+        disagrees={card.mostUrgentRole.tone === 'warn'}
       />{/if}
-    <b class="cut" class:lead={card.weakest?.tone === 'lead'}>{id}</b>
+  {:else if form === 'tile'}
+    {#if card.state === 'dead'}<Mark kind="danger" size={14} />{:else if card.mostUrgentRole}<Glyph
+        kind={getRoleGlyph(card.mostUrgentRole)}
+        size={16}
+        disagrees={card.mostUrgentRole.tone === 'warn'}
+      />{/if}
+    <b class="cut" class:lead={card.mostUrgentRole?.tone === 'lead'}>{id}</b>
     <span class="corner">
       {#if faultNumber !== null}<FaultNumber number={faultNumber} />{/if}<NodeTag {tag} whole={false} />
     </span>
-    {#if card.holds !== null && lab.layers.logical}<NodeHolds holds={card.holds} />{/if}
+    {#if card.entitySummary !== null && lab.layers.logical}<NodeEntityCount holds={card.entitySummary} />{/if}
   {:else}
     <NodeHead {card} {tag} fault={faultNumber} whole={isFullCard} />
     <!-- The classes share out the row's width: `beside` if it has a member status, `counted` if it has a position. -->
-    <div class="roles" class:beside={card.member !== null} class:counted={positionField !== null}>
+    <div class="roles" class:beside={card.memberStatus !== null} class:counted={positionField !== null}>
       {#each card.roles as role (role.id)}<NodeRole node={id} {role} worded={showsRoleNames} />{/each}
       {#if lab.view?.concealed}<span class="concealed dim t12">{pageWords.challenge.roleHidden}</span>{/if}
       {#each card.routes as route (route.short)}<NodeRoute {route} />{/each}
-      {#if positionField !== null}<NodeHistory history={positionField} whole={isFullCard} />{/if}
-      {#if card.member !== null}<NodeMember member={card.member} whole={isFullCard} />{/if}
+      {#if positionField !== null}<NodeReplicationPosition history={positionField} whole={isFullCard} />{/if}
+      {#if card.memberStatus !== null}<NodeMember member={card.memberStatus} whole={isFullCard} />{/if}
     </div>
     {#if isFullCard}
       <footer><span class="cut" title={footer}>{footer}</span><span>{card.footerEnd}</span></footer>

@@ -4,7 +4,7 @@ import type { NodeView } from '../../../shared/model/node.ts';
 import { labWords } from '../words.ts';
 
 /** The emphasis of a field on a node's card: a leader, normal, needing attention, or inactive. */
-export type CellTone = 'lead' | 'plain' | 'warn' | 'off';
+export type FieldTone = 'lead' | 'plain' | 'warn' | 'off';
 
 /** The role of a node in one database, ready for display on the node's card. */
 export interface CardRole {
@@ -15,7 +15,7 @@ export interface CardRole {
   readonly votes: boolean;
   /** The role as the product prints it or, if the replica is unresponsive, Quorate's own label such as `unknown`. */
   readonly word: string;
-  readonly tone: CellTone;
+  readonly tone: FieldTone;
   /** The tooltip, e.g. `Store on node-2: follower, term 3`. */
   readonly label: string;
   /** The accessible name, which starts with the visible text, e.g. `Store follower on node-2, term 3`. */
@@ -74,7 +74,7 @@ export function buildCardRole(
   const isOutOfSync = replicationStatus?.state === 'outOfSync';
   const isOff = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
   const needsAttention = kind === 'candidate' || disagrees || isOutOfSync;
-  let tone: CellTone = 'plain';
+  let tone: FieldTone = 'plain';
   if (isOff) tone = 'off';
   else if (needsAttention) tone = 'warn';
   else if (kind === 'leader' || kind === 'active') tone = 'lead';

@@ -16,11 +16,11 @@
   const canvas = getCanvas();
 
   const buses = $derived(
-    !lab.layers.management || canvas.places.size === 0
+    !lab.layers.management || canvas.positions.size === 0
       ? []
       : listBusNetworks(lab.view?.networks ?? []).map((network, index, all) => ({
           network,
-          ...buildNetworkBus(canvas.layout, canvas.places, index, all.length),
+          ...buildNetworkBus(canvas.layout, canvas.positions, index, all.length),
         })),
   );
   /**
@@ -48,7 +48,7 @@
       ({ from, to, state }) => from === focusedNode || to === focusedNode || (areNodesCards && state === 'down'),
     );
   });
-  const wires = $derived(buildTunnelWires(canvas.layout, canvas.places, drawnTunnels));
+  const wires = $derived(buildTunnelWires(canvas.layout, canvas.positions, drawnTunnels));
   const nodeSummary = $derived.by(() => {
     const states = [...lab.cards.values()].map((card) => card.state);
     const abnormalStates = [...new Set(states)].filter((state) => state !== 'running');
@@ -93,7 +93,7 @@
         class:faded={canvas.hovered !== null && canvas.hovered !== drop.node}
         d={drop.path}
       />
-      <circle class="ring {getNodeState(drop.node)}" cx={drop.ring.x} cy={drop.ring.y} r={4 * canvas.inverse} />
+      <circle class="ring {getNodeState(drop.node)}" cx={drop.ring.x} cy={drop.ring.y} r={4 * canvas.contentScale} />
     {/each}
   {/each}
   {#each wires as wire (wire.key)}

@@ -9,7 +9,7 @@ const numbers = (path: string): number[] => (path.match(/-?\d+(\.\d+)?/g) ?? [])
 
 describe('busOf', () => {
   it('connects every node to a ring straight above it', () => {
-    const bus = buildNetworkBus(three, three.places);
+    const bus = buildNetworkBus(three, three.positions);
     expect(bus.drops.map((drop) => [drop.node, drop.ring.x])).toEqual([
       ['node-1', 0],
       ['node-2', 372],
@@ -20,8 +20,8 @@ describe('busOf', () => {
 
   it('draws a line per row with a trunk, and follows a node dragged beyond its end', () => {
     const six = layoutNodes(['a', 'b', 'c', 'd', 'e', 'f'], wide);
-    expect(buildNetworkBus(six, six.places).path.match(/H/g)).toHaveLength(six.rows.length);
-    const moved = new Map<string, WorldPoint>([...three.places, ['node-3', { x: 2000, y: 320 }]]);
+    expect(buildNetworkBus(six, six.positions).path.match(/H/g)).toHaveLength(six.rows.length);
+    const moved = new Map<string, WorldPoint>([...three.positions, ['node-3', { x: 2000, y: 320 }]]);
     const bus = buildNetworkBus(three, moved);
     expect(Math.max(...numbers(bus.path))).toBe(2160);
     expect(bus.drops[2]?.path).toBe(`M2000 ${String(bus.start.y)}V320`);
@@ -32,14 +32,14 @@ describe('busOf', () => {
       Array.from({ length: 50 }, (_, index) => String(index)),
       wide,
     );
-    expect(buildNetworkBus(tiles, tiles.places).drops).toEqual([]);
-    expect(buildNetworkBus(tiles, tiles.places).path.match(/H/g)).toHaveLength(1);
+    expect(buildNetworkBus(tiles, tiles.positions).drops).toEqual([]);
+    expect(buildNetworkBus(tiles, tiles.positions).path.match(/H/g)).toHaveLength(1);
   });
 });
 
 describe('tunnelWires', () => {
   const up = { type: 'geneve', state: 'up' } as const;
-  const wires = buildTunnelWires(three, three.places, [
+  const wires = buildTunnelWires(three, three.positions, [
     { ...up, from: 'node-1', to: 'node-2', state: 'down' },
     { ...up, from: 'node-3', to: 'node-2' },
     { ...up, from: 'node-1', to: 'node-3' },
@@ -62,7 +62,7 @@ describe('tunnelWires', () => {
   });
 
   it('takes its ends from the nodes', () => {
-    const moved = new Map<string, WorldPoint>([...three.places, ['node-2', { x: 372, y: 160 }]]);
+    const moved = new Map<string, WorldPoint>([...three.positions, ['node-2', { x: 372, y: 160 }]]);
     const [wire] = buildTunnelWires(three, moved, [{ ...up, from: 'node-1', to: 'node-2' }]);
     expect(wire?.path).toBe('M0 0L372 160');
   });

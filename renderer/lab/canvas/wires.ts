@@ -54,32 +54,32 @@ export function buildNetworkBus(
   index = 0,
   busCount = 1,
 ): NetworkBus {
-  const areNodesCards = layout.base === 'card' || layout.base === 'small';
+  const areNodesCards = layout.baseForm === 'card' || layout.baseForm === 'small';
   const lineYs = (areNodesCards ? layout.rows : layout.rows.slice(0, 1)).map(
-    (y, row) => y - getBusOffset(layout.base, index, row) - (layout.links?.lift ?? 0),
+    (y, row) => y - getBusOffset(layout.baseForm, index, row) - (layout.linkRouting?.busLift ?? 0),
   );
   const xs = [...positions.values()].map((at) => at.x);
-  const halfNodeWidth = layout.box.width / 2;
+  const halfNodeWidth = layout.nodeSize.width / 2;
   // With several rows, each bus has a vertical trunk at the left. The trunks of lower buses are further inside.
   const trunkInset = (busCount - 1 - index) * 8;
   const defaultLeft = layout.bounds.x + (lineYs.length > 1 ? 4 + trunkInset : sideMargin);
   const left = Math.min(defaultLeft, ...xs.map((x) => x - halfNodeWidth));
   const right = Math.max(layout.bounds.x + layout.bounds.width - sideMargin, ...xs.map((x) => x + halfNodeWidth));
-  const top = lineYs[0] ?? -getBusOffset(layout.base, index);
+  const top = lineYs[0] ?? -getBusOffset(layout.baseForm, index);
   const trunk = lineYs.length > 1 ? `M${coord(left)} ${coord(top)}V${coord(lineYs.at(-1) ?? top)}` : '';
   const path = lineYs.map((y) => `M${coord(left)} ${coord(y)}H${coord(right)}`).join('') + trunk;
   const drops = !areNodesCards
     ? []
     : [...positions].map(([node, at]) => {
         const y = lineYs.filter((lineY) => lineY < at.y).at(-1) ?? top;
-        const x = at.x + (layout.links?.dropAt ?? 0) + index * dropGap;
+        const x = at.x + (layout.linkRouting?.busLineOffsetX ?? 0) + index * dropGap;
         return { node, ring: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(at.y)}` };
       });
   const first = [...positions.values()][0] ?? { x: left, y: top };
   return {
     path,
     start: { x: left, y: top },
-    between: { x: first.x + (layout.links?.dropAt ?? 0) + dropGap + 10, y: top },
+    between: { x: first.x + (layout.linkRouting?.busLineOffsetX ?? 0) + dropGap + 10, y: top },
     drops,
   };
 }
@@ -136,18 +136,18 @@ export function buildTunnelWires(
 function routeTunnel(layout: CanvasLayout, from: WorldPoint, to: WorldPoint): { path: string; label: WorldPoint } {
   const columnSpan = (to.x - from.x) / layout.pitch.width;
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
-  const isDense = layout.base === 'tile' || layout.base === 'cell';
+  const isDense = layout.baseForm === 'tile' || layout.baseForm === 'cell';
   const isAcrossRows = Math.abs(from.y - to.y) > 8;
   const areNeighbours = columnSpan < 1.5;
   if (isDense || isAcrossRows || areNeighbours) {
     return { path: `M${coord(from.x)} ${coord(from.y)}L${coord(to.x)} ${coord(to.y)}`, label: middle };
   }
-  const { box } = layout;
-  const nodeBottom = from.y + box.height / 2;
-  const arcY = nodeBottom + getArcDepth(layout.base, Math.round(columnSpan));
+  const { nodeSize } = layout;
+  const nodeBottom = from.y + nodeSize.height / 2;
+  const arcY = nodeBottom + getArcDepth(layout.baseForm, Math.round(columnSpan));
   const curveWidth = Math.min(108, (to.x - from.x) / 4);
-  const start = from.x + box.width * 0.33;
-  const end = to.x - box.width * 0.33;
+  const start = from.x + nodeSize.width * 0.33;
+  const end = to.x - nodeSize.width * 0.33;
   // The arc goes down from the left node, curves into a horizontal line, and curves up into the right node.
   const path =
     `M${coord(start)} ${coord(from.y)}V${coord(nodeBottom)}C${coord(start)} ${coord(arcY)} ${coord(start + curveWidth * 0.45)} ${coord(arcY)} ${coord(start + curveWidth)} ${coord(arcY)}` +

@@ -31,7 +31,7 @@ export class DockState {
   #tabs = $state.raw<DockTabs>(defaultDockTabs);
   #broadcast = $state(false);
   /** The key of the shell whose search bar is open, or null. */
-  finding = $state<string | null>(null);
+  searchedShellKey = $state<string | null>(null);
   readonly tabs: DockTabs;
   readonly sessions = new SvelteMap<string, ShellSession>();
   private readonly client: BackendClient;
@@ -56,12 +56,12 @@ export class DockState {
     for (const { key, node } of this.#tabs.shells) this.#createSession(key, node);
   }
 
-  get broadcast(): boolean {
+  get isBroadcasting(): boolean {
     return this.#broadcast;
   }
 
   /** Whether the dock needs little height, because it shows only its tab bar or the flight recorder. */
-  get isLow(): boolean {
+  get isCompact(): boolean {
     const { left, right } = this.tabs;
     const isRecorder = left === 'recorder' && right === null && !this.#broadcast;
     return !this.screen.sizes.dockShown || (isRecorder && !this.screen.isDockMaximised);

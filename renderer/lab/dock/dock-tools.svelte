@@ -28,10 +28,10 @@
 </script>
 
 <span class="tools">
-  {#if dock.broadcast}<b class="all" role="status">{words.typingInAll(openShellCount)}</b>{/if}
+  {#if dock.isBroadcasting}<b class="all" role="status">{words.typingInAll(openShellCount)}</b>{/if}
   <button
     class="tool"
-    aria-pressed={dock.broadcast}
+    aria-pressed={dock.isBroadcasting}
     disabled={runningNodes.length === 0}
     title={words.typeInAll}
     onclick={() => {
@@ -47,7 +47,7 @@
     icon={Search}
     name={words.search}
     disabled={!dock.sessions.has(dock.tabs.left)}
-    onclick={() => (dock.finding = dock.tabs.left)}
+    onclick={() => (dock.searchedShellKey = dock.tabs.left)}
   />
   <Button
     kind="quiet"
@@ -55,7 +55,7 @@
     icon={Columns2}
     name={isSplit ? words.unsplit : words.split}
     aria-pressed={isSplit}
-    disabled={dock.broadcast}
+    disabled={dock.isBroadcasting}
     onclick={() => dock.split(runningNodes)}
   />
   <Button

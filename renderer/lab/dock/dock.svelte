@@ -52,7 +52,7 @@
    */
   const getPlacement = (id: string) => {
     if (!shown) return null;
-    if (dock.broadcast) return dock.sessions.has(id) ? 'all' : null;
+    if (dock.isBroadcasting) return dock.sessions.has(id) ? 'all' : null;
     return findTabSide(tabs, id);
   };
   /** The number of columns while all terminals are shown: up to four share one row, and more take two rows. */
@@ -74,15 +74,15 @@
     </TabBar>
     <DockTools {dock} />
   </div>
-  <div class="panes" class:split={tabs.right !== null} class:together={dock.broadcast} style="--columns:{columns}">
+  <div class="panes" class:split={tabs.right !== null} class:together={dock.isBroadcasting} style="--columns:{columns}">
     {#each listTabIds(tabs) as id (id)}
       {@const session = dock.sessions.get(id)}
       {@const placement = getPlacement(id)}
       <div
         id="panel-{id}"
         class="pane {placement ?? 'away'}"
-        class:fitted={id === 'recorder' && dock.isLow}
-        class:broadcast={dock.broadcast && session !== undefined}
+        class:fitted={id === 'recorder' && dock.isCompact}
+        class:broadcast={dock.isBroadcasting && session !== undefined}
         role="tabpanel"
         aria-label={getTabTitle(tabs, id)}
         inert={placement === null}
@@ -97,11 +97,11 @@
               void dock.close(id).then(() => dock.newShell(session.node));
             }}
           />
-          {#if dock.finding === id && placement !== null}
+          {#if dock.searchedShellKey === id && placement !== null}
             <FindBar
               {session}
               onClose={() => {
-                dock.finding = null;
+                dock.searchedShellKey = null;
                 session.focus();
               }}
             />
@@ -119,7 +119,7 @@
 <TerminalMenu
   {dock}
   of={menu}
-  onFind={(session) => (dock.finding = session.key)}
+  onFind={(session) => (dock.searchedShellKey = session.key)}
   onEnd={(session) => void dock.close(session.key)}
   onClose={() => (menu = null)}
 />

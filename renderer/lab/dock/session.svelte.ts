@@ -100,7 +100,7 @@ export class ShellSession {
     return this.#title;
   }
   /** Whether there has been output since the tab was last shown. */
-  get unseen(): boolean {
+  get hasUnseenOutput(): boolean {
     return this.#hasUnseenOutput;
   }
   get terminalId(): string | null {

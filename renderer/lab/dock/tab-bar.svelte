@@ -103,7 +103,7 @@
         class="tab"
         class:shell={session !== undefined}
         class:on={shown}
-        class:broadcast={dock.broadcast && session !== undefined}
+        class:broadcast={dock.isBroadcasting && session !== undefined}
         role="presentation"
       >
         <button
@@ -123,7 +123,7 @@
           <span class={session !== undefined || showsFixedTitles ? 'cut' : 'unseen'} class:dim={abnormalState !== ''}>
             {title}
           </span>
-          {#if session?.unseen}<i class="dot"></i><span class="unseen">{words.newOutput}</span>{/if}
+          {#if session?.hasUnseenOutput}<i class="dot"></i><span class="unseen">{words.newOutput}</span>{/if}
           {#if abnormalState !== ''}<span class="unseen">{abnormalState}</span>{/if}
         </button>
         {#if session !== undefined && shown}

@@ -8,7 +8,7 @@
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import Facts from '../side/facts.svelte';
-  import Matrix from '../side/matrix.svelte';
+  import LeaderTable from '../side/leader-table.svelte';
   import PanelHead from '../side/panel-head.svelte';
   import Section from '../side/section.svelte';
   import ResultLink from '../test/result-link.svelte';
@@ -142,7 +142,7 @@
     <Section title={result.title} note={result.note}><Facts facts={result.facts} /></Section>
   {/if}
   {#if lab.view !== null}
-    <Section title={words.leaderByNode} note={measured.now}><Matrix databases={lab.view.databases} /></Section>
+    <Section title={words.leaderByNode} note={measured.now}><LeaderTable databases={lab.view.databases} /></Section>
   {/if}
 </aside>
 

@@ -5,7 +5,7 @@ import { dismissFirstLab, isFirstLab } from './first-lab.ts';
 import { chooseNodeToBreak, findBrokenNodeRepair, chooseFirstShellNode, wasAnyNodeBroken } from './suggestions.ts';
 
 interface FirstStepsDependencies {
-  readonly tasks: NodeTasks;
+  readonly nodeTasks: NodeTasks;
   typeInto(node: string, command: string): void;
   /** Shows a shell on a node without focusing it. */
   showShell(node: string): void;
@@ -67,7 +67,7 @@ export class FirstStepsState {
 
   /** Kills the suggested node, after a confirmation that says what will happen. */
   break(): void {
-    if (this.target !== null) void this.parts.tasks.act(this.target, 'kill');
+    if (this.target !== null) void this.parts.nodeTasks.act(this.target, 'kill');
   }
 
   /** The broken node and the action that repairs it, or null if no node is broken. */

@@ -40,7 +40,7 @@ export class NetworkState {
   /** The network to display: the recorded one if the flight recorder is at a past time, otherwise `live`. */
   readonly shown: IndexedNetwork | null;
   /** The ids of the objects that match `query`. */
-  readonly found: readonly string[];
+  readonly searchResults: readonly string[];
   readonly trace: TraceState;
   readonly elk = new ElkWorker();
 
@@ -55,7 +55,7 @@ export class NetworkState {
       if (this.#recorded === null) return this.live;
       return this.#recorded.network === null ? null : indexNetwork(this.#recorded.network);
     });
-    this.found = $derived(this.shown === null ? [] : searchNetwork(this.shown, this.query));
+    this.searchResults = $derived(this.shown === null ? [] : searchNetwork(this.shown, this.query));
   }
 
   /** Whether `shown` is a recorded network. */

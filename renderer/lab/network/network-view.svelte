@@ -35,7 +35,7 @@
       ? null
       : buildNetworkDiagram(shownNetwork, {
           trace: network.isPast ? null : network.trace.current,
-          found: network.found,
+          found: network.searchResults,
           selected: lab.object,
         }),
   );
@@ -63,7 +63,7 @@
 
 <!-- If nothing at all was recorded at the selected past time, past-banner.svelte says so instead. -->
 <div class="network" role="group" aria-label={words.name}>
-  {#if lab.past.why === ''}
+  {#if lab.past.noViewReason === ''}
     {#if boxCount > 0}<SearchBox />{/if}
     <div class="notes" role="status" bind:clientHeight={notesHeightPx}>
       {#each notes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}

@@ -22,7 +22,7 @@
   const objects = $derived(
     network.query.trim() === ''
       ? [...shown.objects.values()].filter(({ port }) => port === null)
-      : network.found.flatMap((id) => shown.objects.get(id) ?? []),
+      : network.searchResults.flatMap((id) => shown.objects.get(id) ?? []),
   );
 
   function listDetails(object: NetworkObject): readonly string[] {

@@ -10,10 +10,10 @@
   const lab = getLab();
   const network = getNetwork();
   const words = networkWords.search;
-  const selectedIndex = $derived(network.found.indexOf(lab.object ?? ''));
+  const selectedIndex = $derived(network.searchResults.indexOf(lab.object ?? ''));
 
   function onkeydown(event: KeyboardEvent): void {
-    const { found } = network;
+    const { searchResults: found } = network;
     const shortcut = findShortcut('search', event);
     if (shortcut === null) return;
     event.preventDefault();
@@ -36,7 +36,7 @@
     {onkeydown}
   />
   <small aria-live="polite">
-    {network.query.trim() === '' ? '' : words.count(selectedIndex + 1, network.found.length)}
+    {network.query.trim() === '' ? '' : words.count(selectedIndex + 1, network.searchResults.length)}
   </small>
 </label>
 

@@ -35,7 +35,7 @@
   <div class="track" title={lane.title}>
     {#each lane.ticks as tick, index (index)}<i
         class={tick.ok ? 'tick' : 'tick bad'}
-        style="left:{view.percent(tick.at)}"
+        style="left:{view.toPercent(tick.at)}"
       ></i>{/each}
   </div>
 {/each}

@@ -34,7 +34,7 @@ export interface LaneSubject {
   readonly id: string;
   readonly title: string;
   /** For a database with a primary and standbys, the label while no replica accepts writes, e.g. `no primary`. */
-  readonly none?: string;
+  readonly noPrimaryLabel?: string;
 }
 
 /** A lane of the flight recorder with its bars, oldest first. */
@@ -53,7 +53,11 @@ export function listLaneSubjects(
   const { databases, entities, logical } = view;
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return [
-    ...databases.map(({ id, title, traits }): LaneSubject => ({ id, title, none: getRolePhrases({ traits }).none })),
+    ...databases.map(({ id, title, traits }): LaneSubject => ({
+      id,
+      title,
+      noPrimaryLabel: getRolePhrases({ traits }).none,
+    })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
     ...listGatewaySubjects(logical, events),
     ...(hasLinkLane(events) ? [{ id: 'links', title: labWords.links.lane }] : []),
@@ -105,7 +109,7 @@ export function buildRecorderLanes(
       ({ from, to }) =>
         bar.from >= from && bar.from <= to && (bar.to ?? (isSaving ? to : Infinity)) <= to + snapshotResumeMs,
     );
-  return subjects.map(({ id, title, none: noPrimaryLabel }) => {
+  return subjects.map(({ id, title, noPrimaryLabel }) => {
     const bars: LaneBar[] = [];
     const closeOpenBar = (at: number): void => {
       const lastBar = bars.at(-1);

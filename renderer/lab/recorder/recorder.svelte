@@ -10,7 +10,7 @@
   import { buildRecorderLanes, listLaneSubjects } from './lanes.ts';
   import { listEventsNear, buildRecorderMarks, addFaultNumbers, findAdjacentEventTime } from './marks.ts';
   import Tracks from './tracks.svelte';
-  import Under from './under.svelte';
+  import CursorEvents from './cursor-events.svelte';
   import { RecorderWindow } from './window.svelte.ts';
   import { buildWriteLanes } from './write-lanes.ts';
 
@@ -111,9 +111,9 @@
     <Button kind="quiet" small icon={ZoomIn} name={words.zoomIn} onclick={() => timeWindow.zoom(0.5)} />
     <Button kind="quiet" small icon={ZoomOut} name={words.zoomOut} onclick={() => timeWindow.zoom(2)} />
   </div>
-  {#if lab.past.cursor !== null}<Under
+  {#if lab.past.cursor !== null}<CursorEvents
       at={lab.past.cursor}
-      x={timeWindow.x(lab.past.cursor)}
+      x={timeWindow.toFraction(lab.past.cursor)}
       events={cursorEvents}
     />{/if}
 </section>

@@ -41,16 +41,17 @@
 
   const lab = getLab();
   const words = labWords.recorder;
-  const times = $derived(view.times);
+  const times = $derived(view.axisTimes);
   const timeLabels = $derived(formatAxisTimes(times, formatTimeOfDay));
   /** Whether a bar is wide enough for its label. Otherwise only its tooltip has it. */
-  const hasRoom = (from: number, to: number): boolean => (view.x(to) - view.x(from)) * view.width > 44;
+  const hasRoom = (from: number, to: number): boolean =>
+    (view.toFraction(to) - view.toFraction(from)) * view.width > 44;
   const inView = (from: number, to = from): boolean => to >= view.from && from <= view.to;
   const cursor = $derived(lab.past.cursor);
 
   function scrubTo(event: PointerEvent): void {
     const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
-    const at = view.at((event.clientX - box.left) / box.width);
+    const at = view.toTime((event.clientX - box.left) / box.width);
     if (at === null) lab.past.returnToLive();
     else lab.past.seek(at);
   }
@@ -95,13 +96,13 @@
   {onkeydown}
 >
   <div class="axis">
-    {#each times as at, index (at)}<span style="left:{view.percent(at)}">{timeLabels[index]}</span>{/each}
+    {#each times as at, index (at)}<span style="left:{view.toPercent(at)}">{timeLabels[index]}</span>{/each}
   </div>
   {#each marks as mark, index (index)}
-    {#if inView(mark.at)}<i class="line" class:danger={mark.danger} style="left:{view.percent(mark.at)}"></i>{/if}
+    {#if inView(mark.at)}<i class="line" class:danger={mark.danger} style="left:{view.toPercent(mark.at)}"></i>{/if}
   {/each}
   {#each view.visibleMarks as mark (`${String(mark.at)} ${mark.words}`)}
-    <span class="flag" class:danger={mark.danger} style="left:{view.middle(mark)}px">
+    <span class="flag" class:danger={mark.danger} style="left:{view.getLabelCentre(mark)}px">
       {#if mark.number !== undefined}<FaultNumber number={mark.number} />{/if}{mark.words}
     </span>
   {/each}
@@ -114,7 +115,7 @@
             class={bar.kind}
             class:now={bar.to === null}
             title={words.bar(lane.title, bar.label, bar.from, bar.to)}
-            style="left:{view.percent(bar.from)};width:calc({view.percent(end)} - {view.percent(bar.from)})"
+            style="left:{view.toPercent(bar.from)};width:calc({view.toPercent(end)} - {view.toPercent(bar.from)})"
           >
             {hasRoom(Math.max(bar.from, view.from), Math.min(end, view.to)) ? bar.label : ''}
           </span>
@@ -125,7 +126,7 @@
   {#each writes as { title, spans, asSide } (title)}<WriteLane {view} {spans} {asSide} />{/each}
   {#if drill !== null}<DrillLanes {view} {drill} />{/if}
   {#if view.endsNow}<i class="head"></i>{/if}
-  {#if cursor !== null}<i class="cursor" style="left:{view.percent(cursor)}"></i>{/if}
+  {#if cursor !== null}<i class="cursor" style="left:{view.toPercent(cursor)}"></i>{/if}
   {@render children?.()}
 </div>
 

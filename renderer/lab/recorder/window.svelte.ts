@@ -48,15 +48,15 @@ export class RecorderWindow {
   }
 
   /** Maps a time to a fraction of the width: 0 at the left edge, 1 at the right. */
-  readonly x = (at: number): number => (at - this.from) / this.spanMs;
+  readonly toFraction = (at: number): number => (at - this.from) / this.spanMs;
 
   /** Maps a time to a CSS percentage of the width, clamped to the window. */
-  percent(at: number): string {
-    return `${(Math.min(1, Math.max(0, this.x(at))) * 100).toFixed(3)}%`;
+  toPercent(at: number): string {
+    return `${(Math.min(1, Math.max(0, this.toFraction(at))) * 100).toFixed(3)}%`;
   }
 
   /** Maps a fraction of the width to a time. Returns null at the present, which means live. */
-  at(fraction: number): number | null {
+  toTime(fraction: number): number | null {
     const at = this.from + fraction * this.spanMs;
     const isAtRightEdge = at >= this.to - this.spanMs * 0.005;
     return isAtRightEdge && this.endsNow ? null : at;
@@ -71,21 +71,21 @@ export class RecorderWindow {
   get visibleMarks(): readonly RecorderMark[] {
     const { from, to } = this;
     const marks = this.getInput().marks.filter((mark) => mark.at >= from && mark.at <= to);
-    return selectFittingMarks(marks, this.x, this.width);
+    return selectFittingMarks(marks, this.toFraction, this.width);
   }
 
   /** Returns the centre of a label, in CSS pixels. */
-  middle(mark: RecorderMark): number {
-    return getMarkCentre(mark, this.x, this.width);
+  getLabelCentre(mark: RecorderMark): number {
+    return getMarkCentre(mark, this.toFraction, this.width);
   }
 
   /** The round times to print on the axis, where they do not collide with labels. */
-  get times(): readonly number[] {
+  get axisTimes(): readonly number[] {
     const { visibleMarks, width } = this;
     return listAxisTimes(this.from, this.to, Math.max(2, Math.floor(width / 110))).filter((at) => {
-      const offsetPx = this.x(at) * width;
+      const offsetPx = this.toFraction(at) * width;
       const isClear = visibleMarks.every(
-        (mark) => Math.abs(this.middle(mark) - offsetPx) > getMarkHalfWidth(mark) + 34,
+        (mark) => Math.abs(this.getLabelCentre(mark) - offsetPx) > getMarkHalfWidth(mark) + 34,
       );
       return offsetPx > 30 && offsetPx < width - 30 && isClear;
     });

@@ -40,7 +40,7 @@
       d: ticks.map((tick, slot) => (tick === kind ? `M${String(x(slot))} 11${shapes[kind]}` : '')).join(''),
     }));
   });
-  const toPixel = (at: number) => Math.round(Math.min(1, Math.max(0, view.x(at))) * view.width);
+  const toPixel = (at: number) => Math.round(Math.min(1, Math.max(0, view.toFraction(at))) * view.width);
 </script>
 
 <div class="track" title={writingWords.laneTip}>

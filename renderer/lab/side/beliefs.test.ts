@@ -46,7 +46,7 @@ describe('while all replicas agree', () => {
     replica('node-4', { kind: 'none', leader: null }),
   );
   it('each one names the leader, and there is nothing to explain', () => {
-    expect(listLeaderBeliefs(healthy).map(({ names, disagrees, state }) => [names, disagrees, state])).toEqual([
+    expect(listLeaderBeliefs(healthy).map(({ text, disagrees, state }) => [text, disagrees, state])).toEqual([
       ['itself', false, 'answers'],
       ['node-1', false, 'answers'],
       ['node-1', false, 'answers'],
@@ -114,7 +114,7 @@ it('in a database without a leader, only a node outside the group stands out', (
   const member = (node: string, kind: Replica['kind']) => replica(node, { kind, leader: null });
   const group = database(member('node-1', 'voter'), member('node-2', 'voter'), member('node-3', 'candidate'));
   const leaderless: DatabaseView = { ...group, traits: { ...group.traits, leaderless: true } };
-  expect(listLeaderBeliefs(leaderless).map(({ names, disagrees }) => [names, disagrees])).toEqual([
+  expect(listLeaderBeliefs(leaderless).map(({ text, disagrees }) => [text, disagrees])).toEqual([
     ['in the group', false],
     ['in the group', false],
     ['outside the group', true],

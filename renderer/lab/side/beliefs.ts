@@ -20,12 +20,12 @@ export interface LeaderBelief {
    * The text of the cell: `itself`, `nobody` or a node's name. For a leaderless database, it says whether the node is
    * in the group. Null if the node is unresponsive, or is a non-voting replica that does not know the leader.
    */
-  readonly names: string | null;
+  readonly text: string | null;
   /** The name of the leader according to this node, even if that is the node itself. Null if it reports none. */
   readonly leader: string | null;
   readonly term: number | null;
   /** Whether the node is a candidate that requests votes in this term. */
-  readonly asks: boolean;
+  readonly isCandidate: boolean;
   readonly observedAt: number | null;
   /**
    * Whether the node disagrees with the actual leader. If there is no leader, all voting replicas count as disagreeing.
@@ -71,11 +71,18 @@ function buildGroupBelief(replica: Replica): LeaderBelief {
   const { node, kind, term, observedAt } = replica;
   const belief = { node, observedAt, leader: null };
   if (!isResponding(replica))
-    return { ...belief, state: getUnresponsiveState(replica), names: null, term: null, asks: false, disagrees: false };
+    return {
+      ...belief,
+      state: getUnresponsiveState(replica),
+      text: null,
+      term: null,
+      isCandidate: false,
+      disagrees: false,
+    };
   const disagrees = kind === 'candidate';
   const membershipText = disagrees ? words.outside : words.inside;
   const text = replica.votes === false ? null : membershipText;
-  return { ...belief, state: 'answers', names: text, term, asks: false, disagrees };
+  return { ...belief, state: 'answers', text, term, isCandidate: false, disagrees };
 }
 
 /** Lists each replica's opinion of who leads the database, in the order of the replicas. */
@@ -102,10 +109,10 @@ export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief
     return {
       node: replica.node,
       state: responds ? 'answers' : getUnresponsiveState(replica),
-      names: responds ? formatLeaderName(believedLeader, replica) : null,
+      text: responds ? formatLeaderName(believedLeader, replica) : null,
       leader: responds && believedLeader !== '' ? believedLeader : null,
       term: responds ? replica.term : null,
-      asks: responds && replica.kind === 'candidate',
+      isCandidate: responds && replica.kind === 'candidate',
       observedAt: replica.observedAt,
       disagrees: responds && isWrong,
     };
@@ -157,7 +164,7 @@ export function explainDisagreement(database: DatabaseView): string | null {
   const winner = claimants.find((belief) => !belief.disagrees);
   if (winner !== undefined) return explainOutdatedNodes(disagreeing, claimants, winner);
   // No node leads. Some still name the former leader, and some are candidates in an election.
-  const candidates = responding.filter((belief) => belief.asks);
+  const candidates = responding.filter((belief) => belief.isCandidate);
   const staleBeliefs = responding.filter((belief) => belief.leader !== null && belief.leader !== belief.node);
   const staleLeader = staleBeliefs[0]?.leader ?? null;
   const sentences: string[] = [];
@@ -188,6 +195,6 @@ function explainOutdatedNodes(
   const term = formatTerm(winner.term);
   if (claimants.length > 1) return words.claims(listNodes(claimants), `${winner.node}${term}`);
   const first = disagreeing[0];
-  const namedLeader = first === undefined || first.leader === null ? null : `${first.names}${formatTerm(first.term)}`;
+  const namedLeader = first === undefined || first.leader === null ? null : `${first.text}${formatTerm(first.term)}`;
   return words.behind(listNodes(disagreeing), namedLeader, words.leads(winner.node, term));
 }

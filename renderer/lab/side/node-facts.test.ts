@@ -40,7 +40,7 @@ it('shows the state of each service', () => {
 });
 
 it('a replica without a vote does not name a leader', () => {
-  expect(listReplicaRows(view, 'node-1').map(({ names }) => names)).toEqual(['itself', null]);
+  expect(listReplicaRows(view, 'node-1').map(({ believedLeader }) => believedLeader)).toEqual(['itself', null]);
 });
 
 it('shows that a network is cut, and the exit code', () => {

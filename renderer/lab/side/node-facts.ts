@@ -4,7 +4,7 @@ import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
 import type { NodeCardModel } from '../canvas/card.ts';
-import { describeOvnService } from '../canvas/logical/services.ts';
+import { describeLogicalService } from '../canvas/logical/services.ts';
 import { labWords } from '../words.ts';
 import { listLeaderBeliefs } from './beliefs.ts';
 import type { Fact } from './facts.svelte';
@@ -18,7 +18,7 @@ export interface ReplicaRow {
   /** Whether the replica disagrees with the others about the leader. */
   readonly disagrees: boolean;
   /** The leader according to this replica, or null. */
-  readonly names: string | null;
+  readonly believedLeader: string | null;
 }
 
 /** Lists a node's replicas, one row for each database that it has a replica of. */
@@ -27,8 +27,8 @@ export function listReplicaRows(view: LabView, node: string): readonly ReplicaRo
     const replica = database.replicas.find((one) => one.node === node);
     if (replica === undefined) return [];
     const belief = listLeaderBeliefs(database).find((one) => one.node === node);
-    const believedLeader = database.traits.leaderless === true ? null : (belief?.names ?? null);
-    return [{ database, replica, disagrees: belief?.disagrees === true, names: believedLeader }];
+    const believedLeader = database.traits.leaderless === true ? null : (belief?.text ?? null);
+    return [{ database, replica, disagrees: belief?.disagrees === true, believedLeader }];
   });
 }
 
@@ -44,7 +44,7 @@ export function findIncidentParticiple(card: NodeCardModel | undefined): string 
 export function listServiceFacts(view: LabView, node: NodeView, rows: readonly ReplicaRow[]): readonly Fact[] {
   return node.services.map((name) => ({
     name,
-    value: describeOvnService(name, view, node.name) ?? describeServiceState(node, rows),
+    value: describeLogicalService(name, view, node.name) ?? describeServiceState(node, rows),
     plain: true,
   }));
 }

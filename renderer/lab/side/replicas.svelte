@@ -65,7 +65,7 @@
             {replica.answers ? ((hasTerm ? replica.term : replica.serverId) ?? '') : ''}
           </td>{/if}
         {#if hasIndex}<td class="n">{replica.answers ? (replica.index ?? '') : ''}</td>{/if}
-        <td>{row.names ?? ''}</td>
+        <td>{row.believedLeader ?? ''}</td>
       </tr>
     {/each}
   </tbody>

@@ -11,7 +11,7 @@
   import { labWords } from '../words.ts';
   import Connections from './connections.svelte';
   import Facts, { type Fact } from './facts.svelte';
-  import Matrix from './matrix.svelte';
+  import LeaderTable from './leader-table.svelte';
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
 
@@ -71,7 +71,7 @@
 
 <PanelHead title={database.title} note={describeDatabaseStatus(database)} onClose={() => lab.deselect()} />
 <Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}>
-  <Matrix databases={[database]} />
+  <LeaderTable databases={[database]} />
 </Section>
 {#if usesQuorum}
   <Section title={words.votes}><Facts facts={quorumFacts} /></Section>
@@ -96,6 +96,6 @@
 {#if view.databases.length > 1}
   <Section title={words.all} note={String(view.databases.length)} folded>
     <!-- `unexplained` omits the sentence below the table that explains disagreements about the leader. -->
-    <Matrix databases={view.databases} unexplained />
+    <LeaderTable databases={view.databases} unexplained />
   </Section>
 {/if}

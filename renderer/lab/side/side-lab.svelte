@@ -65,7 +65,7 @@
 <PanelHead
   title={view.name}
   note={isClusterUnformed(view) ? words.unformed : words.state[view.state]}
-  onClose={() => lab.selectWhole(false)}
+  onClose={() => lab.setLabSelected(false)}
 >
   {#if view.state === 'incomplete' && isIdle && !made.needsUserChoice}
     <div class="actions"><Button kind="primary" small onclick={() => onFinish()}>{words.finish}</Button></div>

@@ -47,10 +47,10 @@
 
 <aside class="side" data-region="side" aria-label={node?.name ?? database?.title ?? words.lab}>
   {#if pastAt !== null}<p class="then">
-      {(lab.past.why === '' ? labWords.past.asItWas : labWords.past.unseen)(pastAt)}
+      {(lab.past.noViewReason === '' ? labWords.past.asItWas : labWords.past.unseen)(pastAt)}
     </p>{/if}
   {#if view === null}
-    <p class="wait">{pastAt === null ? words.waiting : lab.past.why}</p>
+    <p class="wait">{pastAt === null ? words.waiting : lab.past.noViewReason}</p>
   {:else if lab.object !== null}
     {#key lab.object}<ObjectPanel id={lab.object} {actions} {onTry} onBreak={breaks.open} />{/key}
   {:else if node !== undefined}

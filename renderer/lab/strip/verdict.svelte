@@ -26,7 +26,7 @@
   const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));
   const detail = $derived.by(() => {
     const view = lab.view;
-    if (verdict === null || view === null) return pastAt === null ? words.asking : lab.past.why;
+    if (verdict === null || view === null) return pastAt === null ? words.asking : lab.past.noViewReason;
     if (verdict.detail !== '') return verdict.detail;
     const members = view.nodes.filter(({ outside }) => outside !== true);
     return words.answering(members.filter((node) => node.answers.answers).length, members.length);

@@ -15,7 +15,7 @@ export async function showTrial(
   const { runId } = await started;
   const { route } = shell.router;
   lab.past.returnToLive();
-  lab.selectWhole(false);
+  lab.setLabSelected(false);
   shell.followRun(lab.name, runId, kind);
   // Switch to the canvas if the trial was started from the lab's Results, but not if the user has left the lab
   // meanwhile.

@@ -1,5 +1,5 @@
 import { dispatch } from '../../../resources/images/microovn/src/cli/dispatch.ts';
-import { program } from '../../../resources/images/microovn/src/cli/program.ts';
+import { microOvnRootCommand } from '../../../resources/images/microovn/src/cli/program.ts';
 
 /** The exit code and output of one `microovn` command. */
 export interface MicroovnResult {
@@ -22,7 +22,7 @@ export async function runMicroovnInProcess(
 ): Promise<MicroovnResult> {
   const lines = [...(options.stdin ?? [])];
   let [stdout, stderr] = ['', ''];
-  const code = await dispatch(program, args, {
+  const code = await dispatch(microOvnRootCommand, args, {
     out: (text) => void (stdout += text),
     err: (text) => void (stderr += text),
     readLine: async () => lines.shift() ?? null,

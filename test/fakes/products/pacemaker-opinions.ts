@@ -79,8 +79,8 @@ export function buildPacemakerReports(
 ): readonly NodeReport[] {
   return ['p1', 'p2', 'p3'].map((node) => {
     const change = changed[node];
-    if (change === null) return { node, answers: false, cut: false, opinion: null };
-    return { node, answers: true, cut: false, opinion: buildPacemakerOpinion(node), ...change };
+    if (change === null) return { node, answers: false, cut: false, clusterView: null };
+    return { node, answers: true, cut: false, clusterView: buildPacemakerOpinion(node), ...change };
   });
 }
 

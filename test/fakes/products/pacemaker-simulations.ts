@@ -18,24 +18,24 @@ const cases = JSON.parse(
 ) as Readonly<Record<string, { readonly mon: string; readonly answers: ClusterQueryResults }>>;
 
 /**
- * Loads a recorded case. Its `ask` replays the recorded simulation results, and rejects for a simulation that was not
- * recorded.
+ * Loads a recorded case. Its `runQuery` replays the recorded simulation results, and rejects for a simulation that was
+ * not recorded.
  */
 export function loadRecordedSimulation(name: string): {
   readonly mon: CrmMon;
   readonly answers: ClusterQueryResults;
-  readonly ask: ClusterQueryRunner;
+  readonly runQuery: ClusterQueryRunner;
 } {
   const recording = cases[name];
   if (recording === undefined) throw new Error(`${name} is not one of ${Object.keys(cases).join(', ')}`);
   const { mon, answers } = recording;
-  const ask: ClusterQueryRunner = ({ label }) => {
+  const runQuery: ClusterQueryRunner = ({ label }) => {
     const answer = answers[label];
     return answer === undefined
       ? Promise.reject(new Error(`${name}: "${label}" was not recorded`))
       : Promise.resolve(answer);
   };
-  return { mon: parseCrmMon(mon), answers, ask };
+  return { mon: parseCrmMon(mon), answers, runQuery };
 }
 
 /** Computes the failover forecast for a recorded case. */

@@ -147,12 +147,12 @@ export class StatusLab {
       request: this.request,
       recipeTitle: this.file.title,
       networkTitles: new Map(),
-      forms: this.recipe.formsCluster?.(this.request) ?? true,
+      formsCluster: this.recipe.formsCluster?.(this.request) ?? true,
       runId: null,
       observations: this.observer.current(),
       links: buildKnownLinks(found),
       usage: new Map(),
-      endings: new NodeExitTracker(),
+      exitTracker: new NodeExitTracker(),
       now: Date.now(),
     });
     return { ...this.empty, found, view };

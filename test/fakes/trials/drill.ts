@@ -87,7 +87,7 @@ export function openDrill(
     {
       clients,
       rows,
-      watch: (onView, onGone) => {
+      watchViews: (onView, onGone) => {
         notifyLabGone = onGone;
         sendView = (view) => {
           latest = view;
@@ -96,11 +96,11 @@ export function openDrill(
         sendView(latest);
         return () => (sendView = () => {});
       },
-      arrivals: (onArrival) => {
+      watchAddressArrivals: (onArrival) => {
         arrive = onArrival;
         return () => (arrive = () => {});
       },
-      path: null,
+      startPings: null,
     },
   );
   const notes: string[] = [];

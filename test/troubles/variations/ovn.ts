@@ -16,9 +16,9 @@ const removeRemotes = (server: string) =>
 
 const ovsdbServerVariations = (layout: OvnLayout): readonly Trouble[] => [
   commandVariation("a follower's Southbound has no remote", 'follower', removeRemotes(appctlScript(layout, 'sb'))),
-  commandVariation("a follower's Southbound is stopped", 'follower', layout.stop.replace('nb', 'sb')),
+  commandVariation("a follower's Southbound is stopped", 'follower', layout.stopCommand.replace('nb', 'sb')),
   commandVariation('the Northbound is compacted', 'all', `${appctlScript(layout)} ovsdb-server/compact`),
-  commandVariation("northd is frozen on the leader's node", 'leader', `pkill -STOP -F ${layout.run}/ovn-northd.pid`),
+  commandVariation("northd is frozen on the leader's node", 'leader', `pkill -STOP -F ${layout.runDir}/ovn-northd.pid`),
 ];
 
 const raftClusterVariations = (layout: OvnLayout): readonly Trouble[] => [

@@ -17,9 +17,9 @@ import { FileStepPlanner } from './file-steps.ts';
 export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: FileRecovery): RecipeAction {
   const main = getMainDatabase(file);
   return recoverQuorumAction({
-    byFiles: [], // No database is compared by its files alone; `copies` compares the replicas.
+    comparedByFiles: [], // No database is compared by its files alone; `copies` compares the replicas.
     // A failover manager's store describes the old members, so it is recreated instead of recovered.
-    madeAgain: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
+    disposableDatabases: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
     copies: (request) =>
       main.kind === 'majority' ? createLogComparer(main.id, log) : new FolderReplicaComparer(file, request),
     steps: (request) => {

@@ -63,7 +63,7 @@ export class RecipeApprovals {
     version: CompiledVersion,
     { add, trustFolder, allow = [] }: Omit<RecipeApproval, 'hash'>,
   ): Promise<void> {
-    const { hash, carried, file } = version;
+    const { hash, manifest, file } = version;
     const refuse = (field: string, message: string, fix: string) =>
       new LabError('input/invalid', message, { field, fix });
     const hostNeeds: readonly string[] = listNeeds(version).filter(weakensHostIsolation);
@@ -104,8 +104,8 @@ export class RecipeApprovals {
     const approval = {
       hash,
       name: file.name,
-      build: carried.build,
-      other: carried.other,
+      build: manifest.build,
+      other: manifest.other,
       allowed,
       ...(folder === undefined ? {} : { folder }),
       ...(add === true ? { added: true as const } : {}),
@@ -180,7 +180,7 @@ export class RecipeApprovals {
     const matchingApprovals = approvalStore
       .records()
       .approvals.filter((one) => one.build === build && one.partial !== true);
-    let files = shipped?.carried.build === build ? this.versions.files(shipped) : null;
+    let files = shipped?.manifest.build === build ? this.versions.files(shipped) : null;
     for (const { hash } of matchingApprovals) {
       const version = this.versions.findByHash(hash);
       files ??= version === undefined ? null : this.versions.files(version);

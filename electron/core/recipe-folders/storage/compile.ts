@@ -17,7 +17,7 @@ import { buildRecipeManifest, computeVersionHash, type RecipeManifest } from './
  */
 export interface CompiledVersion {
   readonly hash: string;
-  readonly carried: RecipeManifest;
+  readonly manifest: RecipeManifest;
   readonly file: RecipeFile;
   readonly recipe: Recipe;
 }
@@ -50,7 +50,7 @@ export function compileRecipe(
   const baseRecipe = toRecipe(parsed.recipe, { image: getRecipeImageName(parsed.recipe.name, manifest.build) });
   const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withLabel(step, manifest));
   const recipe = { ...baseRecipe, version: hash, deploy };
-  return { version: { hash, carried: manifest, file: parsed.recipe, recipe }, problems, warnings };
+  return { version: { hash, manifest, file: parsed.recipe, recipe }, problems, warnings };
 }
 
 /** Compiles a whole recipe folder, and reports all problems of its recipe.yaml, Dockerfile and other files. */

@@ -72,7 +72,7 @@ export function readRecipeFolder(folder: string): FolderFiles {
   const walk = (parentParts: readonly string[]) => {
     for (const entry of readdirSync(join(folder, ...parentParts), { withFileTypes: true })) {
       const parts = [...parentParts, entry.name];
-      if (isIgnoredRecipeFile(entry.name) || !collector.takes(parts)) continue;
+      if (isIgnoredRecipeFile(entry.name) || !collector.acceptsPath(parts)) continue;
       try {
         if (entry.isDirectory()) walk(parts);
         else collector.add(parts.join('/'), readWithin(folder, parts, collector.bytesLeft));
@@ -86,7 +86,7 @@ export function readRecipeFolder(folder: string): FolderFiles {
   } catch (error) {
     collector.refuse('.', `The folder cannot be read: ${describeFileError(error)}.`);
   }
-  return collector.all();
+  return collector.finish();
 }
 
 /**
@@ -121,10 +121,10 @@ export function readUpload(files: readonly { readonly path: string; readonly bas
     const parts = path.split('/');
     if (parts.some((part) => ['', '.', '..'].includes(part)))
       collector.refuse(path, 'This is not a path within the folder.');
-    else if (!parts.some(isIgnoredRecipeFile) && collector.takes(parts))
+    else if (!parts.some(isIgnoredRecipeFile) && collector.acceptsPath(parts))
       collector.add(path, Buffer.from(base64, 'base64'));
   }
-  return collector.all();
+  return collector.finish();
 }
 
 /** Decodes a file as text. Returns null if it is binary, or not UTF-8. */
@@ -186,7 +186,7 @@ class FileCollector {
   }
 
   /** Whether a file or folder with this path is to be read. If not, the reason is recorded as a problem. */
-  takes(parts: readonly string[]): boolean {
+  acceptsPath(parts: readonly string[]): boolean {
     if (this.#isFull) return false;
     const path = parts.join('/');
     this.#entryCount++;
@@ -214,7 +214,7 @@ class FileCollector {
     }
   }
 
-  all(): FolderFiles {
+  finish(): FolderFiles {
     const files = this.#files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
     const paths = files.map(({ path }) => path.toLowerCase());
     // Ignoring case, a file clashes if another file has the same path, or the path of one of its parent folders.

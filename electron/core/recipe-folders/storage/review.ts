@@ -24,7 +24,7 @@ export function buildRecipeReview(
   versions: RecipeFolderVersions,
   approvals: RecipeApprovals,
 ): RecipeReview {
-  const { hash, file, carried } = version;
+  const { hash, file, manifest } = version;
   const getFiles = (one: CompiledVersion) => versions.files(one)?.map(convertWindowsScript) ?? null;
   const files = getFiles(version);
   const { may, allowed } = approvals.getPermissions(version);
@@ -44,7 +44,7 @@ export function buildRecipeReview(
     summary: file.summary,
     approved: may !== 'nothing',
     files: reviewFiles(
-      files ?? [{ path: 'recipe.yaml', content: Buffer.from(carried.text), mode: 0o644 }],
+      files ?? [{ path: 'recipe.yaml', content: Buffer.from(manifest.text), mode: 0o644 }],
       earlierFiles,
     ),
     // Without the files, only the recipe.yaml from a lab's labels can be shown.

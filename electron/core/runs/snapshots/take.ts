@@ -62,7 +62,7 @@ async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe,
     changes: (lab.view?.databases ?? []).flatMap((database) =>
       database.replicas.map(({ node }) => ({ does: 'start', database, node }) as const),
     ),
-    copies: { ...fallbackComparer, explainEmptyStart: explainEmptyStart },
+    copies: { ...fallbackComparer, explainEmptyStart },
     consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
     instead: 'A snapshot only holds files, so store the writes on disk first.',
   });

@@ -78,9 +78,9 @@ export class SidecarLinks implements EngineLinks {
     const before = await this.#readLabFaults(lab);
     const { cli } = this.traits();
     return planSidecarReplacements(before, normaliseLinks(edit(listLabFaults(before))), image).flatMap(
-      ({ next, old }) => [
-        ...(next === null ? [] : [formatSidecarCommand(cli, next)]),
-        ...old.map(({ name }) => formatStopCommand(cli, name)),
+      ({ newSidecar, obsoleteSidecars }) => [
+        ...(newSidecar === null ? [] : [formatSidecarCommand(cli, newSidecar)]),
+        ...obsoleteSidecars.map(({ name }) => formatStopCommand(cli, name)),
       ],
     );
   };
@@ -151,7 +151,7 @@ export class SidecarLinks implements EngineLinks {
       nodes,
       networks,
       sidecars: allSidecars.filter(isLinkSidecar),
-      held: await readSidecarFaults(api, allSidecars, nodes),
+      faultsByNode: await readSidecarFaults(api, allSidecars, nodes),
     };
   }
 
@@ -162,17 +162,20 @@ export class SidecarLinks implements EngineLinks {
     const traits = this.traits();
     assertEngineSupports(
       { traits },
-      replacements.flatMap(({ next }) => next?.needs ?? []),
+      replacements.flatMap(({ newSidecar }) => newSidecar?.needs ?? []),
     );
     const reportCall = (line: string, call: Promise<unknown>) => {
       onCommand?.(line, call);
       return call;
     };
-    const replace = async ({ next, links, old }: SidecarReplacement) => {
+    const replace = async ({ newSidecar, links, obsoleteSidecars }: SidecarReplacement) => {
       // Start the new sidecar before stopping the old one, so that unchanged faults are never interrupted.
-      if (next !== null) await reportCall(formatSidecarCommand(traits.cli, next), this.#launchSidecar(next, links));
+      if (newSidecar !== null)
+        await reportCall(formatSidecarCommand(traits.cli, newSidecar), this.#launchSidecar(newSidecar, links));
       await Promise.all(
-        old.map(({ id, name }) => reportCall(formatStopCommand(traits.cli, name), stopSidecar(this.api, id))),
+        obsoleteSidecars.map(({ id, name }) =>
+          reportCall(formatStopCommand(traits.cli, name), stopSidecar(this.api, id)),
+        ),
       );
     };
     const limit = pLimit(maxConcurrentNodes);

@@ -12,22 +12,24 @@ export interface LabFaults extends Omit<FoundResources, 'missing'> {
   /** All link fault sidecars, including stale ones. */
   readonly sidecars: readonly ListedSidecar[];
   /** For each node with faults, its current sidecar and the faults. */
-  readonly held: readonly SidecarFaults[];
+  readonly faultsByNode: readonly SidecarFaults[];
 }
 
 /** The change for one node: start `newSidecar` with the faults `links`, then remove `obsoleteSidecars`. */
 export interface SidecarReplacement {
   /** The new sidecar, or null if the node needs none. */
-  readonly next: NamedSidecar | null;
+  readonly newSidecar: NamedSidecar | null;
   readonly links: readonly LabLink[];
-  readonly old: readonly ListedSidecar[];
+  readonly obsoleteSidecars: readonly ListedSidecar[];
 }
 
 /** Finds the current sidecar of a node, with its faults. */
-export const findNodeFaults = ({ held }: LabFaults, node: string) => held.find(({ sidecar }) => sidecar.node === node);
+export const findNodeFaults = ({ faultsByNode }: LabFaults, node: string) =>
+  faultsByNode.find(({ sidecar }) => sidecar.node === node);
 
 /** Lists the lab's unexpired faults, both those in effect and those waiting for their node to start. */
-export const listLabFaults = ({ held }: LabFaults) => filterUnexpiredLinks(held.flatMap(({ links }) => links));
+export const listLabFaults = ({ faultsByNode }: LabFaults) =>
+  filterUnexpiredLinks(faultsByNode.flatMap(({ links }) => links));
 
 /**
  * Plans which sidecars to start and remove so that exactly the desired faults are in effect. Each fault is applied by
@@ -52,13 +54,17 @@ export function planSidecarReplacements(
     const currentFaults = findNodeFaults(lab, name);
     const existing = lab.sidecars.filter(({ node }) => node === name);
     const node = lab.nodes.find((candidate) => candidate.node === name);
-    const tag = image ?? currentFaults?.image ?? lab.held[0]?.image;
-    if (node === undefined || links.length === 0 || tag === undefined) return [{ next: null, links, old: existing }];
+    const tag = image ?? currentFaults?.image ?? lab.faultsByNode[0]?.image;
+    if (node === undefined || links.length === 0 || tag === undefined)
+      return [{ newSidecar: null, links, obsoleteSidecars: existing }];
     const isUnchanged =
       JSON.stringify(normaliseLinks(links)) ===
       JSON.stringify(normaliseLinks(filterUnexpiredLinks(currentFaults?.links ?? [])));
-    if (isUnchanged) return [{ next: null, links, old: existing.filter(({ id }) => id !== currentFaults?.sidecar.id) }];
-    return [{ next: buildLinkSidecar(lab, node, links, tag), links, old: existing }];
+    if (isUnchanged)
+      return [
+        { newSidecar: null, links, obsoleteSidecars: existing.filter(({ id }) => id !== currentFaults?.sidecar.id) },
+      ];
+    return [{ newSidecar: buildLinkSidecar(lab, node, links, tag), links, obsoleteSidecars: existing }];
   });
 }
 

@@ -19,7 +19,7 @@ const maxCommandLineChars = 8_900;
 
 /** A command to run in a virtual machine. */
 export interface MachineCommand {
-  readonly words: readonly string[];
+  readonly argv: readonly string[];
   /** `NAME=VALUE` */
   readonly environment: readonly string[];
   readonly tty: boolean;
@@ -77,7 +77,7 @@ export class MachineAgent {
     input?: Uint8Array,
     output?: Writable,
   ): Promise<{ readonly code: number; readonly stdout: Buffer; readonly stderr: string }> {
-    const channel = await this.start({ words: argv, environment: [], tty: false });
+    const channel = await this.start({ argv, environment: [], tty: false });
     // A command without an exit code counts as killed by SIGKILL.
     let code = 137;
     channel.on('exit', (exitCode: number | null) => (code = exitCode ?? 137));
@@ -178,7 +178,7 @@ export class MachineAgent {
 }
 
 /** Builds the shell script that `resources/vm/exec` evaluates: the environment, then the arguments. */
-function buildScript({ words: argv, environment }: MachineCommand): string {
+function buildScript({ argv, environment }: MachineCommand): string {
   const variables = environment.map((assignment) => {
     const equalsIndex = assignment.indexOf('=');
     return `export ${assignment.slice(0, equalsIndex)}=${formatShellLine([assignment.slice(equalsIndex + 1)])}\n`;

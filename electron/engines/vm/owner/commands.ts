@@ -58,7 +58,7 @@ export class ExecRegistry {
     const { node, body } = command;
     const { agent } = requireRunningMachine(node);
     const tty = body.Tty === true;
-    const channel = await agent.start({ words: body.Cmd, environment: body.Env ?? [], tty });
+    const channel = await agent.start({ argv: body.Cmd, environment: body.Env ?? [], tty });
     command.channel = channel;
     accept();
     channel.on('exit', (code: number | null) => (command.code = code ?? machineExitedCode));

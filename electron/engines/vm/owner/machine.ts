@@ -24,7 +24,7 @@ export interface MachineOptions {
   /** Short name of the node. */
   readonly node: string;
   /** The number of the machine's network interfaces. */
-  readonly cards: number;
+  readonly interfaceCount: number;
   /** The private key for its SSH agent. */
   readonly key: string;
 }
@@ -73,7 +73,7 @@ export class QemuMachine {
     return pid === null ? null : QemuMachine.#connect(options, pid);
   }
 
-  static async #connect({ folder, id, node, cards, key }: MachineOptions, pid: number): Promise<QemuMachine> {
+  static async #connect({ folder, id, node, interfaceCount, key }: MachineOptions, pid: number): Promise<QemuMachine> {
     const isRunning = async () => (await findMachinePid(id)) !== null;
     const pathTo = (name: string) => join(folder, name);
     const qmp = await QmpClient.open(pathTo(machineFiles.control), isRunning);
@@ -82,7 +82,7 @@ export class QemuMachine {
       property: 'guest-stats-polling-interval',
       value: memoryReportIntervalSeconds,
     });
-    const sockets = Array.from({ length: cards }, (_, index) =>
+    const sockets = Array.from({ length: interfaceCount }, (_, index) =>
       connectToQemuSocket(pathTo(machineFiles.network(index)), isRunning),
     );
     const ports = (await Promise.all(sockets)).map((socket) => new MachinePort(node, socket));

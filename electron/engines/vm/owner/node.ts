@@ -289,7 +289,7 @@ export class MachineNode {
   #machineOptions(): MachineOptions {
     const { hostname, interfaces, labels } = this.description;
     const node = labels[labelKeys.node] ?? hostname;
-    return { folder: this.folder, id: this.id, node, cards: interfaces.length, key: this.deps.keys.private };
+    return { folder: this.folder, id: this.id, node, interfaceCount: interfaces.length, key: this.deps.keys.private };
   }
 
   #emitEvent(action: string, extraAttributes: Readonly<Record<string, string>> = {}): void {

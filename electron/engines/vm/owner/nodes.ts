@@ -116,7 +116,7 @@ export class MachineNodes {
       if (restoreSource === null) await createDiskFromImage(`${imageDiskFolder}/disk.qcow2`, `${buildFolder}/root`);
       else await createDiskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
       for (const [index, volume] of stored.volumes.entries())
-        await volumes.disk(
+        await volumes.ensureDisk(
           volume.name,
           restoreSource === null
             ? { empty: `${kit}/empty.qcow2` }

@@ -69,7 +69,7 @@ export class MachineVolumes {
    * Returns the folder of a volume's disk, and creates the disk if the volume has none.
    * @param from an empty disk image, or the folder of a saved disk
    */
-  async disk(name: string, from: { readonly empty: string } | { readonly saved: string }): Promise<string> {
+  async ensureDisk(name: string, from: { readonly empty: string } | { readonly saved: string }): Promise<string> {
     if (!this.#volumes.has(name)) await this.create({ Name: name });
     const disk = diskOf(name);
     const exists = await access(disk).then(

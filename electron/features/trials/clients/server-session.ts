@@ -30,7 +30,7 @@ export class ServerSession {
   /** When the last request was sent. Before the first request, when the connection was opened. */
   lastRequestAt: Millis = Date.now();
   /** Whether a read is running. */
-  reading = false;
+  isReading = false;
   /** When the last read began. */
   readAt: Millis = 0;
 

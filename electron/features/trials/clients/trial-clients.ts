@@ -37,12 +37,14 @@ export class TrialClients {
   /** Rechecks pending waits on each response to a writer. */
   readonly changes = new ConditionWaiter(defaultWriteIntervalMs);
   /** The pinned client of each node. */
-  readonly onNodes: readonly NodeClient[];
+  readonly nodeClients: readonly NodeClient[];
   readonly #writers: SeriesWriter[] = [];
 
   constructor(readonly parts: TrialClientsDependencies) {
     const series = new Map(parts.nodes.map((node, index) => [node, `${parts.id}.${index + 1}`]));
-    this.onNodes = parts.nodes.map((node) => new NodeClient({ node, series, client: () => parts.createClient(node) }));
+    this.nodeClients = parts.nodes.map(
+      (node) => new NodeClient({ node, series, client: () => parts.createClient(node) }),
+    );
   }
 
   get writers(): readonly SeriesWriter[] {
@@ -58,7 +60,7 @@ export class TrialClients {
    * The name of a series that has no writes. Writing its mark (the row that registers a series) tests whether a server
    * accepts writes.
    */
-  get probe(): string {
+  get probeSeries(): string {
     return `${this.parts.id}.look`;
   }
 
@@ -121,7 +123,7 @@ export class TrialClients {
   }
 
   get #allClients(): readonly (SeriesWriter | NodeClient)[] {
-    return [...this.#writers, ...this.onNodes];
+    return [...this.#writers, ...this.nodeClients];
   }
 }
 
@@ -131,7 +133,7 @@ export class TrialClients {
  */
 export class TrialSockets {
   /** The new container id of each node whose container an upgrade has replaced. */
-  readonly replaced = new Map<string, string>();
+  readonly replacedContainerIds = new Map<string, string>();
   readonly #byName: LabSockets;
 
   constructor(
@@ -143,7 +145,7 @@ export class TrialSockets {
 
   /** Returns the engine's id of a node's current container. */
   getContainerId(node: string): string {
-    return this.replaced.get(node) ?? requireNodeContainer(this.lab, node).id;
+    return this.replacedContainerIds.get(node) ?? requireNodeContainer(this.lab, node).id;
   }
 
   /** Returns the sockets that connect from inside a node. @throws LabError if the lab has no such node */

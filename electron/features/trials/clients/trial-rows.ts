@@ -40,8 +40,8 @@ export class TrialRows {
    * a server that accepts writes. Without writers, each node's pinned client is used.
    */
   get #servers(): readonly QueryableServer[] {
-    const { writers, onNodes } = this.clients;
-    return writers.length > 0 ? writers : onNodes.map(({ server }) => server);
+    const { writers, nodeClients } = this.clients;
+    return writers.length > 0 ? writers : nodeClients.map(({ server }) => server);
   }
 
   /**
@@ -49,7 +49,7 @@ export class TrialRows {
    * The trial's id is included because released versions used it as their probe series.
    */
   get #series(): readonly string[] {
-    return [...new Set([this.clients.parts.id, this.clients.probe, ...this.clients.series])];
+    return [...new Set([this.clients.parts.id, this.clients.probeSeries, ...this.clients.series])];
   }
 
   /**
@@ -90,14 +90,14 @@ export class TrialRows {
    * @returns false on timeout
    */
   async waitUntilReplicated(task: Cancellable): Promise<boolean> {
-    const { changes, onNodes, series } = this.clients;
+    const { changes, nodeClients, series } = this.clients;
     const assertHasMark = async ({ server }: { readonly server: QueryableServer }) => {
       const rows = await server.query((connection) => connection.list());
       if (rows.has(series.at(-1) ?? '')) return;
       throw new LabError('source/silent', 'The mark has not arrived.');
     };
     const replicated = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.replicated), () =>
-      Promise.all(onNodes.map(assertHasMark)),
+      Promise.all(nodeClients.map(assertHasMark)),
     );
     return (await catchFailureMessage(replicated)) === null;
   }
@@ -126,11 +126,11 @@ export class TrialRows {
    * @throws LabError 'cancelled'
    */
   async remove(task: Cancellable): Promise<string | null> {
-    const { writers, onNodes } = this.clients;
+    const { writers, nodeClients } = this.clients;
     // Wait for pending writes first: a write that has already found its mark could be committed after the removal.
     const failures = [await catchFailureMessage(this.clients.finish(task))];
     for (const writer of writers) failures.push(await this.#removeThroughWriter(task, writer));
-    const nodes = onNodes.map(({ node }) => node);
+    const nodes = nodeClients.map(({ node }) => node);
     if (writers.length === 0) failures.push(await this.removeFromNodes(task, nodes, timeoutsMs.removed));
     return failures.find((failure) => failure !== null) ?? null;
   }
@@ -141,7 +141,7 @@ export class TrialRows {
    * @returns the reason why some may remain, or null
    */
   async removeFromNodes(task: Cancellable, nodes: readonly string[], timeoutMs: number): Promise<string | null> {
-    const { changes, onNodes, parts } = this.clients;
+    const { changes, nodeClients, parts } = this.clients;
     const listOwnSeries = async (connection: TestConnection) =>
       [...(await connection.list()).keys()].filter((series) => getSeriesOwner(series) === parts.id);
     const removeOwnRows = async (connection: TestConnection) => {
@@ -155,7 +155,7 @@ export class TrialRows {
     // round.
     const removeFromEachNode = async () => {
       const failures = new Map<string, string>();
-      for (const { node, server } of onNodes.filter((one) => nodes.includes(one.node))) {
+      for (const { node, server } of nodeClients.filter((one) => nodes.includes(one.node))) {
         const failure = await catchFailureMessage(server.query(removeOwnRows));
         if (failure !== null) failures.set(node, failure);
       }
@@ -189,7 +189,7 @@ export class TrialRows {
 
   /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */
   readonly #listAll = async (connection: TestConnection) => {
-    await connection.mark(this.clients.probe);
+    await connection.mark(this.clients.probeSeries);
     return connection.list();
   };
 

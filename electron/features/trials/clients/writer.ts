@@ -214,12 +214,12 @@ export class SeriesWriter {
   async #read(session: ServerSession): Promise<void> {
     const { onChange, client } = this.options;
     const lastAcknowledged = this.history.acknowledged().at(-1);
-    if (!session.open || session.reading || lastAcknowledged === undefined) return;
+    if (!session.open || session.isReading || lastAcknowledged === undefined) return;
     const readIntervalMs =
       client.isCostly === true ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip) : null;
     // A costly client reads less often, and only from read-only replicas (the role `copy`).
     if (readIntervalMs !== null && (session.role !== 'copy' || Date.now() - session.readAt < readIntervalMs)) return;
-    session.reading = true;
+    session.isReading = true;
     session.readAt = Date.now();
     const unresponsiveTimer = setTimeout(
       () => this.#setRead(session, 'silent'),
@@ -233,7 +233,7 @@ export class SeriesWriter {
       this.#setRead(session, 'silent');
     } finally {
       clearTimeout(unresponsiveTimer);
-      session.reading = false;
+      session.isReading = false;
       onChange();
     }
   }

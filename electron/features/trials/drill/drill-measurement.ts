@@ -28,13 +28,15 @@ export interface DrillInstruments {
   readonly clients: TrialClients;
   readonly rows: TrialRows;
   /** Subscribes to the lab's views, and reports if the lab is destroyed. */
-  readonly watch: (onView: (view: LabView) => void, onGone: (error: LabError) => void) => () => void;
+  readonly watchViews: (onView: (view: LabView) => void, onGone: (error: LabError) => void) => () => void;
   /**
    * Reports when the virtual IP address that clients write to moves to another node. Null if there is no such address.
    */
-  readonly arrivals: ((onArrival: (name: string, node: string, arrivedAt: Millis | null) => void) => () => void) | null;
+  readonly watchAddressArrivals:
+    | ((onArrival: (name: string, node: string, arrivedAt: Millis | null) => void) => () => void)
+    | null;
   /** Starts pings between two workloads. Null if the lab has no suitable ones. */
-  readonly path: ((onChange: () => void) => DataPathMonitor) | null;
+  readonly startPings: ((onChange: () => void) => DataPathMonitor) | null;
 }
 
 /**
@@ -100,7 +102,7 @@ export class DrillMeasurement {
 
   /** Starts the clients and monitors, and waits until writes work. @throws LabError 'step/timeout' | 'lab/busy' */
   async establishBaseline(task: StepTaskContext): Promise<void> {
-    const { clients, rows, watch, arrivals, path } = this.instruments;
+    const { clients, rows, watchViews, watchAddressArrivals, startPings } = this.instruments;
     const { changes } = clients;
     const { history } = this.#writer;
     const onView = (view: LabView) => {
@@ -108,21 +110,21 @@ export class DrillMeasurement {
       if (this.#outcome === null) this.#failover.record();
       changes.notify();
     };
-    this.#unsubscribers.push(watch(onView, (error) => changes.end(error)));
-    if (arrivals !== null)
+    this.#unsubscribers.push(watchViews(onView, (error) => changes.end(error)));
+    if (watchAddressArrivals !== null)
       this.#unsubscribers.push(
-        arrivals((name, node, arrivedAt) =>
+        watchAddressArrivals((name, node, arrivedAt) =>
           this.#failover.laps?.recordAddressArrival(`${name} is on ${node}`, arrivedAt ?? Date.now()),
         ),
       );
     this.#writer.open();
-    this.#pings = path?.(() => changes.notify()) ?? null;
+    this.#pings = startPings?.(() => changes.notify()) ?? null;
     await rows.begin(task).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
       throw new LabError(error.code, `The canary could not start: ${error.message}`, { cause: error });
     });
     this.#writer.write();
-    for (const client of clients.onNodes) client.start({ reads: false });
+    for (const client of clients.nodeClients) client.start({ reads: false });
     await this.#waitForWrites(task, () => {
       task.note(`${history.acknowledged().length} writes acknowledged`);
       return this.#failover.isObserved && areWritesWorking(history, 0, Date.now());

@@ -36,7 +36,7 @@ export interface ManualPromotion {
 
 export interface DrillRunDependencies {
   readonly subject: DrillSubject;
-  readonly drill: DrillMeasurement;
+  readonly measurement: DrillMeasurement;
   readonly fault: PlannedFault;
   readonly promotion: ManualPromotion;
   readonly guard: Pick<DrillGuard, 'isNeeded' | 'digest' | 'beforeFault' | 'beforeRejoin'>;
@@ -60,22 +60,22 @@ export class DrillRun implements TrialConductor {
   ) {}
 
   isRolledBack(): boolean {
-    return this.trial.isBack;
+    return this.trial.isRolledBack;
   }
 
   /** Whether {@link repair} has anything to do. */
   get isBroken(): boolean {
-    const { drill, fault } = this.parts;
-    return drill.hasInjectedFault && drill.repairedAt === null && fault.remedy !== null;
+    const { measurement, fault } = this.parts;
+    return measurement.hasInjectedFault && measurement.repairedAt === null && fault.remedy !== null;
   }
 
   /** Runs the drill. After a failure or a cancellation, it brings the node back. @throws LabError */
   async conduct(stage: TrialStage): Promise<void> {
     const { trial } = this;
-    const { drill } = this.parts;
+    const { measurement } = this.parts;
     try {
       await runTrial(stage, trial, {
-        schedule: () => this.#schedule(stage).finally(() => drill.stopClock()),
+        schedule: () => this.#schedule(stage).finally(() => measurement.stopClock()),
         undo: (attempt, isComplete) => this.#undo(stage, attempt, isComplete),
         mayLeaveRows: () => true,
       });
@@ -86,8 +86,8 @@ export class DrillRun implements TrialConductor {
         ? fromWireError(rollbackFailure.error)
         : error;
     } finally {
-      drill.cleanupFailure = trial.left.find(({ isRows }) => isRows)?.error.message ?? null;
-      drill.close();
+      measurement.cleanupFailure = trial.left.find(({ isRows }) => isRows)?.error.message ?? null;
+      measurement.close();
     }
   }
 
@@ -107,18 +107,18 @@ export class DrillRun implements TrialConductor {
   }
 
   async #schedule(stage: TrialStage): Promise<void> {
-    const { subject, drill, guard, promotion } = this.parts;
+    const { subject, measurement, guard, promotion } = this.parts;
     const { database, from, asked } = subject;
-    const title = `Write to ${database.title} every ${drill.view().canary.every} ms from ${from}`;
+    const title = `Write to ${database.title} every ${measurement.view().canary.every} ms from ${from}`;
     const check = (operator: Operator) => guard.beforeFault(operator);
     // Add all steps at once, so that nothing comes between the fault and the promotion.
     await stage.run([
-      workStep('baseline', title, (task) => drill.establishBaseline(task)),
+      workStep('baseline', title, (task) => measurement.establishBaseline(task)),
       // The clients write during this check, so a follower that only seems to be connected falls behind and is noticed.
       ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', check)] : []),
       this.#buildFaultStep(),
       ...(promotion.commands.length === 0 ? [] : [this.#buildPromoteStep()]),
-      workStep('measure', 'Wait until writes work and the cluster is stable', (task) => drill.measure(task)),
+      workStep('measure', 'Wait until writes work and the cluster is stable', (task) => measurement.measure(task)),
       workStep('read-back', 'Check each acknowledged write', (task) => this.#readBack(task)),
     ]);
     if (!asked.restore || !this.isBroken) return;
@@ -129,7 +129,7 @@ export class DrillRun implements TrialConductor {
 
   #buildFaultStep(): Step {
     const { trial } = this;
-    const { subject, drill, fault, guard, promotion } = this.parts;
+    const { subject, measurement, fault, guard, promotion } = this.parts;
     // An engine action such as `kill`, or a command to run in the node.
     const injection = fault.by;
     const isEngineAction = typeof injection === 'string';
@@ -140,7 +140,7 @@ export class DrillRun implements TrialConductor {
         const leaders = [...trial.record.leaders, ...(promotion.candidate === null ? [] : [promotion.candidate])];
         await trial.updateRecord({ hasBegun: true, leaders, digest: guard.digest });
         const node = await trial.faults.prepareNodeFault(subject.target);
-        await drill.injectFault(task, () =>
+        await measurement.injectFault(task, () =>
           isEngineAction ? node.act(injection, onCommand) : this.#runCommand(injection),
         );
       },
@@ -149,13 +149,13 @@ export class DrillRun implements TrialConductor {
   }
 
   #buildPromoteStep(): Step {
-    const { drill, promotion } = this.parts;
+    const { measurement, promotion } = this.parts;
     const promote = async () => {
-      drill.promotionStarted();
+      measurement.promotionStarted();
       for (const command of promotion.commands) {
         await this.#runCommand(command);
         promotion.executed.push(command);
-        drill.commandEnded();
+        measurement.commandEnded();
       }
     };
     return workStep(
@@ -178,9 +178,9 @@ export class DrillRun implements TrialConductor {
    * later check replaces the result.
    */
   async #readBack(task: StepTaskContext): Promise<void> {
-    const { drill, results } = this.parts;
-    await drill.readBack(task);
-    await results.storeDrill(drill.view()).catch((error: unknown) => {
+    const { measurement, results } = this.parts;
+    await measurement.readBack(task);
+    await results.storeDrill(measurement.view()).catch((error: unknown) => {
       task.note(`The result was not stored: ${toWireError(error).message}`);
     });
   }
@@ -209,7 +209,7 @@ export class DrillRun implements TrialConductor {
    * @throws LabError; 'input/invalid' if that would erase data of the user
    */
   async #bringBack(stage: TrialStage): Promise<void> {
-    const { subject, drill, fault, guard, promotion } = this.parts;
+    const { subject, measurement, fault, guard, promotion } = this.parts;
     const { target, database, asked } = subject;
     const rejoinCommands = promotion.rejoin();
     const buildCommandsStep = (id: string, title: string, stepCommands: readonly NodeCommand[]) =>
@@ -250,6 +250,6 @@ export class DrillRun implements TrialConductor {
       throw error;
     }
     this.#repairState = 'done';
-    drill.repairedAt = Date.now();
+    measurement.repairedAt = Date.now();
   }
 }

@@ -26,7 +26,7 @@ export class DrillWrites {
 
   constructor(
     private readonly writer: SeriesWriter,
-    private readonly clients: Pick<TrialClients, 'onNodes'>,
+    private readonly clients: Pick<TrialClients, 'nodeClients'>,
   ) {}
 
   /**
@@ -42,7 +42,9 @@ export class DrillWrites {
     const allLost: readonly LostWrite[] = [
       ...(this.#lost ?? []),
       ...findLost(this.writer),
-      ...this.clients.onNodes.flatMap((client) => findLost(client).map((write) => ({ ...write, node: client.node }))),
+      ...this.clients.nodeClients.flatMap((client) =>
+        findLost(client).map((write) => ({ ...write, node: client.node })),
+      ),
     ];
     // An earlier check may have found the same writes, so remove duplicates.
     const lost = new Map(allLost.map((write) => [`${write.node} ${write.n}`, write]));
@@ -66,7 +68,7 @@ export class DrillWrites {
         why: history.why,
         ...(this.#checkedAt === null ? {} : { checkedAt: this.#checkedAt }),
       },
-      clients: this.clients.onNodes.map(({ node, history: clientHistory }) => {
+      clients: this.clients.nodeClients.map(({ node, history: clientHistory }) => {
         const { acknowledged, refused, unknown } = countWrites(clientHistory.writes, null);
         const lost = this.#lost && this.#lost.filter((write) => write.node === node).length;
         return { node, acknowledged, refused, unknown, lost };

@@ -90,7 +90,7 @@ export function buildDrillPlan(
   const trial = new Trial(deps, lab, record, open);
   const measurement = new DrillMeasurement(subject, createInstruments(trial, subject));
   const guard = new DrillGuard(recipe, canary, drillRequest, options);
-  const run = new DrillRun(trial, { subject, drill: measurement, fault, promotion, guard, results });
+  const run = new DrillRun(trial, { subject, measurement, fault, promotion, guard, results });
   const runInfo = { kind: 'drill', lab: request.name, title: `Drill: ${fault.title.toLowerCase()}` } as const;
   const buildPlan = (phase: 'conduct' | 'repair'): RunPlan => ({
     ...buildTrialRunPlan(deps, runInfo, {
@@ -111,14 +111,14 @@ function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillI
   return {
     clients,
     rows,
-    watch: (onView, onGone) => subscribeToLabViews(deps, name, onView, onGone),
-    arrivals:
+    watchViews: (onView, onGone) => subscribeToLabViews(deps, name, onView, onGone),
+    watchAddressArrivals:
       virtualAddress &&
       ((onArrival) => {
         const nodes = new Map(listReplicaNodes(lab).map((node) => [node, sockets.forNode(node)]));
         return watchAddress(nodes, virtualAddress.address, (node, at) => onArrival(virtualAddress.name, node, at));
       }),
-    path:
+    startPings:
       pingEndpoints &&
       ((onChange) => new DataPathMonitor(pingEndpoints, sockets.forNode(pingEndpoints.from.node), Date.now, onChange)),
   };

@@ -51,7 +51,7 @@ export class ExperimentRun implements TrialConductor {
   ) {}
 
   isRolledBack(): boolean {
-    return this.trial.isBack;
+    return this.trial.isRolledBack;
   }
 
   get view(): ExperimentView {
@@ -72,9 +72,9 @@ export class ExperimentRun implements TrialConductor {
       if (!parts.force) await waitUntilSafeToEndFaults(trial, ending);
     };
     const stepRunner = new ScheduleStepRunner(stage, trial, {
-      whenSafe: waitUntilSafe,
+      waitUntilSafe,
       actions,
-      takeover: failover,
+      failoverDriver: failover,
       disks,
       force: parts.force,
       isViewOld: () => Date.now() > (this.#cachedView?.until ?? 0),
@@ -89,7 +89,7 @@ export class ExperimentRun implements TrialConductor {
     } finally {
       await this.#storeReport();
     }
-    if (!trial.isBack) throw new LabError('engine/refused', trial.left.map(describeRollbackFailure).join(' '));
+    if (!trial.isRolledBack) throw new LabError('engine/refused', trial.left.map(describeRollbackFailure).join(' '));
   }
 
   #buildGuardSteps(): readonly Step[] {
@@ -152,7 +152,7 @@ export class ExperimentRun implements TrialConductor {
       const isDigestOnAllNodes = digest !== null && (await rows.waitUntilReplicated(task));
       await trial.updateRecord({ hasBegun: true, digest: isDigestOnAllNodes ? digest : null });
       this.#updateProgress({ at: Date.now() });
-      for (const client of clients.onNodes) client.start({ reads: true });
+      for (const client of clients.nodeClients) client.start({ reads: true });
     });
   }
 
@@ -171,7 +171,7 @@ export class ExperimentRun implements TrialConductor {
     const leader = trial.findLeader(view);
     const leaders = trial.listLeaders(view);
     const isSplit = leaders.length > 1;
-    const servers = trial.clients.onNodes
+    const servers = trial.clients.nodeClients
       .map(({ server }) => server)
       .filter(({ node }) => !isSplit || (node === leader && trial.isClientPinned(node)))
       .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));

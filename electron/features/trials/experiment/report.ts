@@ -52,7 +52,9 @@ export function buildExperimentView(
   const finalRead = read !== null && 'found' in read ? read : null;
   const rowsByNode =
     finalRead &&
-    new Map(trial.clients.onNodes.map(({ node, series }) => [node, finalRead.found.get(series) ?? new Set<number>()]));
+    new Map(
+      trial.clients.nodeClients.map(({ node, series }) => [node, finalRead.found.get(series) ?? new Set<number>()]),
+    );
   const checked = checkHistory(history, rowsByNode, durationMs);
   const unknownReason = read !== null && 'why' in read ? read.why : 'No write was acknowledged.';
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
@@ -76,7 +78,7 @@ export function buildExperimentView(
     lost: checked.lost,
     gaps: checked.gaps,
     clients: checked.clients.map((summary, index) => {
-      const client = trial.clients.onNodes[index];
+      const client = trial.clients.nodeClients[index];
       return { ...summary, server: client?.server.remote.address ?? '', why: client?.history.why ?? null };
     }),
     readFrom: finalRead === null ? [] : [finalRead.node],
@@ -87,7 +89,7 @@ export function buildExperimentView(
 }
 
 const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
-  clients.onNodes.map((client) => client.report(originAt));
+  clients.nodeClients.map((client) => client.report(originAt));
 
 /** Lists what distinguished the lab from its recipe's defaults at the start of the experiment. */
 function listNonDefaultSettings(trial: Trial): readonly string[] {

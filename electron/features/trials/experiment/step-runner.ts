@@ -18,12 +18,12 @@ type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
 
 interface StepRunnerDependencies {
   readonly actions: TrialActions;
-  readonly takeover: FailoverDriver;
+  readonly failoverDriver: FailoverDriver;
   readonly disks: TrialDisks;
   /** Whether the user accepts that their data may be erased. */
   readonly force: boolean;
   /** Waits until faults can be ended without losing the user's data. Called before each step that ends faults. */
-  readonly whenSafe: (ending?: EndingFaults) => Promise<void>;
+  readonly waitUntilSafe: (ending?: EndingFaults) => Promise<void>;
   /** Whether the experiment's cached view has expired, so that a wait should refresh it to show the latest writes. */
   readonly isViewOld: () => boolean;
 }
@@ -58,7 +58,7 @@ export class ScheduleStepRunner {
       case 'node':
         return stage.work(step.action, title, async (task, onCommand) => {
           const { nodes } = await withResolvedNodes(step, task);
-          if (isReturnAction(step.action)) await parts.whenSafe({ nodes });
+          if (isReturnAction(step.action)) await parts.waitUntilSafe({ nodes });
           await trial.faults.actOnNodes(nodes, step.action, onCommand);
         });
       case 'link':
@@ -79,11 +79,11 @@ export class ScheduleStepRunner {
       case 'heal':
         await parts.disks.heal();
         return stage.work('heal', title, async (_task, onCommand) => {
-          await parts.whenSafe({ nodes: [], links: 'heal' });
+          await parts.waitUntilSafe({ nodes: [], links: 'heal' });
           await trial.faults.heal(onCommand);
         });
       case 'failover':
-        return parts.takeover.failover(title);
+        return parts.failoverDriver.failover(title);
       case 'recover':
         return this.#recover(title);
       default:
@@ -97,21 +97,21 @@ export class ScheduleStepRunner {
    */
   async #recover(title: string): Promise<void> {
     const { stage, trial } = this;
-    const { takeover } = this.parts;
+    const { failoverDriver } = this.parts;
     const { leaders } = trial.record;
-    const oldPrimaryClients = trial.clients.onNodes.filter(
+    const oldPrimaryClients = trial.clients.nodeClients.filter(
       ({ node }) => leaders.includes(node) && node !== leaders.at(-1),
     );
     for (const client of oldPrimaryClients) client.areWritesPaused = true;
     await this.parts.disks.heal();
-    await takeover.startServers();
+    await failoverDriver.startServers();
     await stage.work('recover', title, async (_task, onCommand) => {
-      await this.parts.whenSafe();
+      await this.parts.waitUntilSafe();
       await trial.faults.end(onCommand);
     });
     await this.parts.disks.replaceWiped();
-    await takeover.settle();
-    await takeover.reunite();
+    await failoverDriver.settle();
+    await failoverDriver.reunite();
     for (const client of oldPrimaryClients) client.areWritesPaused = false;
   }
 
@@ -142,7 +142,7 @@ export class ScheduleStepRunner {
 
   #applyLinkStep(step: LinkStep, onCommand: EngineCallRecorder): Promise<LinksChanged> {
     const { deps, name: lab, record } = this.trial;
-    const options: LinkChangeHooks = { onCommand, check: (links) => this.parts.whenSafe({ nodes: [], links }) };
+    const options: LinkChangeHooks = { onCommand, check: (links) => this.parts.waitUntilSafe({ nodes: [], links }) };
     if (step.kind === 'partition')
       return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, options);
     return setLinks(deps, { lab, links: listStepLinks(step, record.clients) }, options);

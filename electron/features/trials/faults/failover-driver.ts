@@ -193,7 +193,7 @@ export class FailoverDriver {
     const standbys = (findWrittenDatabase(trial.lab, view)?.replicas ?? []).filter(
       ({ answers, leads }) => answers && leads === false,
     );
-    const candidates = trial.clients.onNodes.filter(
+    const candidates = trial.clients.nodeClients.filter(
       ({ node }) => otherSide.includes(node) && standbys.some((one) => one.node === node),
     );
     const rowCounts = candidates.map(async ({ node, server }) => {
@@ -211,7 +211,7 @@ export class FailoverDriver {
     const { stage, trial } = this;
     const startedAt = Date.now();
     const [largestSide = []] = listPartitionSides(trial, await stage.inspectLab());
-    const clients = trial.clients.onNodes.filter(({ node }) => largestSide.includes(node));
+    const clients = trial.clients.nodeClients.filter(({ node }) => largestSide.includes(node));
     const timeoutMs = stage.scaleTimeout(timeoutsMs.election);
     const listWritingNodes = () =>
       clients.filter(({ history }) => areWritesWorking(history, startedAt, Date.now())).map(({ node }) => node);

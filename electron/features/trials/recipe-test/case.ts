@@ -13,7 +13,7 @@ export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
   readonly id: string;
   readonly recipe: R;
   /** Deploys and holds the lab in which the case runs. */
-  readonly bench: LabFixture;
+  readonly labFixture: LabFixture;
   /** Skips the kills after which the headline promises nothing. They take longest, and can only end in a warning. */
   readonly quick: boolean;
   /** The kills that any case of this run has begun, each with the id of that case, so that none is repeated. */

@@ -43,7 +43,7 @@ export async function runCase(
     seconds: getElapsedSeconds(startedAt),
     checks,
   });
-  context.bench.note = note;
+  context.labFixture.note = note;
   try {
     await run({ ...context, id, note, report: (check) => void checks.push(check) });
   } catch (error) {
@@ -53,7 +53,7 @@ export async function runCase(
     const details = [...getLastOutputLines(message), ...getLastOutputLines(detail).map((line) => `  ${line}`)];
     checks.push({ what: currentActivity, claimed: 'it works', happened: 'it fails', result: 'failed', details });
   } finally {
-    context.bench.note = () => undefined;
+    context.labFixture.note = () => undefined;
   }
   return { ended: buildResult(getWorstCheckResult(checks)) };
 }

@@ -108,7 +108,7 @@ class RecipeTest {
       testCase,
       {
         recipe,
-        bench: labFixture,
+        labFixture,
         quick,
         tried: this.#triedKills,
         skipsSlowKills: false,

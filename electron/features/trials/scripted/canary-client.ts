@@ -65,12 +65,12 @@ export class CanaryClient {
 
   /** The time within which writes must work again after a fault. */
   get failoverMs(): number {
-    return (this.canary.failover * 1000 + (this.slowdown - 1) * slowdownGraceMs) * this.lab.factor;
+    return (this.canary.failover * 1000 + (this.slowdown - 1) * slowdownGraceMs) * this.lab.timeoutFactor;
   }
 
   /** The timeout for anything that needs no failover, e.g. for a write to reach a replica. */
   get timeoutMs(): number {
-    return Math.max(this.failoverMs, scriptTimeoutMs * this.lab.factor);
+    return Math.max(this.failoverMs, scriptTimeoutMs * this.lab.timeoutFactor);
   }
 
   get roles(): LabRoles {
@@ -78,7 +78,7 @@ export class CanaryClient {
   }
 
   /** Returns a write number that has not been used yet. */
-  next(): number {
+  nextWriteNumber(): number {
     return ++this.#lastWriteNumber;
   }
 
@@ -124,7 +124,7 @@ export class CanaryClient {
     let n = 0;
     // Each attempt gets a new number, so `n` ends as the number of the last attempt.
     const takeNextNumber = () => {
-      n = this.next();
+      n = this.nextWriteNumber();
       return { n };
     };
     const output = await this.runUntilSuccess('write', takeNextNumber, nodes);

@@ -83,7 +83,7 @@ export class ConcurrentWrites {
     const node = usable[history.writes.length % usable.length];
     history.pace = intervalMs;
     if (node === undefined || Date.now() - (history.writes.at(-1)?.sentAt ?? 0) < intervalMs) return;
-    const n = this.client.next();
+    const n = this.client.nextWriteNumber();
     const recordResult = history.send(n, Date.now());
     const writing: Promise<void> = this.client
       .run('write', node, { n }, this.#stop.signal)

@@ -30,11 +30,11 @@ export class TestedLab {
   #verdict: Verdict;
   #changedAt: Millis = Date.now();
 
-  /** @param factor the timeout factor of the lab's engine */
+  /** @param timeoutFactor the timeout factor of the lab's engine */
   private constructor(
     private readonly backend: RecipeTestBackend,
     initialView: LabView,
-    readonly factor: number,
+    readonly timeoutFactor: number,
     readonly signal: AbortSignal,
   ) {
     this.#view = initialView;
@@ -79,13 +79,13 @@ export class TestedLab {
   }
 
   /** The nodes that are running and connected. */
-  get usable(): readonly string[] {
+  get usableNodes(): readonly string[] {
     return this.#view.nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   }
 
   /**
-   * The {@link usable} nodes on which a client of this cluster can run. That excludes auxiliary nodes such as a load
-   * balancer, and nodes whose server belongs to another cluster.
+   * The {@link usableNodes} nodes on which a client of this cluster can run. That excludes auxiliary nodes such as a
+   * load balancer, and nodes whose server belongs to another cluster.
    */
   get members(): readonly string[] {
     const { nodes, databases } = this.#view;
@@ -93,7 +93,7 @@ export class TestedLab {
       ...nodes.filter(({ auxiliary }) => auxiliary !== undefined).map(({ name }) => name),
       ...databases.flatMap(({ replicas }) => replicas.filter(({ foreign }) => foreign).map(({ node }) => node)),
     ];
-    return this.usable.filter((node) => !nonMembers.includes(node));
+    return this.usableNodes.filter((node) => !nonMembers.includes(node));
   }
 
   get client(): RecipeTestBackend['client'] {
@@ -114,9 +114,9 @@ export class TestedLab {
     return this.#changes.within(this, timeoutMs, isMet);
   }
 
-  /** Runs a script in a node. @param timeoutMs is multiplied by {@link factor} */
+  /** Runs a script in a node. @param timeoutMs is multiplied by {@link timeoutFactor} */
   run(node: string, script: ScriptCall, timeoutMs: number, signal = this.signal): Promise<ExecResult> {
-    return this.backend.runScript(this.#view, node, script, { timeout: timeoutMs * this.factor, signal });
+    return this.backend.runScript(this.#view, node, script, { timeout: timeoutMs * this.timeoutFactor, signal });
   }
 
   /** Kills, pauses, disconnects or restarts nodes at the same time. */

@@ -26,7 +26,7 @@ interface LabEntry {
   running: { readonly session: WritingSession; readonly ended: Promise<void> } | null;
   /** The last queued operation. Starts, stops and removals run one at a time. */
   queue: Promise<unknown>;
-  stopTidying: () => void;
+  cancelCleanup: () => void;
 }
 
 /**
@@ -70,7 +70,7 @@ export class KeepWritingService {
       const session: WritingSession = new WritingSession({
         deps,
         lab: name,
-        turns: this.coordinator,
+        coordinator: this.coordinator,
         maxTrackedWrites: this.maxTrackedWrites,
         isChanging,
         onTick,
@@ -112,7 +112,7 @@ export class KeepWritingService {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const { stopTidying } of this.#labs.values()) stopTidying();
+    for (const { cancelCleanup } of this.#labs.values()) cancelCleanup();
     for (const cancel of this.#lateRemovalCancellers) cancel();
     await Promise.all([...this.#labs.keys()].map((name) => this.stop(name)));
   }
@@ -164,9 +164,9 @@ export class KeepWritingService {
   }
 
   #scheduleCleanup(delayMs: number, name: string, entry: LabEntry): void {
-    entry.stopTidying();
+    entry.cancelCleanup();
     if (this.#isClosed) return;
-    entry.stopTidying = nodeTimers.after(delayMs, () => {
+    entry.cancelCleanup = nodeTimers.after(delayMs, () => {
       const retry = () => {
         if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.cleanup, name, entry);
       };
@@ -198,7 +198,7 @@ export class KeepWritingService {
   }
 
   #getEntry(name: string): LabEntry {
-    const fresh = { view: null, running: null, queue: Promise.resolve(), stopTidying: () => undefined };
+    const fresh = { view: null, running: null, queue: Promise.resolve(), cancelCleanup: () => undefined };
     const entry = this.#labs.get(name) ?? { ...fresh, listeners: new Set() };
     this.#labs.set(name, entry);
     return entry;

@@ -77,7 +77,7 @@ export class LedgerChecker {
     const { database } = round;
     const sides = selectSidesToList(round);
     const startedAt = Date.now();
-    const writes = [...ledger.watched];
+    const writes = [...ledger.tracked];
     const readersAtStart = this.#readers;
     this.#lastLists = await this.#list(sides, (connection) => connection.list());
     const lists = [...this.#lastLists.values()];
@@ -120,7 +120,7 @@ export class LedgerChecker {
    */
   async sweep({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
     const busySeriesOfAllSides = sides.flatMap(({ busySeries }) => busySeries);
-    const needed = new Set([...busySeriesOfAllSides, ...this.ledger.watched.map(({ series }) => series)]);
+    const needed = new Set([...busySeriesOfAllSides, ...this.ledger.tracked.map(({ series }) => series)]);
     for (const side of sides.filter(({ last }) => last.writes === 'acknowledged')) {
       const ownSeries = [...(this.#lastLists.get(side)?.keys() ?? [])].filter(
         (series) => getSeriesOwner(series) === id,
@@ -134,7 +134,7 @@ export class LedgerChecker {
 
   /** Removes all rows that the ledger does not need. Call it only while no client writes. */
   async clear({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
-    const needed = new Set(this.ledger.watched.map(({ series }) => series));
+    const needed = new Set(this.ledger.tracked.map(({ series }) => series));
     for (const side of sides) {
       const listed = [...(this.#lastLists.get(side)?.keys() ?? [])];
       const obsoleteSeries = listed.filter((series) => getSeriesOwner(series) === id && !needed.has(series));
@@ -193,7 +193,7 @@ export class LedgerChecker {
       if (client?.remotes.some((one) => one.node === node) === true || client?.local?.node === node)
         this.#readers.set(node, new ReplicaReader(client, node));
     }
-    await Promise.all([...this.#readers.values()].map((reader) => reader.poll(writes, clients.probe)));
+    await Promise.all([...this.#readers.values()].map((reader) => reader.poll(writes, clients.probeSeries)));
   }
 }
 

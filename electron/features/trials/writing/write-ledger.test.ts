@@ -14,9 +14,9 @@ function hourWith(on: readonly string[]) {
     if (n % 10 === 0) ledger.recordFailed(score, 0, at);
     else ledger.recordAcknowledged({ series: 's', n, at, lane: 0, score, stream: '', on: new Set(on) });
     if (n % 25 !== 0) continue;
-    for (const write of ledger.watched) write.isListed = true;
+    for (const write of ledger.tracked) write.isListed = true;
     ledger.settle(['a', 'b', 'c'], at);
-    most.watched = Math.max(most.watched, ledger.watched.length);
+    most.watched = Math.max(most.watched, ledger.tracked.length);
     most.spans = Math.max(most.spans, ledger.spans.length);
   }
   expect(ledger.total).toEqual({ acknowledged: 16_200, failed: 1800, lost: 0 });

@@ -56,7 +56,7 @@ export class WriteLedger {
   constructor(private readonly capacity: number = maxTrackedWrites) {}
 
   /** The tracked writes, oldest first. */
-  get watched(): readonly TrackedWrite[] {
+  get tracked(): readonly TrackedWrite[] {
     return this.#tracked;
   }
 

@@ -57,7 +57,7 @@ export class WritingClientPool {
   }
 
   /** Which of the ledger's counts are backed by a recent check. */
-  get known(): { readonly lost: boolean; readonly atRisk: boolean } {
+  get freshCounts(): { readonly lost: boolean; readonly atRisk: boolean } {
     const isFresh = (at: Millis | null) =>
       at !== null && Date.now() - at < (this.#clients?.scaleTimeout(maxCheckAgeMs) ?? 0);
     const { checkedAt } = this.#checker;
@@ -70,11 +70,11 @@ export class WritingClientPool {
    * Returns the status of each client, for the view.
    * @param known which counts of 0 may be shown; the others are null
    */
-  clients(known: WritingClientPool['known']): readonly WritingClient[] {
+  clients(known: WritingClientPool['freshCounts']): readonly WritingClient[] {
     const byLane = this.#sides.toSorted((a, b) => a.placement.lane - b.placement.lane);
     return byLane.map((side) => {
       const { node, placement, score, last, writer } = side;
-      const atRisk = this.ledger.watched.filter((write) => write.isAtRisk && write.score === score).length;
+      const atRisk = this.ledger.tracked.filter((write) => write.isAtRisk && write.score === score).length;
       return {
         node,
         side: placement.side,

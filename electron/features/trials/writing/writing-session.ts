@@ -34,7 +34,7 @@ const runsThatEndTrial: Readonly<Record<string, WritingWait>> = {
 export interface WritingSessionDependencies {
   readonly deps: RunsDeps;
   readonly lab: string;
-  readonly turns: WritingCoordinator;
+  readonly coordinator: WritingCoordinator;
   /** Whether a run of any process holds the lab's lock. */
   readonly isChanging: () => Promise<boolean>;
   /** The maximum number of writes that the ledger tracks. */
@@ -77,13 +77,13 @@ export class WritingSession {
   }
 
   view(): WritingView {
-    const { total, pauses, unchecked, spans, risks, watched } = this.#ledger;
-    const isAllChecked = watched.length === 0 && total.acknowledged > unchecked;
-    const known = this.#writers?.known ?? { lost: false, atRisk: false };
+    const { total, pauses, unchecked, spans, risks, tracked } = this.#ledger;
+    const isAllChecked = tracked.length === 0 && total.acknowledged > unchecked;
+    const known = this.#writers?.freshCounts ?? { lost: false, atRisk: false };
     const atRisk = risks.reduce((sum, { count }) => sum + count, 0);
     const state = this.#state();
     // While the session waits, nothing is written, so the last check is still valid.
-    const wasChecked = state === 'waiting' && watched.length > 0 && watched.every(({ isListed }) => isListed);
+    const wasChecked = state === 'waiting' && tracked.length > 0 && tracked.every(({ isListed }) => isListed);
     return {
       state,
       waitsFor: state === 'waiting' ? this.#waitsFor : null,
@@ -136,16 +136,16 @@ export class WritingSession {
 
   /** Runs one trial, until the session stops or a run needs the lab. @returns why rows remain, or null */
   async #runTrial(lab: TrialLab): Promise<string | null> {
-    const { deps, turns, isChanging, lab: name } = this.parts;
+    const { deps, coordinator, isChanging, lab: name } = this.parts;
     const record = createTrialRecord('writing', lab.found);
     // Reuse the id of an earlier session that left rows, so that they are removed along with this session's.
-    const leftover = await turns.open.find(name, () => Promise.resolve(lab.found));
+    const leftover = await coordinator.open.find(name, () => Promise.resolve(lab.found));
     this.#id ??= leftover?.isRunning === false ? leftover.record.id : record.id;
-    const trial = new Trial(deps, lab, { ...record, id: this.#id }, turns.open);
+    const trial = new Trial(deps, lab, { ...record, id: this.#id }, coordinator.open);
     let interruptingRun: string | null = null;
     return runBackgroundTrial(trial, {
       schedule: async () => {
-        await turns.acknowledge(name);
+        await coordinator.acknowledge(name);
         // Check the lock again, because a run that began before the record was stored has not announced itself.
         if (!(await isChanging())) interruptingRun = await this.#write(trial);
       },
@@ -219,8 +219,8 @@ export class WritingSession {
    * @returns the run's kind if the trial has to end for it
    */
   async #yieldToRuns(writers: WritingClientPool): Promise<string | null> {
-    const { turns, lab, isChanging } = this.parts;
-    const kind = await turns.readAnnouncement(lab);
+    const { coordinator, lab, isChanging } = this.parts;
+    const kind = await coordinator.readAnnouncement(lab);
     if (kind === null) {
       this.#isRunInProgress &&= await isChanging();
       if (!this.#isRunInProgress || this.#waitsFor === 'copies') this.#waitsFor = this.#ledger.isFull ? 'copies' : null;
@@ -235,7 +235,7 @@ export class WritingSession {
     if (kind in runsThatEndTrial) return kind;
     if (this.#waitsFor !== null) this.#ledger.pauses.interrupt();
     if (kind === 'take-snapshot') await this.#awaitBriefly(writers.clear());
-    await turns.acknowledge(lab);
+    await coordinator.acknowledge(lab);
     return null;
   }
 

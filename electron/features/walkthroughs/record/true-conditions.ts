@@ -5,9 +5,9 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 export interface TrueCondition {
   readonly condition: string;
   /** The text for a check that the condition is true. */
-  readonly words: string;
+  readonly description: string;
   /** The text for a check that the condition has become false, or null if such a check makes no sense. */
-  readonly gone: string | null;
+  readonly negatedDescription: string | null;
 }
 
 /**
@@ -17,7 +17,7 @@ export interface TrueCondition {
 export function listTrueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
   const conditions: TrueCondition[] = [];
   const add = (condition: string, words: string, gone: string | null = null) =>
-    conditions.push({ condition, words, gone });
+    conditions.push({ condition, description: words, negatedDescription: gone });
   for (const { name, state, cut } of view.nodes) {
     add(`nodes.${name}.state = ${state}`, `${name} is ${state}`);
     add(`nodes.${name}.cut = ${cut}`, `${name} is ${cut ? 'disconnected' : 'connected'}`);
@@ -68,7 +68,9 @@ export function proposeChecks(
   after: ReadonlyMap<string, TrueCondition>,
 ): readonly string[] {
   const becameTrue = [...after.values()].filter(({ condition }) => !before.has(condition));
-  const becameFalse = [...before.values()].filter(({ condition, gone }) => gone !== null && !after.has(condition));
+  const becameFalse = [...before.values()].filter(
+    ({ condition, negatedDescription }) => negatedDescription !== null && !after.has(condition),
+  );
   // Drop the existence check of a new item if there is also a check of its state, which implies it.
   const mostSpecific = becameTrue.filter(
     ({ condition }) =>
@@ -77,7 +79,7 @@ export function proposeChecks(
       ),
   );
   return [
-    ...mostSpecific.map(({ words, condition }) => `- [ ] ${words} \`${condition}\``),
-    ...becameFalse.map(({ gone, condition }) => `- [ ] ${gone ?? ''} \`not ${condition}\``),
+    ...mostSpecific.map(({ description, condition }) => `- [ ] ${description} \`${condition}\``),
+    ...becameFalse.map(({ negatedDescription, condition }) => `- [ ] ${negatedDescription ?? ''} \`not ${condition}\``),
   ].slice(0, maxChecks);
 }

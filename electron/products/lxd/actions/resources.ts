@@ -25,7 +25,7 @@ import {
 interface ResourceKind {
   readonly noun: 'storage pool' | 'network';
   readonly group: string;
-  readonly verb: 'storage' | 'network';
+  readonly subcommand: 'storage' | 'network';
   readonly id: string;
   /** The default name, which is not in use in a new lab. */
   readonly name: string;
@@ -35,7 +35,7 @@ interface ResourceKind {
    * Returns the arguments that follow the name, both in the definitions and in the final command.
    * @throws LabError 'input/invalid' if the lab does not support the chosen type
    */
-  readonly type: (lab: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
+  readonly getTypeArgs: (lab: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
   /**
    * The settings that can differ between members, as a map from the action's key to the product's key. They are only
    * allowed in the definitions.
@@ -48,7 +48,7 @@ interface ResourceKind {
 const pool: ResourceKind = {
   noun: 'storage pool',
   group: 'Storage',
-  verb: 'storage',
+  subcommand: 'storage',
   id: 'storage-pool',
   name: 'data',
   parameters: [
@@ -66,7 +66,7 @@ const pool: ResourceKind = {
     perMemberText('source', 'A folder or device of the node. Leave it empty for a new one.', '/srv/data'),
     perMemberText('size', 'Only for btrfs.', '1GiB'),
   ],
-  type: poolDriver,
+  getTypeArgs: poolDriver,
   memberConfig: { source: 'source', size: 'size' },
   config: [],
 };
@@ -74,7 +74,7 @@ const pool: ResourceKind = {
 const network: ResourceKind = {
   noun: 'network',
   group: 'Networks',
-  verb: 'network',
+  subcommand: 'network',
   id: 'network',
   name: 'my-network',
   parameters: [
@@ -84,7 +84,7 @@ const network: ResourceKind = {
       'eth2',
     ),
   ],
-  type: () => [],
+  getTypeArgs: () => [],
   memberConfig: { externalInterfaces: 'bridge.external_interfaces' },
   config: ['ipv6.address=none'],
 };
@@ -161,8 +161,10 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
         const peer = chooseCommandNode(lab);
         const name = readNameSetting(lab, 'name');
         return [
-          commandsStep('delete', `Delete ${name}`, [[lxdClientCommand(dialect, peer, resource.verb, 'delete', name)]]),
-          commandsStep('list', `List the ${noun}s`, [[lxdClientCommand(dialect, peer, resource.verb, 'list')]]),
+          commandsStep('delete', `Delete ${name}`, [
+            [lxdClientCommand(dialect, peer, resource.subcommand, 'delete', name)],
+          ]),
+          commandsStep('list', `List the ${noun}s`, [[lxdClientCommand(dialect, peer, resource.subcommand, 'list')]]),
         ];
       },
     },
@@ -188,8 +190,9 @@ function planCreation(
       fix: 'Add a node.',
     });
   requireReachableMembers(lab, members, `A ${resource.noun} is created on all members`);
-  const clientCommand = (...args: string[]): NodeCommand => lxdClientCommand(dialect, peer, resource.verb, ...args);
-  const typeArgs = resource.type(lab);
+  const clientCommand = (...args: string[]): NodeCommand =>
+    lxdClientCommand(dialect, peer, resource.subcommand, ...args);
+  const typeArgs = resource.getTypeArgs(lab);
   const perMemberSettings = Object.entries(resource.memberConfig).map(
     ([key, config]) => [config, readPerMemberSetting(lab, key)] as const,
   );

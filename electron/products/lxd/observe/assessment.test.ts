@@ -57,7 +57,7 @@ function assessed(servers: readonly LxdServer[], more: Partial<AssessmentFacts> 
     now: 0,
   };
   const unreachable = new Set<string>();
-  const { reported, database } = assessCluster({ ...facts, unreachable, lasting: new ProblemDebouncer(), ...more });
+  const { reported, database } = assessCluster({ ...facts, unreachable, debouncer: new ProblemDebouncer(), ...more });
   const { state, voters, answering, canLose, impaired } = getQuorum(database);
   const follows = reported.replicas.map(({ leader }) => leader);
   const kinds = reported.replicas.map(({ kind, role }) => `${kind} ${role ?? ''}`);

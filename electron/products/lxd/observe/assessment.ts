@@ -39,7 +39,7 @@ export interface AssessmentFacts {
   /**
    * Debounces conditions that must persist before they are reported. It must be the same object in each call for a lab.
    */
-  readonly lasting: ProblemDebouncer;
+  readonly debouncer: ProblemDebouncer;
   readonly now: Millis;
 }
 
@@ -61,7 +61,7 @@ export interface ClusterAssessment {
  */
 export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
   const isComplete = facts.rows !== null && findLeaderServerList(facts.servers) !== null;
-  return facts.lasting.round(facts.now, (hasPersisted) => crossCheck(facts, hasPersisted), { isComplete });
+  return facts.debouncer.round(facts.now, (hasPersisted) => crossCheck(facts, hasPersisted), { isComplete });
 }
 
 function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): ClusterAssessment {

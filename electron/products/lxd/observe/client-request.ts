@@ -72,7 +72,7 @@ async function send(attempt: Route, sources: LxdSources, request: Omit<DaemonReq
 type CertificateFiles = Readonly<Record<'cert' | 'key' | 'cluster', Buffer>>;
 
 interface TlsCredentials {
-  readonly text: string;
+  readonly cacheKey: string;
   readonly secureContext: SecureContext;
   /** The cluster's certificate in DER format, which the server must present. */
   readonly clusterCertificate: Buffer;
@@ -87,9 +87,9 @@ const credentialsCache = new WeakMap<Route['sockets'], TlsCredentials>();
 function getCredentials(sockets: Route['sockets'], { cert, key, cluster }: CertificateFiles): TlsCredentials {
   const cacheKey = [cert, key, cluster].join('\0');
   const cached = credentialsCache.get(sockets);
-  if (cached?.text === cacheKey) return cached;
+  if (cached?.cacheKey === cacheKey) return cached;
   const credentials = {
-    text: cacheKey,
+    cacheKey,
     clusterCertificate: new X509Certificate(cluster).raw,
     secureContext: createSecureContext({ cert, key, ...unverifiedTlsOptions }),
   };

@@ -341,7 +341,7 @@ class LxdWatch implements ProductWatch {
       unreachable: this.#unreachable.peers,
       evidence: this.#collectEvidence(servers),
       folder: this.sources.globalDatabase,
-      lasting: this.#debouncers.votes,
+      debouncer: this.#debouncers.votes,
       now: this.lab.now(),
     });
   }

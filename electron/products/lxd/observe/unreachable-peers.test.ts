@@ -17,7 +17,7 @@ describe('a peer', () => {
     local,
     peer: 'node-2',
     established,
-    retransmissions: retransmissions,
+    retransmissions,
   });
 
   it('is given more attempts while links are slow', () => {

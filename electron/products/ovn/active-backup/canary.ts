@@ -116,7 +116,7 @@ function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedD
       source === null ? northd : null,
     );
   };
-  return { successorServer, northd, buildSaveRoles: buildSaveRoles };
+  return { successorServer, northd, buildSaveRoles };
 }
 
 function buildPromotionCommands(
@@ -124,11 +124,10 @@ function buildPromotionCommands(
   { successor, promotedDatabases }: Promotion,
 ): readonly NodeCommand[] {
   const { view, nodes, target: lostNode, fault } = drill;
-  const {
-    successorServer,
-    northd,
-    buildSaveRoles: buildSaveRoles,
-  } = describeStateAfterPromotion(drill, { successor, promotedDatabases });
+  const { successorServer, northd, buildSaveRoles } = describeStateAfterPromotion(drill, {
+    successor,
+    promotedDatabases,
+  });
   // Skip nodes that are unreachable, since commands cannot run on them.
   const others = nodes.filter((node) => node !== successor && node !== lostNode && isNodeReachable(view, node));
   return [
@@ -161,11 +160,10 @@ function buildRejoinCommands(
   const done = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
   const promoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
-  const {
-    successorServer,
-    northd,
-    buildSaveRoles: buildSaveRoles,
-  } = describeStateAfterPromotion(drill, { successor, promotedDatabases: promoted });
+  const { successorServer, northd, buildSaveRoles } = describeStateAfterPromotion(drill, {
+    successor,
+    promotedDatabases: promoted,
+  });
   // If the lost node's options were already changed, its server has started as a backup, and nothing remains to be
   // done.
   if (promoted.length === 0 || (fault === 'process' && isDone(buildSaveRoles(lostNode, successorServer)))) return [];

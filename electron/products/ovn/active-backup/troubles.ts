@@ -20,8 +20,8 @@ import { activeBackupVerdictTroubles } from './verdict-troubles.ts';
 export const activeBackupLayout: OvnLayout = {
   ...debianOvnFolders,
   remote: 'ptcp:6641:0.0.0.0',
-  stop: 'ovn-ctl stop_nb_ovsdb',
-  start: '. /etc/default/ovn-central && ovn-ctl $OVN_CTL_OPTS start_nb_ovsdb',
+  stopCommand: 'ovn-ctl stop_nb_ovsdb',
+  startCommand: '. /etc/default/ovn-central && ovn-ctl $OVN_CTL_OPTS start_nb_ovsdb',
 };
 
 const northdCtl = 'ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0';
@@ -65,10 +65,15 @@ const activeTroubles: readonly Trouble[] = [
       look: `Compare what the servers listen on: \`${appctlScript(activeBackupLayout)} ovsdb-server/list-remotes\``,
     },
   },
-  activeNodeTrouble('northd-killed', 'northd was killed', `pkill -KILL -F ${activeBackupLayout.run}/ovn-northd.pid`, {
-    code: 'northd/absent',
-    texts: ['start-northd'],
-  }),
+  activeNodeTrouble(
+    'northd-killed',
+    'northd was killed',
+    `pkill -KILL -F ${activeBackupLayout.runDir}/ovn-northd.pid`,
+    {
+      code: 'northd/absent',
+      texts: ['start-northd'],
+    },
+  ),
   {
     ...activeNodeTrouble('northd-paused', 'northd is paused', 'ovn-appctl -t ovn-northd pause', {
       texts: ['is paused'],
@@ -136,12 +141,12 @@ ${appctlScript(activeBackupLayout)} ovsdb-server/set-sync-exclude-tables ''`,
  * `quorate recipe test`.
  */
 export const activeBackupTroubles: RecipeTroubles = {
-  client: activeBackupClient(activeBackupLayout.run),
+  client: activeBackupClient(activeBackupLayout.runDir),
   troubles: [
     ...nodeTroubles({ leader: 'active server' }),
     ...serviceTroubles({
       name: 'backup',
-      stop: activeBackupLayout.stop,
+      stop: activeBackupLayout.stopCommand,
       freeze: signalNorthboundScript(activeBackupLayout, 'STOP'),
     }),
     ...activeTroubles,

@@ -145,16 +145,16 @@ export function createOvsdbProbe(
     hasOwnLogin: clients.serverCertificate !== undefined,
     sharesLogins: id === 'sb',
     attempt: async (attempt) => {
-      const { node, address, from, writes, own, sockets } = attempt;
+      const { node, address, from, writes, loginOf, sockets } = attempt;
       try {
         const isBackup = !writes && !hasVotes(database);
         const run = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
         // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured
         // (`only`). With `own`, the attempt tests the certificate of that node's client. Otherwise it tests the server.
-        if (!address.startsWith('ssl:') || attempt.only !== undefined) await run();
-        else if (own !== undefined) {
-          const certificate = await readCertificate(sockets, clients.getTls(own)?.certificate ?? '');
-          await throttle.run(`${own} to ${node}`, certificate ?? '', successValidityMs.client, run);
+        if (!address.startsWith('ssl:') || attempt.configuredOn !== undefined) await run();
+        else if (loginOf !== undefined) {
+          const certificate = await readCertificate(sockets, clients.getTls(loginOf)?.certificate ?? '');
+          await throttle.run(`${loginOf} to ${node}`, certificate ?? '', successValidityMs.client, run);
         } else
           await throttle.run(
             `${node} from ${from}`,
@@ -173,22 +173,22 @@ export function createOvsdbProbe(
         throw error;
       }
     },
-    explain: ({ node, address, error, quote, only }) => {
-      if (only === undefined)
+    explain: ({ node, address, error, quote, configuredOn }) => {
+      if (configuredOn === undefined)
         return (
           adviceByError.get(error) ??
           explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
         );
       // The nodes in `only` have a wrong protocol or port for this server, so the advice corrects their setting.
-      const client = only.includes(quote.node) ? quote.node : (only[0] ?? quote.node);
+      const client = configuredOn.includes(quote.node) ? quote.node : (configuredOn[0] ?? quote.node);
       const correctedRemotes = (getRemotes(client) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
         (remote, host: string) => getAddress(lab.nodes.findByAddress(host) ?? '') ?? remote,
       );
       const key = remoteKeys[id];
       const command = formatSetRemotesCommand(id, correctedRemotes);
-      const cause = `${key} on ${formatList(only)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
-      return advise(labName, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, {
+      const cause = `${key} on ${formatList(configuredOn)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
+      return advise(labName, `${cause} Set it${configuredOn.length > 1 ? ' on each' : ''}`, {
         do: 'type',
         node: client,
         command,

@@ -22,8 +22,8 @@ const serverServices = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-
  * because it only lists the members, and the lost ones are removed from it anyway.
  */
 export const microovnRecoverAction = recoverQuorumAction({
-  byFiles: [],
-  madeAgain: ['cluster'],
+  comparedByFiles: [],
+  disposableDatabases: ['cluster'],
   copies: () => createOvsdbFileComparer(getDatabaseFile),
   steps: ({ node, view, found, request, gaveUp }, lostNodes) => {
     const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);

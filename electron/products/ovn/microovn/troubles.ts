@@ -7,11 +7,11 @@ import { microovnCommonFolder } from './commands.ts';
 
 /** The paths of OVN in a MicroOVN node, and the commands that stop and start the Northbound server. */
 export const microovnLayout: OvnLayout = {
-  run: `${microovnCommonFolder}/run/ovn`,
-  data: `${microovnCommonFolder}/data/central/db`,
+  runDir: `${microovnCommonFolder}/run/ovn`,
+  dataDir: `${microovnCommonFolder}/data/central/db`,
   remote: 'db:OVN_Northbound,NB_Global,connections',
-  stop: 'snap stop microovn.ovn-ovsdb-server-nb',
-  start: 'snap start microovn.ovn-ovsdb-server-nb',
+  stopCommand: 'snap stop microovn.ovn-ovsdb-server-nb',
+  startCommand: 'snap start microovn.ovn-ovsdb-server-nb',
 };
 
 const stopCommands = {
@@ -23,7 +23,7 @@ const stopCommands = {
 
 const pki = `${microovnCommonFolder}/data/pki`;
 const localCtlCommand = (id: 'nb' | 'sb') =>
-  `ovn-${id}ctl --db=unix:${microovnLayout.run}/ovn${id}_db.sock --no-leader-only`;
+  `ovn-${id}ctl --db=unix:${microovnLayout.runDir}/ovn${id}_db.sock --no-leader-only`;
 
 /**
  * Returns a script that recreates the Southbound's connection with these options, because a server only applies the
@@ -136,11 +136,11 @@ const daemonsStopped: Trouble = {
  * `quorate recipe test`.
  */
 export const microovnTroubles: RecipeTroubles = {
-  client: chassisClient(microovnLayout.run, 30),
+  client: chassisClient(microovnLayout.runDir, 30),
   settings: { electionTimer: 3000 },
   troubles: [
     ...ovsdbRaftTroubles(microovnLayout),
-    ...daemonTroubles(microovnLayout.run, stopCommands),
+    ...daemonTroubles(microovnLayout.runDir, stopCommands),
     ...connectionTroubles,
     ...certificateTroubles,
     forceRemoved,

@@ -116,8 +116,8 @@ class OvnWatch implements ProductWatch {
   }
 
   /**
-   * Builds the observations in stages: the databases with the results of the client probes, the logical network, northd,
-   * and the chassis with their tunnels. The warnings of all stages are then combined.
+   * Builds the observations in stages: the databases with the results of the client probes, the logical network,
+   * northd, and the chassis with their tunnels. The warnings of all stages are then combined.
    */
   #build(hasPersisted: HasPersisted, findQuote: FindQuote): Observations {
     const { nodes } = this.lab;

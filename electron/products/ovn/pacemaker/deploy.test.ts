@@ -228,7 +228,7 @@ describe('the plan that finishes an incomplete lab', () => {
       answers: true,
       asking: false,
       lastAnswerAt: 1,
-      opinion: stopped,
+      clusterView: stopped,
     } as const;
     const corosync = buildCorosyncView(
       pacemakerNodeNames.map((node) => ({ ...facts, node })),

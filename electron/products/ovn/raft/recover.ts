@@ -14,8 +14,8 @@ import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts
  * the contents of the surviving node's log. Then the clients are pointed at it, and the lost chassis are deleted.
  */
 export const ovnRaftRecoverAction = recoverQuorumAction({
-  byFiles: [],
-  madeAgain: [],
+  comparedByFiles: [],
+  disposableDatabases: [],
   copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, found, request, subnets }, lostNodes) => {
     const { transport, demo } = readOvnRaftSettings(request);

@@ -15,8 +15,8 @@ import { ovnRaftLinkTroubles } from './link-troubles.ts';
 export const ovnRaftLayout: OvnLayout = {
   ...debianOvnFolders,
   remote: 'ptcp:6641:0.0.0.0',
-  stop: 'sv -w 10 stop ovn-nb',
-  start: 'sv -w 10 start ovn-nb',
+  stopCommand: 'sv -w 10 stop ovn-nb',
+  startCommand: 'sv -w 10 start ovn-nb',
 };
 
 const stopCommands = {
@@ -99,11 +99,11 @@ const recipeSpecificTroubles: readonly Trouble[] = [
  * `quorate recipe test`.
  */
 export const ovnRaftTroubles: RecipeTroubles = {
-  client: chassisClient(ovnRaftLayout.run, 30),
+  client: chassisClient(ovnRaftLayout.runDir, 30),
   settings: { electionTimer: 3000 },
   troubles: [
     ...ovsdbRaftTroubles(ovnRaftLayout),
-    ...daemonTroubles(ovnRaftLayout.run, stopCommands),
+    ...daemonTroubles(ovnRaftLayout.runDir, stopCommands),
     ...recipeSpecificTroubles,
     ...ovnRaftLinkTroubles,
   ],

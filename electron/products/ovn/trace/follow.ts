@@ -118,7 +118,7 @@ async function evaluateSimulatedPath(
       ...buildResult(
         buildTraceHops(network, tunnels, replyProbe, [routerReply], {
           unparsed: unparsedFlows,
-          doubt: explainUncertainty,
+          explainUncertainty,
         }),
       ),
       simulation,
@@ -131,7 +131,7 @@ async function evaluateSimulatedPath(
     forwardPath,
     buildTraceHops(network, tunnels, replyProbe, replySimulation.passages, {
       unparsed: unparsedFlows,
-      doubt: explainUncertainty,
+      explainUncertainty,
     }),
   );
   return {

@@ -21,7 +21,7 @@ import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
 interface TraceCaveats {
   readonly unparsed?: readonly UnparsedFlow[];
   /** Explains why the flows of a passage may not be those of the real packet, or returns null. */
-  readonly doubt?: (passage: DatapathTraversal) => string | null;
+  readonly explainUncertainty?: (passage: DatapathTraversal) => string | null;
 }
 
 /**
@@ -38,7 +38,7 @@ export function buildTraceHops(
   tunnels: readonly TunnelView[] | null,
   probe: TraceProbe,
   passages: readonly DatapathTraversal[],
-  { unparsed = [], doubt: explainUncertainty = () => null }: TraceCaveats = {},
+  { unparsed = [], explainUncertainty = () => null }: TraceCaveats = {},
 ): readonly TraceHop[] {
   const ports = indexPortsByName(network);
   const onlyRules = tunnels === null;

@@ -62,7 +62,7 @@ export async function sendPacket(
       .then(async (result): Promise<PacketArrival> => {
         if (result.exitCode === frameExitCodes.noInterface) return 'no-sender';
         if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
-        for (const capture of captures) capture.giveUp();
+        for (const capture of captures) capture.stopWaiting();
         const arrivals = await Promise.all(captures.map(({ arrival }) => arrival));
         return arrivals.find((one) => one !== null) ?? 'lost';
       });
@@ -76,7 +76,7 @@ export async function sendPacket(
 interface ActiveCapture {
   /** Resolves to where the packet arrived, or to null if it did not. */
   readonly arrival: Promise<{ readonly at: PacketCapturePoint } | null>;
-  giveUp(): void;
+  stopWaiting(): void;
 }
 
 /**
@@ -118,7 +118,7 @@ async function startCapture(
   const arrival = exited.then((code) => (code === 0 ? { at: point } : null));
   // Avoid an unhandled rejection: nothing awaits this promise once another capture point has failed.
   arrival.catch(() => undefined);
-  return { arrival, giveUp: () => command.endInput() };
+  return { arrival, stopWaiting: () => command.endInput() };
 }
 
 const failure = (message: string, detail: string) => new LabError('command/failed', message, { detail });

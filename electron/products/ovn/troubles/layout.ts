@@ -5,9 +5,9 @@ type DatabaseId = 'nb' | 'sb';
 /** The folders in which a recipe's nodes have OVN's files. */
 export interface OvnFolders {
   /** The run directory, which holds the sockets and pid files. */
-  readonly run: string;
+  readonly runDir: string;
   /** The folder with the database files. */
-  readonly data: string;
+  readonly dataDir: string;
 }
 
 /**
@@ -18,20 +18,20 @@ export interface OvnLayout extends OvnFolders {
   /** The remote on which the Northbound server listens for clients. */
   readonly remote: string;
   /** The shell command that stops the Northbound server. */
-  readonly stop: string;
+  readonly stopCommand: string;
   /** The shell command that starts the Northbound server. */
-  readonly start: string;
+  readonly startCommand: string;
 }
 
 /** The folders of Debian's OVN packages. */
-export const debianOvnFolders: OvnFolders = { run: '/var/run/ovn', data: '/var/lib/ovn' };
+export const debianOvnFolders: OvnFolders = { runDir: '/var/run/ovn', dataDir: '/var/lib/ovn' };
 
 /** Returns the start of an `ovs-appctl` command for a database server. */
-export const appctlScript = ({ run: runDir }: OvnFolders, id: DatabaseId = 'nb'): string =>
+export const appctlScript = ({ runDir }: OvnFolders, id: DatabaseId = 'nb'): string =>
   `ovs-appctl -t ${runDir}/ovn${id}_db.ctl`;
 
 /** Returns a command that sends a signal to the Northbound server. */
-export const signalNorthboundScript = ({ run: runDir }: OvnFolders, signal: string): string =>
+export const signalNorthboundScript = ({ runDir }: OvnFolders, signal: string): string =>
   `pkill -${signal} -F ${runDir}/ovnnb_db.pid`;
 
 /** Returns a command that closes the Northbound server to clients on other nodes. */
@@ -43,10 +43,10 @@ export const removeRemoteScript = (layout: OvnLayout): string =>
  * that file system. Before filling it, the script waits until the server knows its leader again, because by then the
  * server has written its new term to the file.
  */
-export const fillNorthboundDiskScript = (layout: OvnLayout): string => `${layout.stop}
-mv ${layout.data}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.data}/
-${layout.start}
-wait-for ${layout.run}/ovnnb_db.ctl
+export const fillNorthboundDiskScript = (layout: OvnLayout): string => `${layout.stopCommand}
+mv ${layout.dataDir}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.dataDir}/
+${layout.startCommand}
+wait-for ${layout.runDir}/ovnnb_db.ctl
 while [[ $(${appctlScript(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done
 ${fillSmallDisk}`;
 

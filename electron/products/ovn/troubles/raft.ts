@@ -19,15 +19,15 @@ import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdic
  */
 export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...nodeTroubles(raftRoleNames),
-  ...serviceTroubles({ name: 'northbound', stop: layout.stop, freeze: signalNorthboundScript(layout, 'STOP') }),
+  ...serviceTroubles({ name: 'northbound', stop: layout.stopCommand, freeze: signalNorthboundScript(layout, 'STOP') }),
   ...fileTroubles(layout),
   ...networkTroubles(layout),
   ...raftMarginTroubles(layout),
 ];
 
 function fileTroubles(layout: OvnLayout): readonly Trouble[] {
-  const { data, stop, start } = layout;
-  const file = `${data}/ovnnb_db.db`;
+  const { dataDir, stopCommand, startCommand } = layout;
+  const file = `${dataDir}/ovnnb_db.db`;
   const diskFullDiagnosis = { about: 'follower', code: 'replica/cannot-write', texts: ['disk full', 'Free'] } as const;
   return [
     {
@@ -44,7 +44,9 @@ function fileTroubles(layout: OvnLayout): readonly Trouble[] {
     {
       name: 'file-damaged',
       title: 'The database file of a follower is damaged',
-      stage: [{ on: 'follower', run: `${stop}\nprintf damaged | dd of=${file} conv=notrunc\n${start} || :` }],
+      stage: [
+        { on: 'follower', run: `${stopCommand}\nprintf damaged | dd of=${file} conv=notrunc\n${startCommand} || :` },
+      ],
       says: { about: 'follower', texts: ['Replace'], quote: 'ovnnb_db.db' },
       expect: 0,
     },
@@ -55,8 +57,8 @@ function fileTroubles(layout: OvnLayout): readonly Trouble[] {
         { on: 'leader', run: `ovsdb-tool db-local-address ${file}`, save: 'remote' },
         {
           on: 'follower',
-          run: `own=$(ovsdb-tool db-local-address ${file})\n${stop}\nrm ${file}
-ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
+          run: `own=$(ovsdb-tool db-local-address ${file})\n${stopCommand}\nrm ${file}
+ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${startCommand}`,
         },
       ],
       says: { about: 'follower', code: 'replica/leftover', texts: ['cluster/kick'] },

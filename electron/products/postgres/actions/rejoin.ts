@@ -255,14 +255,14 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
   // `wake` runs the node while it is still isolated from the others, and `reconnect` ends the isolation. `starts` says
   // whether the node has to be started for that.
   if (isolation === null) return null;
-  if (!isolation.starts && findReplica(database, node)?.kind === 'stopped')
+  if (!isolation.startsServers && findReplica(database, node)?.kind === 'stopped')
     return { steps: [...isolation.wake, isolation.reconnect], kind: 'stopped' };
   const blockWritesStep = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
-    if (isolation.starts) await operator.run(awaitServer(node));
-    const canQuery = isolation.starts || respondsWithRole(database, node);
+    if (isolation.startsServers) await operator.run(awaitServer(node));
+    const canQuery = isolation.startsServers || respondsWithRole(database, node);
     const isStandby = canQuery && (await operator.run(psqlQueryCommand(node, 'SELECT pg_is_in_recovery()'))) === 't';
     if (!isStandby) {
-      if (isolation.starts)
+      if (isolation.startsServers)
         await runGuard(operator, {
           changes: [{ does: 'demote', database, node }],
           copies: { ...postgresReplicaComparer, findUnreplicatedData: () => findUnloggedLossOnPrimary(operator, node) },

@@ -4,15 +4,15 @@ import type { WorldPoint } from '../layout.ts';
 /** The free space in which the lines of faulty links can run on the canvas. All distances are in world units. */
 export interface RoutingSpace {
   /** The size of a node as currently drawn. */
-  readonly box: BoxSize;
+  readonly nodeSize: BoxSize;
   /** World units per CSS pixel. */
   readonly scale: number;
   /** The free height above a row. */
-  readonly above: number;
+  readonly heightAboveRow: number;
   /** The y coordinate of the lowest row's centre. */
-  readonly lastRow: number;
+  readonly lastRowY: number;
   /** The height of the tunnels below the lowest row. */
-  readonly arcs: number;
+  readonly arcHeight: number;
 }
 
 /** A path from the edge of one node to the edge of another. Each segment is horizontal or vertical. */
@@ -31,7 +31,7 @@ const insets = [0.24, 0.14, 0.06, 0.42];
 export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: RoutingSpace): readonly OrthogonalPath[] {
   // The helpers expect `from` to be the upper node.
   if (from.y > to.y) return listCandidatePaths(to, from, space).map((path) => path.toReversed());
-  const { box: nodeSize } = space;
+  const { nodeSize } = space;
   const xDirection = to.x < from.x ? -1 : 1;
   const ends = insets.map((inset) => ({
     start: from.x + xDirection * inset * nodeSize.width,
@@ -54,7 +54,7 @@ export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: Rout
 function listBracketPaths(
   from: WorldPoint,
   to: WorldPoint,
-  { box: nodeSize, scale, above: heightAboveRow, lastRow: lastRowY, arcs: arcHeight }: RoutingSpace,
+  { nodeSize, scale, heightAboveRow, lastRowY, arcHeight }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   const halfHeight = nodeSize.height / 2;
   // `side` is -1 to leave both nodes at the top, and 1 to leave them at the bottom. `y` is the horizontal part's level.
@@ -81,7 +81,7 @@ function listStepPaths(
   from: WorldPoint,
   to: WorldPoint,
   edge: number,
-  { box: nodeSize, scale }: RoutingSpace,
+  { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   const start = { x: from.x, y: from.y + nodeSize.height / 2 };
   const end = { x: to.x, y: to.y - nodeSize.height / 2 };
@@ -108,7 +108,7 @@ function listStepPaths(
 function listStackedPaths(
   from: WorldPoint,
   to: WorldPoint,
-  { box: nodeSize, scale }: RoutingSpace,
+  { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   const middle = (from.x + to.x) / 2;
   const halfOverlap = (nodeSize.width - Math.abs(to.x - from.x)) / 2;
@@ -135,7 +135,7 @@ function listStackedPaths(
 function listCornerPaths(
   from: WorldPoint,
   to: WorldPoint,
-  { box: nodeSize, scale }: RoutingSpace,
+  { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   if (Math.abs(to.x - from.x) < nodeSize.width) return [];
   const corner = (leaves: WorldPoint, enters: WorldPoint): readonly OrthogonalPath[] => {

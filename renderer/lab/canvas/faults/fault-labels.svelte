@@ -13,7 +13,7 @@
   // The labels on the lines of faulty links in the Cluster view. Each is a button that selects the link's two nodes.
   const lab = getLab();
   const canvas = getCanvas();
-  const labelled = $derived(canvas.routes.flatMap(({ link, label }) => (label === null ? [] : [{ link, label }])));
+  const labelled = $derived(canvas.faultLines.flatMap(({ link, label }) => (label === null ? [] : [{ link, label }])));
   let focused = $state<string | null>(null);
   const tabStopKey = $derived(
     getTabStopKey(

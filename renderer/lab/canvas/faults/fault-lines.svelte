@@ -10,8 +10,8 @@
 </script>
 
 <Lines>
-  {#each canvas.routes as { link, points } (link.key)}
-    {@const { line, heads } = buildFaultLinePaths(points, link.isBothWays, 8 * canvas.inverse)}
+  {#each canvas.faultLines as { link, points } (link.key)}
+    {@const { line, heads } = buildFaultLinePaths(points, link.isBothWays, 8 * canvas.contentScale)}
     <!-- Mouse only: keyboard users select the link by its label, which is a button, or in the side panel. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g

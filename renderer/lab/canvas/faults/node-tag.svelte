@@ -16,7 +16,9 @@
 </script>
 
 {#if tag.side !== null}<span title={words.side(tag.side)}>{whole ? words.side(tag.side) : tag.side}</span>{/if}
-{#if tag.hidden > 0}<span title={words.badOf(tag.hidden)}><Icon icon={Unlink} size={11} />{tag.hidden}</span>{/if}
+{#if tag.faultyLinkCount > 0}<span title={words.badOf(tag.faultyLinkCount)}>
+    <Icon icon={Unlink} size={11} />{tag.faultyLinkCount}
+  </span>{/if}
 
 <style>
   span {

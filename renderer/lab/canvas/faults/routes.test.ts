@@ -9,28 +9,35 @@ import { estimateFaultLabelSize, routeFaultLines } from './routes.ts';
 const screen = { width: 1096, height: 400 };
 const names = (count: number) => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
 const streams = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to }));
-const alone = { buses: 0, arcs: false, below: 0, belowTiles: 0, frames: false };
+const alone = {
+  busCount: 0,
+  hasTunnelArcs: false,
+  lowerLayerHeight: 0,
+  lowerLayerHeightForTiles: 0,
+  hasHostFrames: false,
+};
 const layouts: Readonly<Record<string, CanvasLayout>> = {
   'a row': layoutNodes(names(3), screen),
   'two rows': layoutNodes(names(9), screen),
   'a tree': layoutReplicationNodes(names(3), streams, screen, alone),
-  'a row with replication': layoutReplicationNodes(names(3), streams, screen, { ...alone, buses: 1 }),
+  'a row with replication': layoutReplicationNodes(names(3), streams, screen, { ...alone, busCount: 1 }),
 };
 
 function draw(layout: CanvasLayout, pairs: readonly (readonly [string, string])[]) {
-  const { places, box } = layout;
-  const arrows = layout.links === undefined ? [] : routeReplicationArrows(streams, places, box, layout.links);
-  const drawn = { layout, places, drawnBox: box, inverse: 1, arrows };
+  const { positions, nodeSize } = layout;
+  const arrows =
+    layout.linkRouting === undefined ? [] : routeReplicationArrows(streams, positions, nodeSize, layout.linkRouting);
+  const drawn = { layout, positions, nodeWorldSize: nodeSize, contentScale: 1, arrows };
   const links = pairs.map(([from, to]) => ({ from, to, short: '50 ms' }));
-  const routes = routeFaultLines(links, places, getRoutingSpace(drawn, false), listReplicationLabelRects(drawn));
+  const routes = routeFaultLines(links, positions, getRoutingSpace(drawn, false), listReplicationLabelRects(drawn));
   return {
     routes,
-    taken: [...[...places.values()].map((at) => getCentredRect(at, box)), ...listReplicationLabelRects(drawn)],
+    taken: [...[...positions.values()].map((at) => getCentredRect(at, nodeSize)), ...listReplicationLabelRects(drawn)],
   };
 }
 
 it.each(Object.entries(layouts))('joins any two nodes of %s without covering anything', (_name, layout) => {
-  const all = [...layout.places];
+  const all = [...layout.positions];
   for (const [from, start] of all)
     for (const [to, end] of all.filter(([name]) => name !== from)) {
       const { routes, taken } = draw(layout, [[from, to]]);
@@ -38,7 +45,10 @@ it.each(Object.entries(layouts))('joins any two nodes of %s without covering any
       const parts = points.slice(1).map((point, at) => getBoundingRect([points[at] ?? point, point]));
       const areas = label === null ? parts : [...parts, getCentredRect(label, estimateFaultLabelSize('50 ms'))];
       const touches = (at: number, node: typeof start) =>
-        isOverlapping(getCentredRect(points.at(at) ?? node, { width: 4, height: 4 }), getCentredRect(node, layout.box));
+        isOverlapping(
+          getCentredRect(points.at(at) ?? node, { width: 4, height: 4 }),
+          getCentredRect(node, layout.nodeSize),
+        );
       expect(
         {
           ends: [touches(0, start), touches(-1, end)],

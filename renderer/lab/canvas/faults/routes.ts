@@ -51,7 +51,7 @@ export function routeFaultLines<Link extends LinkToRoute>(
   texts: readonly WorldRect[],
 ): readonly FaultLineRoute<Link>[] {
   const occupied: OccupiedAreas = {
-    nodes: [...positions.values()].map((at) => getCentredRect(at, space.box)),
+    nodes: [...positions.values()].map((at) => getCentredRect(at, space.nodeSize)),
     texts: [...texts],
     lines: [],
   };
@@ -131,7 +131,7 @@ function getPathCost(
   path: OrthogonalPath,
   label: FaultLineRoute<unknown>['label'],
   occupied: OccupiedAreas,
-  { box: nodeSize, scale, lastRow: lastRowY }: RoutingSpace,
+  { nodeSize, scale, lastRowY }: RoutingSpace,
 ): number {
   const isHorizontal = ({ left, right, top, bottom }: WorldRect) => right - left > bottom - top;
   const collisionCosts = getSegmentRects(path, scale).flatMap((part) => [

@@ -8,11 +8,11 @@ import type { RoutingSpace } from './candidate-paths.ts';
 /** The geometry of the canvas as currently drawn, from which the lines of faulty links are routed. */
 export interface CanvasGeometry {
   readonly layout: CanvasLayout;
-  readonly places: ReadonlyMap<string, WorldPoint>;
+  readonly positions: ReadonlyMap<string, WorldPoint>;
   /** Size of a node in world units. */
-  readonly drawnBox: BoxSize;
+  readonly nodeWorldSize: BoxSize;
   /** World units per CSS pixel. */
-  readonly inverse: number;
+  readonly contentScale: number;
   readonly arrows: readonly ReplicationArrow<unknown>[];
 }
 
@@ -21,25 +21,25 @@ export interface CanvasGeometry {
  * @param hasFrames whether host frames with their names take the space above the nodes
  */
 export function getRoutingSpace(
-  { layout, places: positions, drawnBox: nodeSize, inverse: scale }: CanvasGeometry,
+  { layout, positions, nodeWorldSize: nodeSize, contentScale: scale }: CanvasGeometry,
   hasFrames: boolean,
 ): RoutingSpace {
   // Above a row, a line must fit between the nodes and the bus (the line of a network). Host frames and replication
   // arrows use that space too, and compact nodes (tiles) leave none.
-  const isSpaceAboveTaken = hasFrames || layout.base === 'tile' || layout.links?.shape === 'row';
+  const isSpaceAboveTaken = hasFrames || layout.baseForm === 'tile' || layout.linkRouting?.shape === 'row';
   return {
-    box: nodeSize,
+    nodeSize,
     scale,
-    above: isSpaceAboveTaken
+    heightAboveRow: isSpaceAboveTaken
       ? 0
-      : getBusOffset(layout.base) - Math.max(nodeSize.height, formBox[layout.base].height) / 2,
-    lastRow: Math.max(...[...positions.values()].map(({ y }) => y)),
-    arcs: layout.base === 'tile' ? 0 : getLayoutArcHeight(layout),
+      : getBusOffset(layout.baseForm) - Math.max(nodeSize.height, formBox[layout.baseForm].height) / 2,
+    lastRowY: Math.max(...[...positions.values()].map(({ y }) => y)),
+    arcHeight: layout.baseForm === 'tile' ? 0 : getLayoutArcHeight(layout),
   };
 }
 
 /** Lists the rectangles of the replication labels, which the lines of faulty links must avoid. */
-export function listReplicationLabelRects({ arrows, inverse: contentScale }: CanvasGeometry): readonly WorldRect[] {
+export function listReplicationLabelRects({ arrows, contentScale }: CanvasGeometry): readonly WorldRect[] {
   return arrows.map(({ label: { x, y, width } }) =>
     getBoundingRect(
       [
@@ -57,12 +57,12 @@ export function listReplicationLabelRects({ arrows, inverse: contentScale }: Can
  */
 export function getFaultLineDepth(links: readonly LinkToRoute[], geometry: CanvasGeometry, hasFrames: boolean): number {
   const space = getRoutingSpace(geometry, hasFrames);
-  const tunnelsBottom = space.lastRow + geometry.layout.box.height / 2 + getLayoutArcHeight(geometry.layout);
-  const bottoms = routeFaultLines(links, geometry.places, space, listReplicationLabelRects(geometry)).map(
+  const tunnelsBottom = space.lastRowY + geometry.layout.nodeSize.height / 2 + getLayoutArcHeight(geometry.layout);
+  const bottoms = routeFaultLines(links, geometry.positions, space, listReplicationLabelRects(geometry)).map(
     ({ points }) => getBoundingRect(points).bottom,
   );
   const lowest = Math.max(...bottoms);
-  const runsBelowNodes = lowest > space.lastRow + space.box.height / 2;
+  const runsBelowNodes = lowest > space.lastRowY + space.nodeSize.height / 2;
   const labelOverhang = 10 * space.scale;
   return runsBelowNodes ? Math.max(0, lowest + labelOverhang - tunnelsBottom) : 0;
 }

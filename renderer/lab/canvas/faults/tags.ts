@@ -1,13 +1,14 @@
 import type { FaultyLink, LinkOverview } from '../../../../shared/links/overview.ts';
 import { findNodeSideName } from '../../links/sides.ts';
 import type { CanvasLayout } from '../layout.ts';
-import type { PartitionPicture } from '../sides/shape.ts';
+import type { PartitionPicture } from '../sides/partition-picture.ts';
 
 /**
  * Returns how many faulty links can all be drawn. With more, only those of one node are drawn, and each node shows its
  * count. The limit is lower with several rows, because there is little room between them.
  */
-const getMaxLines = ({ rows, links }: CanvasLayout): number => (rows.length > 1 && links === undefined ? 2 : 5);
+const getMaxLines = ({ rows, linkRouting }: CanvasLayout): number =>
+  rows.length > 1 && linkRouting === undefined ? 2 : 5;
 
 /**
  * The maximum number of lines that are drawn for one node. Beyond that, only its link to a second selected node is
@@ -37,7 +38,7 @@ export interface FaultTag {
   /** The letter of the node's side of a partition, e.g. `A`, or null if it is on none. */
   readonly side: string | null;
   /** The number of the node's faulty links if there are too many to draw them all, otherwise 0. */
-  readonly hidden: number;
+  readonly faultyLinkCount: number;
 }
 
 /**
@@ -52,5 +53,5 @@ export function buildFaultTag(
   const faultyLinkCount =
     others.length <= getMaxLines(layout) ? 0 : others.filter((link) => touches(link, node)).length;
   const shownSides = picture?.is === 'sides' ? { groups: picture.groups, bridges: picture.between, only: [] } : sides;
-  return { side: findNodeSideName(shownSides, node), hidden: faultyLinkCount };
+  return { side: findNodeSideName(shownSides, node), faultyLinkCount };
 }

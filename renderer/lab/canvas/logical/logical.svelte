@@ -17,13 +17,11 @@
   const canvas = getCanvas();
   const words = labWords.entities;
 
-  const logical = $derived(canvas.places.size === 0 ? undefined : lab.view?.logical);
+  const logical = $derived(canvas.positions.size === 0 ? undefined : lab.view?.logical);
   const pills = $derived.by(() => {
-    const { layout, places: positions, floor: lowerLayerTop } = canvas;
+    const { layout, positions, lowerLayerTop } = canvas;
     const isRunning = (node: string) => lab.cards.get(node)?.state === 'running';
-    return logical === undefined
-      ? []
-      : buildPortPills({ layout, places: positions, floor: lowerLayerTop, runs: isRunning }, logical);
+    return logical === undefined ? [] : buildPortPills({ layout, positions, lowerLayerTop, isRunning }, logical);
   });
   const isStale = $derived(logical?.nb.answers === false);
   /** The number of characters of the summary that fit next to the button. */
@@ -40,7 +38,7 @@
     <PortPill {name} state={detail} {place} room={getPortPillPitch(canvas.layout) - 6} off={isOff} old={isStale} />
   {/each}
   {#if summary !== ''}
-    <BeneathNote x={canvas.center} y={getLogicalSummaryY(canvas.floor, canvas.inverse)} plain>
+    <BeneathNote x={canvas.centreX} y={getLogicalSummaryY(canvas.lowerLayerTop, canvas.contentScale)} plain>
       <span class="sub">{summary}{isStale ? ` · ${networkWords.side.lastKnown}` : ''}</span>
       {#if lab.recipe?.hasNetwork}
         <button class="nopan" onclick={() => lab.showCanvas('network')}>{networkWords.views.open}</button>
@@ -48,7 +46,7 @@
     </BeneathNote>
     <!-- Do not report a missing switch during a run, because a deploy may still create one. -->
   {:else if lab.view?.runId === null || isStale}
-    <BeneathNote x={canvas.center} y={canvas.floor + 36}>
+    <BeneathNote x={canvas.centreX} y={canvas.lowerLayerTop + 36}>
       {#if logical.nb.observedAt === null}
         {words.noResponseYet(logicalWords.source)}
       {:else if isStale}

@@ -38,7 +38,7 @@ export const logicalLayerHeight = offsetBelowArcs.summary + 14;
 
 /** Ports are only drawn if all nodes are in one row, so that each port is under its node. */
 const drawsPorts = (layout: CanvasLayout): boolean =>
-  layout.rows.length <= 1 && (layout.base === 'card' || layout.base === 'small');
+  layout.rows.length <= 1 && (layout.baseForm === 'card' || layout.baseForm === 'small');
 
 /**
  * Returns the y coordinate of the summary. Ports keep their size on the screen, so it is kept one line below them at
@@ -52,10 +52,10 @@ export const getLogicalSummaryY = (lowerLayerTop: number, scale: number): number
 /** The layout of the nodes under which the ports are drawn. */
 export interface PortLayoutContext {
   readonly layout: CanvasLayout;
-  readonly places: ReadonlyMap<string, WorldPoint>;
+  readonly positions: ReadonlyMap<string, WorldPoint>;
   /** The y coordinate at which the tunnel arcs below the nodes end. */
-  readonly floor: number;
-  runs(node: string): boolean;
+  readonly lowerLayerTop: number;
+  isRunning(node: string): boolean;
 }
 
 /**
@@ -63,12 +63,12 @@ export interface PortLayoutContext {
  * down, because OVN keeps it bound and still reports it as up.
  */
 export function buildPortPills(
-  { layout, places: positions, floor: lowerLayerTop, runs: isRunning }: PortLayoutContext,
+  { layout, positions, lowerLayerTop, isRunning }: PortLayoutContext,
   logical: LogicalView,
 ): readonly PortPillModel[] {
   if (!drawsPorts(layout)) return [];
   const downText = networkWords.states['node-down'];
-  const maxPills = layout.base === 'card' ? 2 : 1;
+  const maxPills = layout.baseForm === 'card' ? 2 : 1;
   const y = lowerLayerTop + offsetBelowArcs.ports;
   return [...positions].flatMap(([node, at]) => {
     // In OVN, the port of a workload has an empty type.
@@ -97,7 +97,7 @@ export function buildPortPills(
 }
 
 /** Returns the distance between two ports of a node, in world units. */
-export const getPortPillPitch = ({ base: baseForm, pitch }: CanvasLayout): number =>
+export const getPortPillPitch = ({ baseForm, pitch }: CanvasLayout): number =>
   Math.min(180, pitch.width / (baseForm === 'card' ? 2 : 1));
 
 /**

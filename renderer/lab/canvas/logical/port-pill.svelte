@@ -18,7 +18,7 @@
   }
   let { name, state, place, room, off = false, old = false }: Props = $props();
   const canvas = getCanvas();
-  const maxWidthPx = $derived(room / canvas.inverse);
+  const maxWidthPx = $derived(room / canvas.contentScale);
 </script>
 
 <span

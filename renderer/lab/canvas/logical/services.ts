@@ -8,7 +8,7 @@ const words = labWords.node.service;
  * Describes the state of one of OVN's services (`chassis`, `switch` or `central`) on a node, for the side panel.
  * Returns null for other services, and if nothing is known.
  */
-export function describeOvnService(name: string, view: LabView, node: string): string | null {
+export function describeLogicalService(name: string, view: LabView, node: string): string | null {
   if (name === 'chassis') {
     const chassis = view.logical.chassis.find((one) => one.hostname === node || one.name === node);
     const boundPortCount = view.logical.ports.filter((port) => port.node === node).length;

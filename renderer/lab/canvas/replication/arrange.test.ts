@@ -16,7 +16,13 @@ interface Box {
 
 const wide = { width: 1096, height: 430 };
 const narrow = { width: 728, height: 327 };
-const alone: LinkedLayoutSurroundings = { buses: 0, arcs: false, below: 0, belowTiles: 0, frames: false };
+const alone: LinkedLayoutSurroundings = {
+  busCount: 0,
+  hasTunnelArcs: false,
+  lowerLayerHeight: 0,
+  lowerLayerHeightForTiles: 0,
+  hasHostFrames: false,
+};
 const nameOf = (index: number) => `node-${index + 1}`;
 
 /** @param sources of each node, by number from 1; 0 for none */
@@ -54,11 +60,11 @@ const labs = fc.integer({ min: 2, max: 9 }).chain((count) => {
 const others = fc.oneof(
   fc.constant(alone),
   fc.record({
-    buses: fc.integer({ min: 0, max: 2 }),
-    arcs: fc.boolean(),
-    below: fc.constantFrom(0, 70, 124),
-    belowTiles: fc.constantFrom(0, 96),
-    frames: fc.boolean(),
+    busCount: fc.integer({ min: 0, max: 2 }),
+    hasTunnelArcs: fc.boolean(),
+    lowerLayerHeight: fc.constantFrom(0, 70, 124),
+    lowerLayerHeightForTiles: fc.constantFrom(0, 96),
+    hasHostFrames: fc.boolean(),
   }),
 );
 const screens = fc.oneof(
@@ -89,23 +95,26 @@ const partsOf = (points: readonly WorldPoint[]) =>
 test('every node and link is drawn once, nothing overlaps, and no line passes behind a node or a label', () => {
   const property = fc.property(labs, screens, others, ({ names, links }, screen, other) => {
     const layout = layoutReplicationNodes(names, links, screen, other);
-    const { places, box, bounds } = layout;
-    const arrows = layout.links === undefined ? [] : routeReplicationArrows(links, places, box, layout.links);
-    expect([...places.keys()].toSorted()).toEqual(names);
+    const { positions, nodeSize, bounds } = layout;
+    const arrows =
+      layout.linkRouting === undefined ? [] : routeReplicationArrows(links, positions, nodeSize, layout.linkRouting);
+    expect([...positions.keys()].toSorted()).toEqual(names);
     expect(arrows.map(({ link }) => link)).toEqual(links);
-    expect(chooseNodeForm(layout.room, 1)).toBe(layout.base);
+    expect(chooseNodeForm(layout.spacePerNode, 1)).toBe(layout.baseForm);
 
-    const nodes = new Map([...places].map(([name, at]) => [name, around(at, box)]));
+    const nodes = new Map([...positions].map(([name, at]) => [name, around(at, nodeSize)]));
     const labels = arrows.map(({ label: { x, y, width } }) =>
       around({ x: x + width / 2, y }, { width, height: arrowLabelHeightPx / minZoomForLinkLabels }),
     );
     const boxes = [...nodes.values(), ...labels];
     expect(boxes.filter((one) => boxes.some((next) => next !== one && meets(one, next)))).toEqual([]);
     const whole = between(bounds, { x: bounds.x + bounds.width, y: bounds.y + bounds.height });
-    const buses = Array.from({ length: other.buses }, (_, index) =>
-      buildNetworkBus(layout, places, index, other.buses),
+    const buses = Array.from({ length: other.busCount }, (_, index) =>
+      buildNetworkBus(layout, positions, index, other.busCount),
     );
-    const drops = buses.flatMap((bus) => bus.drops.map(({ ring }) => between(ring, { x: ring.x, y: -box.height / 2 })));
+    const drops = buses.flatMap((bus) =>
+      bus.drops.map(({ ring }) => between(ring, { x: ring.x, y: -nodeSize.height / 2 })),
+    );
     expect(drops.filter((drop) => boxes.some((one) => meets(drop, one)))).toEqual([]);
 
     for (const [index, { link, points, label }] of arrows.entries()) {
@@ -130,20 +139,23 @@ test('a cascade is a tree if it has a wide canvas to itself, and a row if not', 
   const { names, links } = lab(0, 1, 1, 3);
   const tree = layoutReplicationNodes(names, links, wide, alone);
   const cells = names
-    .map((name) => tree.places.get(name))
+    .map((name) => tree.positions.get(name))
     .map((at) => [(at?.x ?? 0) / tree.pitch.width, (at?.y ?? 0) / tree.pitch.height]);
-  expect([tree.base, ...cells]).toEqual(['card', [0, 0.5], [1, 0], [1, 1], [2, 1]]);
-  expect(layoutReplicationNodes(names, links, narrow, alone)).toMatchObject({ base: 'small', links: { shape: 'row' } });
-  expect(layoutReplicationNodes(names, links, wide, { ...alone, buses: 1 })).toMatchObject({
+  expect([tree.baseForm, ...cells]).toEqual(['card', [0, 0.5], [1, 0], [1, 1], [2, 1]]);
+  expect(layoutReplicationNodes(names, links, narrow, alone)).toMatchObject({
+    baseForm: 'small',
+    linkRouting: { shape: 'row' },
+  });
+  expect(layoutReplicationNodes(names, links, wide, { ...alone, busCount: 1 })).toMatchObject({
     rows: [0],
-    links: { shape: 'row' },
+    linkRouting: { shape: 'row' },
   });
 });
 
 test('a primary with eight standbys keeps its names and labels in the smallest window', () => {
   const { names, links } = lab(0, 1, 1, 1, 1, 1, 1, 1, 1);
-  const { base, bounds } = layoutReplicationNodes(names, links, narrow, alone);
-  expect(base).toBe('tile');
+  const { baseForm, bounds } = layoutReplicationNodes(names, links, narrow, alone);
+  expect(baseForm).toBe('tile');
   expect(Math.min(narrow.width / bounds.width, narrow.height / bounds.height)).toBeGreaterThanOrEqual(
     minZoomForLinkLabels,
   );

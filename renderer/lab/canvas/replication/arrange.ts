@@ -7,15 +7,15 @@ import type { ReplicationEnds } from './links.ts';
 /** The elements besides the nodes and their replication links for which the layout must leave room. */
 export interface LinkedLayoutSurroundings {
   /** The number of networks, each drawn as a horizontal line (a bus) above the nodes. */
-  readonly buses: number;
+  readonly busCount: number;
   /** Whether there are tunnels below the nodes. */
-  readonly arcs: boolean;
+  readonly hasTunnelArcs: boolean;
   /** The height of the lower layer (the logical network or the product's objects, below the nodes), in world units. */
-  readonly below: number;
+  readonly lowerLayerHeight: number;
   /** The height of the lower layer when the nodes are tiles. */
-  readonly belowTiles: number;
+  readonly lowerLayerHeightForTiles: number;
   /** Whether frames are drawn around the nodes of each host. */
-  readonly frames: boolean;
+  readonly hasHostFrames: boolean;
 }
 
 /**
@@ -46,7 +46,10 @@ export function layoutReplicationNodes(
   surroundings: LinkedLayoutSurroundings,
 ): CanvasLayout {
   const drawsNothingElse =
-    surroundings.buses === 0 && !surroundings.arcs && surroundings.below === 0 && !surroundings.frames;
+    surroundings.busCount === 0 &&
+    !surroundings.hasTunnelArcs &&
+    surroundings.lowerLayerHeight === 0 &&
+    !surroundings.hasHostFrames;
   const gridPositions = drawsNothingElse ? assignTreeGridPositions(names, links) : null;
   const layouts = forms.flatMap((form) => [
     ...(gridPositions === null ? [] : [buildTreeLayout(gridPositions, form, screen)]),
@@ -55,7 +58,7 @@ export function layoutReplicationNodes(
   const getFitZoom = ({ bounds }: CanvasLayout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
   const fits = (layout: CanvasLayout) =>
     getFitZoom(layout) >= minZoomForLinkLabels &&
-    layout.room.width * Math.min(1, getFitZoom(layout)) >= getMinPitch(layout.base) - 1e-6;
+    layout.spacePerNode.width * Math.min(1, getFitZoom(layout)) >= getMinPitch(layout.baseForm) - 1e-6;
   return layouts.find(fits) ?? layouts.reduce((best, next) => (getFitZoom(next) > getFitZoom(best) ? next : best));
 }
 
@@ -103,16 +106,16 @@ function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: F
   );
   const rows = [...new Set([...positions.values()].map(({ y }) => y))].toSorted((a, b) => a - b);
   return {
-    base: form,
-    box,
+    baseForm: form,
+    nodeSize: box,
     pitch,
-    room: { width: box.width + getFormGap(form), height: pitch.height },
-    arcs: false,
-    beneath: false,
+    spacePerNode: { width: box.width + getFormGap(form), height: pitch.height },
+    hasTunnelArcs: false,
+    hasLowerLayer: false,
     columns,
     rows,
-    places: positions,
-    links: { shape: 'tree', clear: 0, lift: 0, outAt: box.width / 2 - 12, dropAt: 0 },
+    positions,
+    linkRouting: { shape: 'tree', labelClearance: 0, busLift: 0, linkOffsetX: box.width / 2 - 12, busLineOffsetX: 0 },
     bounds: {
       x: -box.width / 2 - sideMargin,
       y: -box.height / 2 - margin.below,
@@ -135,32 +138,32 @@ function buildRowLayout(
   const width = Math.max(box.width + getFormGap(form), Math.min(formPitch[form].width, evenPitch));
   const pitch = { width, height: formPitch[form].height };
   const positions = new Map(names.map((name, index) => [name, { x: index * width, y: 0 }]));
-  const labelClearance = surroundings.frames ? hostNameHeight : 0;
+  const labelClearance = surroundings.hasHostFrames ? hostNameHeight : 0;
   // The arrows run in horizontal lanes above the row, and the buses move up to make space for them.
   const highestLane = Math.max(0, ...assignArrowLanes(links, positions).values());
   const busLift = labelClearance + arrowLabelSpace - 8 + highestLane * laneGap;
   const heightAboveNodes =
-    busLift + (surroundings.buses === 0 ? margin.below : margin.above + (surroundings.buses - 1) * margin.bus);
-  const lowerLayerHeight = form === 'tile' ? surroundings.belowTiles : surroundings.below;
-  const arcHeight = surroundings.arcs ? getRowArcHeight(form, columns) : 0;
+    busLift + (surroundings.busCount === 0 ? margin.below : margin.above + (surroundings.busCount - 1) * margin.bus);
+  const lowerLayerHeight = form === 'tile' ? surroundings.lowerLayerHeightForTiles : surroundings.lowerLayerHeight;
+  const arcHeight = surroundings.hasTunnelArcs ? getRowArcHeight(form, columns) : 0;
   const heightBelowNodes =
     lowerLayerHeight === 0
       ? Math.max(arcHeight + margin.belowLogical, margin.below)
       : arcHeight + lowerLayerHeight + margin.belowLogical;
   // The labels occupy the left part of a node's upper edge, so its links and its lines to the buses start at the right.
-  const busLineCount = form === 'tile' ? 0 : surroundings.buses;
+  const busLineCount = form === 'tile' ? 0 : surroundings.busCount;
   const linkOffsetX = box.width / 2 - 10 - busLineCount * dropGap;
   return {
-    base: form,
-    box,
+    baseForm: form,
+    nodeSize: box,
     pitch,
-    room: pitch,
-    arcs: surroundings.arcs,
-    beneath: form !== 'tile' || lowerLayerHeight > 0,
+    spacePerNode: pitch,
+    hasTunnelArcs: surroundings.hasTunnelArcs,
+    hasLowerLayer: form !== 'tile' || lowerLayerHeight > 0,
     columns,
     rows: [0],
-    places: positions,
-    links: { shape: 'row', clear: labelClearance, lift: busLift, outAt: linkOffsetX, dropAt: linkOffsetX + dropGap },
+    positions,
+    linkRouting: { shape: 'row', labelClearance, busLift, linkOffsetX, busLineOffsetX: linkOffsetX + dropGap },
     bounds: {
       x: -box.width / 2 - sideMargin,
       y: -box.height / 2 - heightAboveNodes,

@@ -23,8 +23,9 @@
   <div role="group" aria-label={labWords.replication.links}>
     {#each canvas.arrows as { link, label } (link.key)}
       <button
-        class={['link nopan', label.is, link.state, { odd: link.isOdd }]}
-        style="left:{label.x}px;top:{label.y}px;width:{label.width / canvas.inverse}px;height:{arrowLabelHeightPx}px"
+        class={['link nopan', label.is, link.state, { odd: link.isDegraded }]}
+        style="left:{label.x}px;top:{label.y}px;width:{label.width /
+          canvas.contentScale}px;height:{arrowLabelHeightPx}px"
         title={link.label}
         aria-label={link.label}
         aria-pressed={lab.link === link.key}

@@ -26,7 +26,7 @@
 <Lines>
   {#each arrows as arrow (arrow.link.key)}
     {@const { link } = arrow}
-    {@const { line, head } = buildArrowPaths(arrow, 9 * canvas.inverse)}
+    {@const { line, head } = buildArrowPaths(arrow, 9 * canvas.contentScale)}
     <!-- Mouse only: keyboard users select the link by its label, which is a button. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g

@@ -56,7 +56,7 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
   links: readonly Link[],
   positions: ReadonlyMap<string, WorldPoint>,
   box: BoxSize,
-  { shape, clear: labelClearance, outAt: linkOffsetX }: LinkRouting,
+  { shape, labelClearance, linkOffsetX }: LinkRouting,
 ): readonly ReplicationArrow<Link>[] {
   const lanes = assignArrowLanes(links, positions);
   const half = { x: box.width / 2, y: box.height / 2 };

@@ -37,7 +37,7 @@ export interface ReplicationLink extends ReplicationEnds {
   /** Whether commits currently wait for this replica. */
   readonly synchronous: boolean;
   /** Whether the link is up, but its replica is paused or impaired. */
-  readonly isOdd: boolean;
+  readonly isDegraded: boolean;
   /** The two lines of its label, e.g. `async` and `48 kB behind`. The second may be empty. */
   readonly head: string;
   readonly detail: string;
@@ -83,7 +83,18 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
     const synchronous = state === 'up' && worst.sync.synchronous === true;
     const isOdd = state === 'up' && isPausedOrImpaired(worst);
     return [
-      { key, from, to, streams, state, synchronous, isOdd, head, detail, label: words.spoken(from, to, description) },
+      {
+        key,
+        from,
+        to,
+        streams,
+        state,
+        synchronous,
+        isDegraded: isOdd,
+        head,
+        detail,
+        label: words.spoken(from, to, description),
+      },
     ];
   });
 }

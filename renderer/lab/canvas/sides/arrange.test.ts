@@ -15,8 +15,8 @@ test.each([
   const groups = [names(count).filter((_, at) => at % 2 === 0), names(count).filter((_, at) => at % 2 === 1)];
   const layout = layoutPartition({ is: 'sides', groups, between: [] }, screen);
   if (layout === null) throw new Error('It has to fit.');
-  expect([layout.base, chooseNodeForm(layout.room, 1)]).toEqual([form, form]);
-  const rectOf = (node: string) => getCentredRect(layout.places.get(node) ?? { x: -1, y: -1 }, layout.box);
+  expect([layout.baseForm, chooseNodeForm(layout.spacePerNode, 1)]).toEqual([form, form]);
+  const rectOf = (node: string) => getCentredRect(layout.positions.get(node) ?? { x: -1, y: -1 }, layout.nodeSize);
   const inside = layout.zones?.map(({ left, right, bottom, footer }) =>
     names(count).filter(
       (node) => rectOf(node).left > left && rectOf(node).right < right && rectOf(node).bottom < bottom - footer,
@@ -30,13 +30,13 @@ test.each([
 
 test('a bridge stands between its sides', () => {
   const layout = layoutPartition({ is: 'sides', groups: [['a'], ['b']], between: ['bridge'] }, screen);
-  const fromLeft = [...(layout?.places ?? [])].sort(([, one], [, other]) => one.x - other.x);
+  const fromLeft = [...(layout?.positions ?? [])].sort(([, one], [, other]) => one.x - other.x);
   expect(fromLeft.map(([name]) => name)).toEqual(['a', 'bridge', 'b']);
 });
 
 test.each([4, 5, 9, 50])('a ring of %i fits the screen', (count) => {
   const places = [
-    ...(layoutPartition({ is: 'ring', members: names(count), between: [] }, screen)?.places.values() ?? []),
+    ...(layoutPartition({ is: 'ring', members: names(count), between: [] }, screen)?.positions.values() ?? []),
   ];
   expect(places.filter(({ x, y }) => x > 0 && x < screen.width && y > 0 && y < screen.height)).toHaveLength(count);
 });

@@ -1,7 +1,7 @@
 import { getCentredRect, isOverlapping } from '../faults/rects.ts';
 import { formBox, listAllowedForms, getMinFormWidth, getFormGap, type NodeForm, type BoxSize } from '../form.ts';
 import type { CanvasLayout, WorldPoint, PartitionZone } from '../layout.ts';
-import type { PartitionPicture } from './shape.ts';
+import type { PartitionPicture } from './partition-picture.ts';
 
 /**
  * Spacing in CSS pixels. A zone is the framed area of one side of a partition, or the area of the nodes between the
@@ -31,15 +31,26 @@ export function layoutPartition(picture: PartitionPicture, screen: BoxSize): Can
         picture.is === 'ring' ? placeRing(picture, box, form, screen) : placeSides(picture, box, form, screen);
       if (placed === null) continue;
       const pitch = { width: width + Math.max(getFormGap(form), form === 'cell' ? 10 : 0), height: rowPitch[form] };
-      const rows = [...new Set([...placed.places.values()].map(({ y }) => y))].sort((a, b) => a - b);
+      const rows = [...new Set([...placed.positions.values()].map(({ y }) => y))].sort((a, b) => a - b);
       const bounds = { x: 0, y: 0, ...screen };
-      return { ...placed, base: form, box, pitch, room: pitch, arcs: false, beneath: false, columns: 1, rows, bounds };
+      return {
+        ...placed,
+        baseForm: form,
+        nodeSize: box,
+        pitch,
+        spacePerNode: pitch,
+        hasTunnelArcs: false,
+        hasLowerLayer: false,
+        columns: 1,
+        rows,
+        bounds,
+      };
     }
   return null;
 }
 
 interface Placement {
-  readonly places: ReadonlyMap<string, WorldPoint>;
+  readonly positions: ReadonlyMap<string, WorldPoint>;
   readonly zones: readonly PartitionZone[];
 }
 
@@ -89,7 +100,7 @@ function placeSides(
     });
     return { side, nodes, left, right, top, bottom, footer };
   });
-  return { places: positions, zones };
+  return { positions, zones };
 }
 
 /**
@@ -123,5 +134,5 @@ function placeRing(
     getCentredRect(at, { width: box.width + gap, height: box.height + gap }),
   );
   const isCrowded = rects.some((one, at) => rects.slice(0, at).some((other) => isOverlapping(one, other)));
-  return radiusY <= 0 || isCrowded ? null : { places: positions, zones: [] };
+  return radiusY <= 0 || isCrowded ? null : { positions, zones: [] };
 }

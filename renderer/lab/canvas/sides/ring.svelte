@@ -25,7 +25,7 @@
     return members.flatMap((a, at) => members.slice(0, at).flatMap((b) => (cuts.has(`${a} ${b}`) ? [] : [[a, b]])));
   });
   function buildLine(pair: readonly string[]): string {
-    const ends = pair.flatMap((node) => canvas.places.get(node) ?? []);
+    const ends = pair.flatMap((node) => canvas.positions.get(node) ?? []);
     return `M${ends.map(({ x, y }) => `${x} ${y}`).join('L')}`;
   }
   const buildPath = (pairs: readonly (readonly string[])[]): string => pairs.map(buildLine).join('');

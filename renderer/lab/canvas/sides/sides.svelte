@@ -35,10 +35,10 @@
   );
   const arrows = $derived(
     (lab.layers.replication ? lab.links : []).flatMap((link) => {
-      const [from, to] = [canvas.places.get(link.from ?? ''), canvas.places.get(link.to)];
+      const [from, to] = [canvas.positions.get(link.from ?? ''), canvas.positions.get(link.to)];
       return from === undefined || to === undefined
         ? []
-        : [{ link, path: buildStraightArrowPath(from, to, canvas.drawnBox) }];
+        : [{ link, path: buildStraightArrowPath(from, to, canvas.nodeWorldSize) }];
     }),
   );
   const hasNetwork = $derived(lab.layers.management && arrows.length === 0);
@@ -51,7 +51,7 @@
 {/each}
 <Lines>
   {#each cuts as { zone, x }, at (at)}<path class="gap" d="M{x} {zone.top + 36}V{zone.bottom}" />{/each}
-  {#if hasNetwork}<path class="network" d={buildPartitionNetworkPath(zones, canvas.places)} />{/if}
+  {#if hasNetwork}<path class="network" d={buildPartitionNetworkPath(zones, canvas.positions)} />{/if}
   {#each arrows as { link, path } (link.key)}<path class={['copy', link.state]} d={path} />{/each}
 </Lines>
 {#each cuts as { zone, x }, at (at)}
@@ -60,7 +60,8 @@
   </b>
   <!-- Label the nodes between the sides, if their zone is wide enough and has space above its first node. -->
   {#if zone.side === null && zone.right - zone.left > 140}
-    {@const y = Math.min(...zone.nodes.map((node) => canvas.places.get(node)?.y ?? 0)) - canvas.drawnBox.height / 2}
+    {@const y =
+      Math.min(...zone.nodes.map((node) => canvas.positions.get(node)?.y ?? 0)) - canvas.nodeWorldSize.height / 2}
     {#if y > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{y - 22}px">{words.between}</span>{/if}
   {/if}
 {/each}

@@ -29,7 +29,7 @@ export class DiagramCamera {
   /** Whether the user is dragging or zooming at this moment. */
   isMoving = $state(false);
   /** Whether the viewport stays where it is, rather than fitting the diagram automatically. */
-  isMoved = false;
+  isPositionedByUser = false;
   #lastRenderedRegion: RenderedRegion | null = null;
   #previousLayout: DiagramLayout | null = null;
 
@@ -48,7 +48,7 @@ export class DiagramCamera {
     private readonly setFlowViewport: (viewport: Viewport) => void,
   ) {}
 
-  readonly drawn: RenderedRegion = $derived.by(() => {
+  readonly renderedRegion: RenderedRegion = $derived.by(() => {
     const screen = { x: 0, y: 0, width: this.width, height: this.height };
     this.#lastRenderedRegion = chooseRenderedRegion(this.#lastRenderedRegion, screen, this.viewport, this.isMoving);
     return this.#lastRenderedRegion;
@@ -73,7 +73,7 @@ export class DiagramCamera {
     const previousLayout = this.#previousLayout;
     this.#previousLayout = layout;
     untrack(() => {
-      if (!this.isMoved)
+      if (!this.isPositionedByUser)
         this.#show(
           getCentredViewport(diagramBounds, freeArea, Math.max(minZoom.names, getFittingZoom(diagramBounds, freeArea))),
         );
@@ -85,7 +85,7 @@ export class DiagramCamera {
   fit(): void {
     const zoom = getFittingZoom(this.#diagramBounds, this.#freeArea);
     // Automatic fitting never zooms out this far, so it must stay off if the diagram needs a smaller zoom.
-    this.isMoved = zoom < minZoom.names;
+    this.isPositionedByUser = zoom < minZoom.names;
     this.#show(getCentredViewport(this.#diagramBounds, this.#freeArea, zoom));
   }
 
@@ -118,7 +118,7 @@ export class DiagramCamera {
   }
 
   #move(viewport: Viewport): void {
-    this.isMoved = true;
+    this.isPositionedByUser = true;
     this.#show(viewport);
   }
 

@@ -45,7 +45,7 @@ export class DiagramLayoutState {
       if (diagram === null) return null;
       const plan = planDiagramLayout(diagram);
       const graphKey = JSON.stringify(plan.graph);
-      return { diagram, plan, graphKey, key: graphKey + JSON.stringify([plan.alone, plan.turned]) };
+      return { diagram, plan, graphKey, key: graphKey + JSON.stringify([plan.unconnectedBoxes, plan.reversedLineIds]) };
     });
   }
 

@@ -28,7 +28,7 @@ export interface DiagramHop {
   readonly number: number;
   readonly state: TraceHop['state'];
   /** Whether the hop belongs to the reply. The diagram shows only the hop at which the reply stops. */
-  readonly isAnswer: boolean;
+  readonly isReply: boolean;
 }
 
 /** A logical switch or router in the diagram. */
@@ -40,8 +40,8 @@ export interface DiagramBox {
   /** Whether the box leads out of OVN or is behind a gateway, and so belongs at the top. */
   readonly isUplink: boolean;
   readonly rows: readonly DiagramRow[];
-  readonly step: DiagramHop | null;
-  readonly isFound: boolean;
+  readonly hop: DiagramHop | null;
+  readonly isSearchMatch: boolean;
 }
 
 /** A row in a box: a port, or a summary of rules or hidden ports. */
@@ -54,8 +54,8 @@ export interface DiagramRow {
   readonly shortName?: string;
   readonly address: string;
   readonly status: NetworkObjectStatus;
-  readonly step: DiagramHop | null;
-  readonly isFound: boolean;
+  readonly hop: DiagramHop | null;
+  readonly isSearchMatch: boolean;
 }
 
 /** A connection between two boxes in the diagram. */
@@ -75,8 +75,8 @@ export interface DiagramLine {
    */
   readonly statusTexts: readonly string[];
   /** For each end, the number of the hop at which the traced packet leaves that end over this line, or null. */
-  readonly leaves: readonly [number | null, number | null];
-  readonly isFound: boolean;
+  readonly leavingHopNumbers: readonly [number | null, number | null];
+  readonly isSearchMatch: boolean;
 }
 
 /** What the diagram highlights: the trace, the search results and the selection. */
@@ -111,7 +111,7 @@ export function buildNetworkDiagram(
   const { hops: outbound = [], answer: reply = [] } = trace ?? {};
   const hops = [...outbound, ...reply].flatMap((hop, index): (TraceHop & DiagramHop)[] => {
     const isReply = index >= outbound.length;
-    return isReply && hop !== findStoppingHop(reply) ? [] : [{ ...hop, number: index + 1, isAnswer: isReply }];
+    return isReply && hop !== findStoppingHop(reply) ? [] : [{ ...hop, number: index + 1, isReply }];
   });
   const context = { network, hops, found: new Set(found), selected };
   return {
@@ -138,8 +138,8 @@ const buildSummaryRow = (icon: NetworkIconName, name: string, status: NetworkObj
   name,
   address: '',
   status,
-  step: null,
-  isFound: false,
+  hop: null,
+  isSearchMatch: false,
 });
 
 const isGateway = (end: OwnedPort | undefined) => end?.kind === 'router' && end.port.gateways.length > 0;
@@ -157,8 +157,8 @@ function buildSwitchBox(context: Context, owner: LogicalSwitch): DiagramBox {
     detail: { text: subnets ?? (isRouted ? '' : words.noRouter), tone: 'idle' },
     isUplink: owner.ports.some(({ id, type }) => type === 'localnet' || isGateway(network.peers.get(id))),
     rows: [...buildRuleRows(context, owner), ...buildPortRows(context, ports)],
-    step: findHop(context, owner.id),
-    isFound: found.has(owner.id),
+    hop: findHop(context, owner.id),
+    isSearchMatch: found.has(owner.id),
   };
 }
 
@@ -181,8 +181,8 @@ function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
     detail: { text: parts.filter(Boolean).join(' · '), tone: !enabled || pinnedTo?.runs === false ? 'fault' : 'idle' },
     isUplink: false,
     rows: buildPortRows(context, ports),
-    step: findHop(context, owner.id),
-    isFound: context.found.has(owner.id),
+    hop: findHop(context, owner.id),
+    isSearchMatch: context.found.has(owner.id),
   };
 }
 
@@ -211,7 +211,7 @@ function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwi
     hop.state === 'dropped'
       ? buildSummaryRow('dropped', words.droppedBy(name), status)
       : buildSummaryRow('allowed', words.allowedBy(name), status);
-  return [{ ...row, shortName: name, step: hop }];
+  return [{ ...row, shortName: name, hop }];
 }
 
 /**
@@ -221,9 +221,9 @@ function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readon
   const ports = allPorts.filter(({ port }) => !context.network.peers.has(port.id));
   const rows = ports.map((one) => buildPortRow(context, one));
   if (rows.length <= maxPortRows) return rows;
-  const shownRows = new Set(rows.filter(({ id, step }) => step !== null || id === context.selected));
+  const shownRows = new Set(rows.filter(({ id, hop }) => hop !== null || id === context.selected));
   const candidateRows = [
-    ...rows.filter(({ isFound: isSearchMatch }) => isSearchMatch),
+    ...rows.filter(({ isSearchMatch }) => isSearchMatch),
     ...rows.filter(({ status }) => status.tone === 'fault'),
   ];
   for (const row of candidateRows) if (shownRows.size < maxPortRows) shownRows.add(row);
@@ -236,7 +236,7 @@ function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readon
     summarisePortProblems(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))),
   );
   const isSearchMatch = hidden.some(({ port }) => context.found.has(port.id));
-  const lastRow: DiagramRow = { ...hiddenPortsRow, isFound: isSearchMatch };
+  const lastRow: DiagramRow = { ...hiddenPortsRow, isSearchMatch };
   return [...rows.filter((row) => shownRows.has(row)), ...(hidden.length === 0 ? [] : [lastRow])];
 }
 
@@ -254,8 +254,8 @@ function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {
     name: getRowTitle(port),
     address: addresses[0] ?? '',
     status,
-    step: findHop(context, port.id),
-    isFound: context.found.has(port.id),
+    hop: findHop(context, port.id),
+    isSearchMatch: context.found.has(port.id),
   };
 }
 
@@ -280,7 +280,7 @@ function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnecti
       ...(status === null ? [] : [status.text]),
       ...(gateway?.gateways.map((one) => networkWords.gatewayOn(getChassisLabel(one))) ?? []),
     ],
-    leaves: [findLeavingHopNumber(a), findLeavingHopNumber(b)],
-    isFound: found.has(a.port.id) || found.has(b.port.id),
+    leavingHopNumbers: [findLeavingHopNumber(a), findLeavingHopNumber(b)],
+    isSearchMatch: found.has(a.port.id) || found.has(b.port.id),
   };
 }

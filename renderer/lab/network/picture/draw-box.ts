@@ -59,8 +59,8 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
  * Returns the header's detail text, replaced by a note if the reply of a trace stops here. The box's size does not
  * depend on it, so that a trace does not change the layout.
  */
-function getDetail({ step: hop, detail }: DiagramBox): NetworkObjectStatus {
-  if (hop?.isAnswer !== true) return detail;
+function getDetail({ hop, detail }: DiagramBox): NetworkObjectStatus {
+  if (hop?.isReply !== true) return detail;
   return hop.state === 'dropped'
     ? { text: words.answerDropped, tone: 'fault' }
     : { text: words.answerUnknown, tone: 'plain' };
@@ -71,13 +71,13 @@ function getDetail({ step: hop, detail }: DiagramBox): NetworkObjectStatus {
  */
 function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number): SvgShape {
   const parts = hasRows ? [] : [box, ...box.rows];
-  const isPassed = parts.some(({ step: hop }) => hop?.state === 'passed');
+  const isPassed = parts.some(({ hop }) => hop?.state === 'passed');
   const hasFault =
     !hasRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault');
   // Do not colour a faulty box red if the trace passes it, because that would suggest that the packet was dropped here.
-  const isFaulty = parts.some(({ step: hop }) => hop?.state === 'dropped') || (hasFault && !isPassed);
-  const isHighlighted = isPassed || parts.some(({ isFound: isSearchMatch }) => isSearchMatch);
-  const isUnknown = parts.some(({ step: hop }) => hop?.state === 'unknown');
+  const isFaulty = parts.some(({ hop }) => hop?.state === 'dropped') || (hasFault && !isPassed);
+  const isHighlighted = isPassed || parts.some(({ isSearchMatch }) => isSearchMatch);
+  const isUnknown = parts.some(({ hop }) => hop?.state === 'unknown');
   let [fill, stroke] = ['surface', 'edge'];
   if (isFaulty) [fill, stroke] = ['danger-soft', 'danger-line'];
   else if (isUnknown) [fill, stroke] = ['warn-soft', 'warn'];
@@ -132,7 +132,7 @@ function getColumns(x: number, scale: number) {
 }
 
 function drawSwitchHead(
-  { name, detail, step: hop, isFound: isSearchMatch }: DiagramBox,
+  { name, detail, hop, isSearchMatch }: DiagramBox,
   head: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
@@ -154,7 +154,7 @@ function drawSwitchHead(
 }
 
 function drawRouterHead(
-  { name, detail, step: hop, isFound: isSearchMatch }: DiagramBox,
+  { name, detail, hop, isSearchMatch }: DiagramBox,
   head: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
@@ -210,7 +210,7 @@ function drawRows(
     : widthLeftOfStatus;
 
   return rows.map((row, index) => {
-    const { id, name, address, status, step: hop } = row;
+    const { id, name, address, status, hop } = row;
     const rowRect = {
       ...bounds,
       y: bounds.y + boxMeasures.head[kind] + index * boxMeasures.row + 1,
@@ -231,7 +231,7 @@ function drawRows(
     const ink = highlight ?? (isSummaryRow || status.tone === 'idle' ? 'ink-2' : 'ink');
     const background = rectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
     const addressAt = { x: columns.text + maxNameWidth + gap, y };
-    const searchBackground = row.isFound ? [background] : [];
+    const searchBackground = row.isSearchMatch ? [background] : [];
     const shapes = [
       ...(hop !== null && highlight !== null ? [{ ...background, hop: hop.number }] : searchBackground),
       ...drawMark(

@@ -21,7 +21,7 @@ import { truncateMiddle, estimateTextWidth } from './text.ts';
  */
 export function drawDiagramLine(
   line: DiagramLine,
-  { points, own: unsharedPoints, label: bounds }: DiagramLinePath,
+  { points, unsharedPoints, label: bounds }: DiagramLinePath,
   scale: number,
 ): DiagramFigure {
   const strokeScale = Math.min(scale, 8);
@@ -37,7 +37,7 @@ export function drawDiagramLine(
     'stroke-dasharray': hasTexts ? `${2 * strokeScale} ${4 * strokeScale}` : 'none',
   };
   const tracedAttributes = { d: wholePath, fill: 'none', stroke: toPaint('accent'), 'stroke-width': 2.5 * strokeScale };
-  const tracedShapes = line.leaves.flatMap((hop, end): readonly SvgShape[] =>
+  const tracedShapes = line.leavingHopNumbers.flatMap((hop, end): readonly SvgShape[] =>
     hop === null
       ? []
       : [
@@ -47,12 +47,12 @@ export function drawDiagramLine(
   );
   const name = [line.name, line.address, line.status?.text].filter(Boolean).join(', ');
   const shapes = [
-    ...(line.isFound ? [rectShape(bounds, 4, 'accent-soft')] : []),
+    ...(line.isSearchMatch ? [rectShape(bounds, 4, 'accent-soft')] : []),
     ...(hasTexts ? drawLabel(line, points, bounds, scale) : []),
   ];
   return {
     outline: wholePath,
-    reach: unsharedPath,
+    clickPath: unsharedPath,
     shapes: [{ tag: 'path', attributes: plainAttributes }, ...tracedShapes],
     targets: [{ key: line.id, ids: line.ports, name, bounds, shapes }],
   };

@@ -42,7 +42,7 @@
 <!-- picture.svelte handles clicks and keys, using the `data-` attributes. -->
 <g class={placed.kind} data-select={mainTarget.ids[0]} data-key={mainTarget.key} style:--scale={Math.min(scale, 8)}>
   {#if isOutlined}<path class="halo" d={figure.outline} />{/if}
-  {#if figure.reach !== undefined}<path class="reach" d={figure.reach} />{/if}
+  {#if figure.clickPath !== undefined}<path class="reach" d={figure.clickPath} />{/if}
   <g aria-hidden="true">{@render drawn([...figure.shapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}</g>
   {#if isOutlined}<path class="outline" d={figure.outline} />{/if}
   {#each figure.targets as { key, ids, name, bounds } (key)}

@@ -20,8 +20,8 @@ export function listPlacedFigures({ diagram, layout }: LaidOutDiagram): readonly
   const lines = diagram.lines.flatMap((line): PlacedFigure | [] => {
     const linePath = layout.lines.get(line.id);
     if (linePath === undefined) return [];
-    const { points, own: unsharedPoints, label } = linePath;
-    const isTraced = line.leaves.some((hop) => hop !== null);
+    const { points, unsharedPoints, label } = linePath;
+    const isTraced = line.leavingHopNumbers.some((hop) => hop !== null);
     const bounds = getEnclosingRect([
       ...(isTraced ? points : unsharedPoints),
       label,

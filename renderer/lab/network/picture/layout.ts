@@ -21,7 +21,7 @@ export interface DiagramLinePath {
   /** The whole path, from the box `from` to the box `to`. */
   readonly points: readonly DiagramPoint[];
   /** The path without the stretch that it shares with shorter lines, which already draw that stretch. */
-  readonly own: readonly DiagramPoint[];
+  readonly unsharedPoints: readonly DiagramPoint[];
   readonly label: DiagramRect;
 }
 
@@ -36,9 +36,9 @@ export interface DiagramLayoutPlan {
   /** The connected boxes and their lines, as a graph for the layout engine ELK. */
   readonly graph: ElkNode;
   /** The ids of the lines whose direction is reversed in `graph`. */
-  readonly turned: readonly string[];
+  readonly reversedLineIds: readonly string[];
   /** The boxes without a connection. They are placed separately, because ELK would put all of them in one row. */
-  readonly alone: readonly (BoxSize & { readonly id: string })[];
+  readonly unconnectedBoxes: readonly (BoxSize & { readonly id: string })[];
 }
 
 /**
@@ -119,8 +119,8 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
         labels: [{ text: '.', ...measureLineLabel(line) }],
       })),
     },
-    turned: edges.filter(({ isTurned: isReversed }) => isReversed).map(({ line }) => line.id),
-    alone: diagram.boxes.filter(({ id }) => !indexById.has(id)).map(sized),
+    reversedLineIds: edges.filter(({ isTurned: isReversed }) => isReversed).map(({ line }) => line.id),
+    unconnectedBoxes: diagram.boxes.filter(({ id }) => !indexById.has(id)).map(sized),
   };
 }
 
@@ -178,9 +178,9 @@ const toRect = (shape: Partial<DiagramRect> = {}): DiagramRect => ({
  * @param arranged ELK's result for `plan.graph`
  */
 export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): DiagramLayout {
-  const reversedIds = new Set(plan.turned);
+  const reversedIds = new Set(plan.reversedLineIds);
   const graph = toRect(arranged);
-  const unconnected = placeInColumns(plan.alone, graph);
+  const unconnected = placeInColumns(plan.unconnectedBoxes, graph);
   const edges = (arranged.edges ?? []).map(({ id, sections = [], labels = [] }) => {
     const points = sections
       .flatMap((one) => [one.startPoint, ...(one.bendPoints ?? []), one.endPoint])
@@ -192,7 +192,7 @@ export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): 
     const directed = (path: readonly DiagramPoint[]) => (reversedIds.has(id) ? path.toReversed() : path);
     const linePath: DiagramLinePath = {
       points: directed(points),
-      own: directed(unsharedParts.get(points) ?? points),
+      unsharedPoints: directed(unsharedParts.get(points) ?? points),
       label,
     };
     return [id, linePath] as const;
@@ -235,7 +235,7 @@ function findUnsharedParts(
  * taller if needed to approximate the shape of the canvas.
  */
 function placeInColumns(
-  boxes: DiagramLayoutPlan['alone'],
+  boxes: DiagramLayoutPlan['unconnectedBoxes'],
   graph: BoxSize,
 ): readonly (readonly [string, DiagramRect])[] {
   const area = boxes.reduce((sum, { width, height }) => sum + (width + gap) * (height + gap), 0);

@@ -52,7 +52,7 @@
   let element = $state<HTMLElement | null>(null);
   let lastFocusedKey = $state<string | null>(null);
   const allFigures = $derived(listPlacedFigures(picture));
-  const scale = $derived(getTextScale(camera.drawn.zoom));
+  const scale = $derived(getTextScale(camera.renderedRegion.zoom));
   const tabStopFigure = $derived(
     allFigures.find(({ key, ids }) => key === lastFocusedKey || ids.includes(lastFocusedKey ?? '')) ??
       allFigures.find(({ kind }) => kind !== 'line'),
@@ -63,7 +63,8 @@
   const selectedFigure = $derived(allFigures.find(({ ids }) => ids.includes(lab.object ?? '')));
   const renderedFigures = $derived(
     allFigures.filter(
-      (one) => one === tabStopFigure || one === selectedFigure || isTouchingRect(one.bounds, camera.drawn.bounds),
+      (one) =>
+        one === tabStopFigure || one === selectedFigure || isTouchingRect(one.bounds, camera.renderedRegion.bounds),
     ),
   );
 
@@ -83,7 +84,7 @@
     });
   });
 
-  const tracedBoxes = $derived(picture.diagram.boxes.filter(({ step }) => step !== null));
+  const tracedBoxes = $derived(picture.diagram.boxes.filter(({ hop: step }) => step !== null));
   /**
    * Identifies the trace that is shown, so that the camera frames each trace once. Empty if there is nothing to frame.
    */
@@ -175,14 +176,18 @@
       // Moves made by code have no event.
       if (event === null) return;
       camera.isMoving = true;
-      camera.isMoved = true;
+      camera.isPositionedByUser = true;
     }}
     onmoveend={() => (camera.isMoving = false)}
     onpaneclick={() => lab.deselect()}
   >
     <ViewportPortal target="back">
-      <div class="world" style="width:{layout.width}px;height:{layout.height}px" style:scale={1 / camera.drawn.zoom}>
-        <svg role="presentation" style:scale={camera.drawn.zoom}>
+      <div
+        class="world"
+        style="width:{layout.width}px;height:{layout.height}px"
+        style:scale={1 / camera.renderedRegion.zoom}
+      >
+        <svg role="presentation" style:scale={camera.renderedRegion.zoom}>
           {#each renderedFigures as one (one.key)}<Figure
               placed={one}
               {scale}

@@ -212,7 +212,7 @@ it('many lines of one box share a bus, which is drawn once and has no gaps', asy
       .map((at, index) => between(points[index] ?? at, at))
       .filter(({ height }) => height > 0);
   const whole = getEnclosingRect(courses.flatMap(({ points }) => points));
-  const drawn = courses.flatMap(({ own }) => upright(own));
+  const drawn = courses.flatMap(({ unsharedPoints }) => upright(unsharedPoints));
   const corners = drawn.reduce((sum, { height }) => sum + height, 0) - whole.height;
   expect(new Set(drawn.map(({ x }) => x)).size).toBe(1);
   expect(corners).toBeGreaterThanOrEqual(0);

@@ -44,7 +44,7 @@ export interface DiagramFigure {
   /** The SVG path that is highlighted while the first target is selected. */
   readonly outline: string;
   /** For a line, the path near which a click selects it. */
-  readonly reach?: string;
+  readonly clickPath?: string;
 }
 
 /** The name of a colour variable in lib/tokens.css, without its leading hyphens. */

@@ -83,7 +83,7 @@
         {/if}
         {#each [['from', words.traceFrom], ['to', words.traceTo]] as const as [end, title] (end)}
           <!-- Offer the button only if this object can be that end of a trace. -->
-          {#if network.trace.ends[end].some((group) => group.ports.some((one) => one.id === id))}
+          {#if network.trace.endpoints[end].some((group) => group.ports.some((one) => one.id === id))}
             <Button
               small
               onclick={() => {

@@ -36,14 +36,14 @@
   {#each row.cells.filter(({ text }) => text !== '') as { text, tone = 'plain' }, index (index)}
     <span class="cell {tone}"><WholeWords {text} /></span>
   {/each}
-  {#if row.below !== undefined}<code class="below"><WholeWords text={row.below} /></code>{/if}
+  {#if row.secondLine !== undefined}<code class="below"><WholeWords text={row.secondLine} /></code>{/if}
   {#if mark !== null}<small class="below">{words[mark]}</small>{/if}
 {/snippet}
 
 <Section title={table.title} note={table.note ?? ''}>
   <ul>
     {#each rows as row, index (index)}
-      {@const { opens: selectsId } = row}
+      {@const { selectsId } = row}
       <li class={getRowTraceMark(row, hops)}>
         {#if selectsId === undefined}<div>{@render content(row)}</div>
         {:else}<button onclick={() => network.select(selectsId)}>{@render content(row)}</button>{/if}

@@ -23,11 +23,11 @@ export interface NetworkTableRow {
   /** Whether the rule drops the packets that it matches. */
   readonly drops?: boolean;
   /** The id of the object that a click selects. */
-  readonly opens?: string;
+  readonly selectsId?: string;
   /** The cells. Empty ones are not displayed. */
   readonly cells: readonly NetworkTableCell[];
   /** A second line with OVN's own text, e.g. the match of an ACL. */
-  readonly below?: string;
+  readonly secondLine?: string;
 }
 
 /** A cell of such a table, with its style. */
@@ -107,7 +107,7 @@ function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): N
     const showsPeer = status.tone === 'plain' && peer !== undefined;
     const addresses = kind === 'switch' ? port.ips : port.networks;
     const statusCell = showsPeer ? dim(`→ ${getRowTitle(peer.owner)}`) : status;
-    return { opens: port.id, cells: [{ text: getRowTitle(port) }, mono(addresses.join(' ')), statusCell] };
+    return { selectsId: port.id, cells: [{ text: getRowTitle(port) }, mono(addresses.join(' ')), statusCell] };
   });
   return { title: words.ports, rows };
 }
@@ -149,7 +149,7 @@ function policyTable(router: LogicalRouter): NetworkTable {
     id,
     drops: isDropping({ action }),
     cells: [{ text: action }, mono(nextHops.join(' ')), dim(words.priority(priority))],
-    below: match,
+    secondLine: match,
   }));
   return { title: words.policies, rows };
 }
@@ -180,7 +180,7 @@ function balancerTable(network: IndexedNetwork, ids: readonly string[]): Network
     return one.vips.map(({ vip, backends }): NetworkTableRow => ({
       id: one.id,
       cells: [name, mono(vip), dim(hasPort(vip) ? one.protocol : '')],
-      below: backends.length === 0 ? words.noBackend : backends.join(' '),
+      secondLine: backends.length === 0 ? words.noBackend : backends.join(' '),
     }));
   });
   return { title: words.balancers, rows };
@@ -203,7 +203,7 @@ function aclTable(acls: readonly Acl[], name: string): NetworkTable {
         dim(tier === 0 ? '' : words.tier(tier)),
         mono(`${priority}`),
       ],
-      below: match,
+      secondLine: match,
     }),
   );
   return { title: words.acls, note: words.of(name), rows };
@@ -212,7 +212,7 @@ function aclTable(acls: readonly Acl[], name: string): NetworkTable {
 function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): NetworkTable {
   const rows = groups.map(({ name, ports, acls }): NetworkTableRow => ({
     cells: [{ text: name }, dim(networkWords.picture.acls(acls.length))],
-    below: joinFirst(ports.map((port) => portTitle(network.ports, port))),
+    secondLine: joinFirst(ports.map((port) => portTitle(network.ports, port))),
   }));
   return { title: words.groups, rows };
 }
@@ -225,7 +225,7 @@ function addressSetTable(network: IndexedNetwork, acls: readonly Acl[]): Network
     .filter(({ name }) => used.has(name))
     .map(({ name, addresses }): NetworkTableRow => ({
       cells: [{ text: name }],
-      below: joinFirst(addresses) || words.emptySet,
+      secondLine: joinFirst(addresses) || words.emptySet,
     }));
   return { title: words.sets, rows };
 }

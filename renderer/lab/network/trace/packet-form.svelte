@@ -35,13 +35,13 @@
 <form aria-label={words.name} {onsubmit}>
   <label>
     <span>{words.from}</span>
-    <select aria-label={words.from} bind:value={trace.from}>{@render options(trace.ends.from)}</select>
+    <select aria-label={words.from} bind:value={trace.from}>{@render options(trace.endpoints.from)}</select>
   </label>
   <label>
     <span>{words.to}</span>
     <select aria-label={words.to} bind:value={trace.to}>
       <option value="">{words.typed}</option>
-      {@render options(trace.ends.to)}
+      {@render options(trace.endpoints.to)}
     </select>
   </label>
   {#if trace.to === ''}

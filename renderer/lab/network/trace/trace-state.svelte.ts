@@ -9,7 +9,7 @@ export interface CompletedTrace {
   readonly trace: PacketTrace;
   readonly network: IndexedNetwork;
   /** Everything that the result depends on, serialised, so that a later change can be detected. */
-  readonly basis: string;
+  readonly fingerprint: string;
 }
 
 /**
@@ -29,7 +29,7 @@ export class TraceState {
    */
   #isRulesOnly = false;
 
-  readonly ends: ReturnType<typeof listTraceEndpoints>;
+  readonly endpoints: ReturnType<typeof listTraceEndpoints>;
   /** The destination address, used if `to` is empty. */
   address = $state('');
   protocol = $state<TraceInput['protocol']>('icmp');
@@ -39,7 +39,7 @@ export class TraceState {
     private readonly lab: LabState,
     private readonly getLiveNetwork: () => IndexedNetwork | null,
   ) {
-    this.ends = $derived(listTraceEndpoints(getLiveNetwork()));
+    this.endpoints = $derived(listTraceEndpoints(getLiveNetwork()));
     const northboundJson = $derived.by(() => {
       const network = getLiveNetwork();
       if (network === null) return '';
@@ -54,7 +54,7 @@ export class TraceState {
 
   /** The name of the source port, or empty if there is none. */
   get from(): string {
-    return resolveTraceEndpoint(this.ends.from, this.#from);
+    return resolveTraceEndpoint(this.endpoints.from, this.#from);
   }
   set from(name: string) {
     this.#from = name;
@@ -62,7 +62,7 @@ export class TraceState {
 
   /** The name of the destination port, or empty for a typed address. */
   get to(): string {
-    return this.#to === '' ? '' : resolveTraceEndpoint(this.ends.to, this.#to, this.from);
+    return this.#to === '' ? '' : resolveTraceEndpoint(this.endpoints.to, this.#to, this.from);
   }
   set to(name: string) {
     this.#to = name;
@@ -73,7 +73,7 @@ export class TraceState {
   }
   /** Whether the network has changed since the last trace. */
   get isOutdated(): boolean {
-    return this.#last !== null && this.#last.basis !== this.#fingerprint;
+    return this.#last !== null && this.#last.fingerprint !== this.#fingerprint;
   }
   /** The last trace, or null if there is none or it is outdated. */
   get current(): PacketTrace | null {
@@ -117,7 +117,7 @@ export class TraceState {
     };
     try {
       const trace = await lab.client.call('network.trace', { lab: lab.name, ...packet, send: sends }, stop.signal);
-      if (!stop.signal.aborted) this.#last = { trace, network, basis: fingerprint };
+      if (!stop.signal.aborted) this.#last = { trace, network, fingerprint };
     } catch (error) {
       if (!stop.signal.aborted) this.#error = toWireError(error);
     }

@@ -2,22 +2,22 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { createServer as createSocket } from 'node:net';
 import { chmodSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { readInventory, withDatabase, type Session } from './catalogue.ts';
-import { databaseLogin } from './database-ini.ts';
+import { readInventory, withDatabase, type SharedDatabaseSession } from './catalogue.ts';
+import { readDatabaseLogin } from './database-ini.ts';
 import { isSetUp } from './disks.ts';
-import { ownMirrors } from './mirrors.ts';
+import { readOwnMirrors } from './mirrors.ts';
 import {
-  create,
-  kinds,
+  createStorageObject,
+  storageObjectKinds,
   getObjectHost,
   getNewObjectHost,
   parseCreateObjectRequest,
-  remove,
-  type Kind,
+  removeStorageObject,
+  type StorageObjectKind,
 } from './objects.ts';
-import { Refusal } from './refusal.ts';
-import { relay, relayedBy } from './relay.ts';
-import { hostName } from './this-host.ts';
+import { OpenAtticError } from './refusal.ts';
+import { forwardToOwner, forwardedByHeader } from './relay.ts';
+import { readFullHostName } from './this-host.ts';
 
 /** The port of this program, the management agent of a host: Quorate's re-creation of openATTIC's REST API. */
 export const port = 8080;
@@ -34,22 +34,23 @@ interface AgentResponse {
 async function handleRequest(request: IncomingMessage): Promise<AgentResponse> {
   const [, kind = '', name] = apiPathPattern.exec(request.url ?? '') ?? [];
   const body = await readBody(request);
-  if (kind === '') throw new Refusal(404, 'There is no such resource.');
+  if (kind === '') throw new OpenAtticError(404, 'There is no such resource.');
   const token = /^Token ([0-9a-f]{40})$/.exec(request.headers.authorization ?? '')?.[1];
-  if (token === undefined) throw new Refusal(401, 'Authorization with a token is required.');
-  return withDatabase(databaseLogin(), async (session) => {
+  if (token === undefined) throw new OpenAtticError(401, 'Authorization with a token is required.');
+  return withDatabase(readDatabaseLogin(), async (session) => {
     await checkToken(session, token);
     if (request.method === 'GET' && name === undefined) {
       const inventory = await readInventory(session);
       return { status: 200, body: inventory[kind as keyof typeof inventory] };
     }
-    if (!kinds.includes(kind as Kind)) throw new Refusal(405, `${kind} can only be listed.`);
-    return createOrDeleteObject(session, request, { kind: kind as Kind, name, body, token });
+    if (!storageObjectKinds.includes(kind as StorageObjectKind))
+      throw new OpenAtticError(405, `${kind} can only be listed.`);
+    return createOrDeleteObject(session, request, { kind: kind as StorageObjectKind, name, body, token });
   });
 }
 
 interface ChangeRequest {
-  readonly kind: Kind;
+  readonly kind: StorageObjectKind;
   readonly name: string | undefined;
   readonly body: string;
   readonly token: string;
@@ -60,7 +61,7 @@ interface ChangeRequest {
  * other host forwards the request to the owner.
  */
 async function createOrDeleteObject(
-  session: Session,
+  session: SharedDatabaseSession,
   request: IncomingMessage,
   { kind, name, body, token }: ChangeRequest,
 ): Promise<AgentResponse> {
@@ -68,45 +69,45 @@ async function createOrDeleteObject(
   const createRequest =
     method === 'POST' && name === undefined ? parseCreateObjectRequest(kind, parseBody(body)) : null;
   if (createRequest === null && (method !== 'DELETE' || name === undefined))
-    throw new Refusal(405, 'Use GET, POST or DELETE.');
+    throw new OpenAtticError(405, 'Use GET, POST or DELETE.');
   const owner =
     createRequest === null
       ? await getObjectHost(session, kind, name ?? '')
       : await getNewObjectHost(session, createRequest);
-  const ownName = hostName();
+  const ownName = readFullHostName();
   if (owner !== ownName) {
-    const forwardingHost = request.headers[relayedBy];
+    const forwardingHost = request.headers[forwardedByHeader];
     if (forwardingHost !== undefined)
-      throw new Refusal(409, `${ownName} does not own this object, although ${String(forwardingHost)} says so.`);
+      throw new OpenAtticError(409, `${ownName} does not own this object, although ${String(forwardingHost)} says so.`);
     const { rows } = await session.query<{ address: string }>(
       'SELECT host(address) AS address FROM host WHERE name = $1',
       [owner],
     );
-    return relay({
+    return forwardToOwner({
       method,
       path: request.url ?? '',
       body,
       token,
       owner,
       address: rows[0]?.address ?? '',
-      own: ownName,
+      ownName,
     });
   }
-  if (createRequest === null) await remove(session, kind, name ?? '');
-  else await create(session, kind, createRequest);
+  if (createRequest === null) await removeStorageObject(session, kind, name ?? '');
+  else await createStorageObject(session, kind, createRequest);
   return { status: createRequest === null ? 200 : 201, body: { done: `${method} ${request.url}`, by: [ownName] } };
 }
 
-async function checkToken(session: Session, token: string): Promise<void> {
+async function checkToken(session: SharedDatabaseSession, token: string): Promise<void> {
   const { rows } = await session.query('SELECT owner FROM token WHERE token = $1', [token]);
-  if (rows.length === 0) throw new Refusal(401, 'This token is not valid.');
+  if (rows.length === 0) throw new OpenAtticError(401, 'This token is not valid.');
 }
 
 function parseBody(body: string): unknown {
   try {
     return JSON.parse(body);
   } catch {
-    throw new Refusal(400, 'The body is not valid JSON.');
+    throw new OpenAtticError(400, 'The body is not valid JSON.');
   }
 }
 
@@ -114,24 +115,25 @@ async function readBody(request: IncomingMessage): Promise<string> {
   let text = '';
   for await (const piece of request.setEncoding('utf8')) {
     text += piece;
-    if (text.length > maxBodyChars) throw new Refusal(413, 'The body is too long.');
+    if (text.length > maxBodyChars) throw new OpenAtticError(413, 'The body is too long.');
   }
   return text;
 }
 
 function toErrorResponse(error: unknown): AgentResponse {
-  if (error instanceof Refusal) return { status: error.status, body: { error: error.message, hint: error.hint } };
+  if (error instanceof OpenAtticError)
+    return { status: error.status, body: { error: error.message, hint: error.hint } };
   return { status: 500, body: { error: error instanceof Error ? error.message : String(error), hint: null } };
 }
 
 /** The host's name and the shared inventory, or why the database cannot be reached. */
 async function readHostStatus(): Promise<unknown> {
-  return { name: hostname(), isSetUp: isSetUp(), mirrors: ownMirrors(), ...(await databaseStatus()) };
+  return { name: hostname(), isSetUp: isSetUp(), mirrors: readOwnMirrors(), ...(await databaseStatus()) };
 }
 
 async function databaseStatus(): Promise<object> {
   try {
-    const login = databaseLogin();
+    const login = readDatabaseLogin();
     const inventory = await withDatabase(login, readInventory);
     return { database: login.host, inventory, error: null };
   } catch (error) {

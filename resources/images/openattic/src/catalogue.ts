@@ -33,7 +33,7 @@ export interface Volume extends OwnedObject {
 }
 
 /** A simplified version of openATTIC's tables, written for Quorate. */
-export const schema = `
+export const sharedDatabaseSchema = `
 CREATE TABLE IF NOT EXISTS host (name text PRIMARY KEY, address inet NOT NULL, version text NOT NULL);
 CREATE TABLE IF NOT EXISTS disk (serial text PRIMARY KEY, host text NOT NULL REFERENCES host, name text NOT NULL, megs int NOT NULL, type text NOT NULL);
 CREATE TABLE IF NOT EXISTS pool (name text PRIMARY KEY, host text NOT NULL REFERENCES host, megs int NOT NULL, type text NOT NULL);
@@ -50,10 +50,13 @@ export const inventoryQuery = `SELECT json_build_object(
 ) AS inventory`;
 
 /** A session with the shared database. */
-export type Session = Pick<pg.Client, 'query'>;
+export type SharedDatabaseSession = Pick<pg.Client, 'query'>;
 
 /** Opens a session for one piece of work. @throws Refusal if there is no connection */
-export async function withDatabase<T>(login: DatabaseLogin, work: (session: Session) => Promise<T>): Promise<T> {
+export async function withDatabase<T>(
+  login: DatabaseLogin,
+  work: (session: SharedDatabaseSession) => Promise<T>,
+): Promise<T> {
   const { name, ...rest } = login;
   const client = new pg.Client({ ...rest, database: name, connectionTimeoutMillis: 3000, query_timeout: 5000 });
   // Ignore the event, because a broken connection also fails the pending query.
@@ -70,7 +73,7 @@ export async function withDatabase<T>(login: DatabaseLogin, work: (session: Sess
   }
 }
 
-export async function readInventory(session: Session): Promise<Inventory> {
+export async function readInventory(session: SharedDatabaseSession): Promise<Inventory> {
   const { rows } = await session.query<{ readonly inventory: Inventory }>(inventoryQuery);
   return rows[0]?.inventory ?? { hosts: [], disks: [], pools: [], volumes: [] };
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { Refusal } from './refusal.ts';
+import { OpenAtticError } from './refusal.ts';
 
-export const databaseIni = '/etc/openattic/database.ini';
+export const databaseIniPath = '/etc/openattic/database.ini';
 
 /** The login in `/etc/openattic/database.ini`, with the keys of openATTIC 2.x. */
 export interface DatabaseLogin {
@@ -13,7 +13,7 @@ export interface DatabaseLogin {
 }
 
 /** Parses the text of `database.ini`. @throws Refusal if a key is missing */
-export function readDatabaseIni(text: string): DatabaseLogin {
+export function parseDatabaseIni(text: string): DatabaseLogin {
   // Matches lines like `host = localhost`.
   const values = new Map(
     [...text.matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)[ \t]*$/gm)].map(([, key = '', value = '']) => [key, value]),
@@ -21,7 +21,7 @@ export function readDatabaseIni(text: string): DatabaseLogin {
   const getRequired = (key: string) => {
     const value = values.get(key);
     if (value !== undefined && value !== '') return value;
-    throw new Refusal(400, `${databaseIni} has no "${key}".`);
+    throw new OpenAtticError(400, `${databaseIniPath} has no "${key}".`);
   };
   return {
     name: getRequired('name'),
@@ -33,16 +33,16 @@ export function readDatabaseIni(text: string): DatabaseLogin {
 }
 
 /** Reads this host's database login. @throws Refusal if the file cannot be read */
-export function databaseLogin(): DatabaseLogin {
+export function readDatabaseLogin(): DatabaseLogin {
   try {
-    return readDatabaseIni(readFileSync(databaseIni, 'utf8'));
+    return parseDatabaseIni(readFileSync(databaseIniPath, 'utf8'));
   } catch (error) {
-    if (error instanceof Refusal) throw error;
-    throw new Refusal(500, `${databaseIni} cannot be read.`);
+    if (error instanceof OpenAtticError) throw error;
+    throw new OpenAtticError(500, `${databaseIniPath} cannot be read.`);
   }
 }
 
-export const isLocal = ({ host }: DatabaseLogin): boolean => host === 'localhost' || host === '127.0.0.1';
+export const isLocalDatabase = ({ host }: DatabaseLogin): boolean => host === 'localhost' || host === '127.0.0.1';
 
 /** Returns the text of `database.ini` with the password replaced. */
 export const withPassword = (text: string, password: string): string =>

@@ -1,16 +1,16 @@
 import type { DatabaseLogin } from './database-ini.ts';
-import { databaseIni } from './database-ini.ts';
-import { Refusal } from './refusal.ts';
+import { databaseIniPath } from './database-ini.ts';
+import { OpenAtticError } from './refusal.ts';
 
 /**
  * Describes a failed database connection as libpq and the server would, with a hint at the missing step of the
  * installation guide.
  */
-export function explainConnection(error: unknown, login: DatabaseLogin): Refusal {
+export function explainConnection(error: unknown, login: DatabaseLogin): OpenAtticError {
   const { code = '', message = String(error) } = error as { readonly code?: string; readonly message?: string };
   const reason = code === 'ECONNREFUSED' ? 'Connection refused' : message;
   const text = `connection to server at "${login.host}", port ${login.port} failed: ${reason}`;
-  return new Refusal(503, text, chooseHint(code, message, login));
+  return new OpenAtticError(503, text, chooseHint(code, message, login));
 }
 
 /** Chooses the hint by the error code of Node.js or the SQLSTATE (PostgreSQL 17 documentation, appendix A). */
@@ -22,9 +22,9 @@ function chooseHint(code: string, message: string, { host, name }: DatabaseLogin
   if (code === 'ETIMEDOUT' || code === 'EHOSTUNREACH') return `${host} does not respond. Is it running?`;
   if (code === '28000' && message.includes('pg_hba.conf'))
     return `${host} does not accept this host yet: add a line to pg_hba.conf there and restart PostgreSQL (step 3).`;
-  if (code === '28P01') return `Copy the password from ${databaseIni} on the first host (step 2).`;
+  if (code === '28P01') return `Copy the password from ${databaseIniPath} on the first host (step 2).`;
   if (code === '3D000')
     return `There is no database "${name}" yet: run \`oaconfig install\` on the first host (step 1).`;
-  if (code === '25006') return `The server on ${host} is a standby: set "host" in ${databaseIni} to the primary.`;
+  if (code === '25006') return `The server on ${host} is a standby: set "host" in ${databaseIniPath} to the primary.`;
   return null;
 }

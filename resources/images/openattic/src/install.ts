@@ -1,11 +1,17 @@
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { readInventory, schema, withDatabase, type Session } from './catalogue.ts';
-import { databaseIni, databaseLogin, isLocal, withPassword, type DatabaseLogin } from './database-ini.ts';
+import { readInventory, sharedDatabaseSchema, withDatabase, type SharedDatabaseSession } from './catalogue.ts';
+import {
+  databaseIniPath,
+  readDatabaseLogin,
+  isLocalDatabase,
+  withPassword,
+  type DatabaseLogin,
+} from './database-ini.ts';
 import { makeDisk } from './disks.ts';
-import { Refusal } from './refusal.ts';
-import { hostName, ownAddress, version } from './this-host.ts';
+import { OpenAtticError } from './refusal.ts';
+import { readFullHostName, ownAddress, readOpenAtticVersion } from './this-host.ts';
 
 const postgresBinDir = '/usr/lib/postgresql/17/bin';
 const postgresDataDir = '/var/lib/postgresql/17/main';
@@ -19,12 +25,12 @@ const diskMegs = 16;
  * connects to it. Then it registers this host with its disk. It is safe to run again.
  * @param report prints each thing that was done
  */
-export async function install(report: (line: string) => void): Promise<void> {
-  const name = hostName();
-  const configuredLogin = databaseLogin();
-  const login = isLocal(configuredLogin) ? makeDatabase(configuredLogin, report) : configuredLogin;
+export async function installHost(report: (line: string) => void): Promise<void> {
+  const name = readFullHostName();
+  const configuredLogin = readDatabaseLogin();
+  const login = isLocalDatabase(configuredLogin) ? makeDatabase(configuredLogin, report) : configuredLogin;
   await withDatabase(login, async (session) => {
-    if (isLocal(login)) await session.query(schema);
+    if (isLocalDatabase(login)) await session.query(sharedDatabaseSchema);
     await refuseOtherVersions(session, name);
     await registerHost(session, name);
     report(`Registered ${name} (${ownAddress()})`);
@@ -56,10 +62,10 @@ function makeDatabase(login: DatabaseLogin, report: (line: string) => void): Dat
   const password = randomBytes(16).toString('hex');
   const verb = hasRole ? 'ALTER' : 'CREATE';
   psql(`${verb} ROLE "${escapeIdentifier(user)}" LOGIN PASSWORD '${password}'`);
-  writeFileSync(databaseIni, withPassword(readFileSync(databaseIni, 'utf8'), password));
+  writeFileSync(databaseIniPath, withPassword(readFileSync(databaseIniPath, 'utf8'), password));
   if (psql(`SELECT 1 FROM pg_database WHERE datname = '${escapeLiteral(name)}'`) === '')
     psql(`CREATE DATABASE "${escapeIdentifier(name)}" OWNER "${escapeIdentifier(user)}"`);
-  report(`Created the role "${user}" and the database "${name}"; the password is in ${databaseIni}`);
+  report(`Created the role "${user}" and the database "${name}"; the password is in ${databaseIniPath}`);
   return { ...login, password };
 }
 
@@ -82,26 +88,26 @@ function isPostgresRunning(): boolean {
   }
 }
 
-async function refuseOtherVersions(session: Session, name: string): Promise<void> {
+async function refuseOtherVersions(session: SharedDatabaseSession, name: string): Promise<void> {
   const { rows } = await session.query<{ exists: boolean }>("SELECT to_regclass('host') IS NOT NULL AS exists");
   if (rows[0]?.exists !== true)
-    throw new Refusal(409, 'The database is empty.', 'Run `oaconfig install` on the first host first (step 1).');
-  const ownVersion = version();
+    throw new OpenAtticError(409, 'The database is empty.', 'Run `oaconfig install` on the first host first (step 1).');
+  const ownVersion = readOpenAtticVersion();
   const mismatchedHost = (await readInventory(session)).hosts.find(
     (host) => host.name !== name && host.version !== ownVersion,
   );
   if (mismatchedHost === undefined) return;
-  throw new Refusal(
+  throw new OpenAtticError(
     409,
     `This host has version ${ownVersion}, but ${mismatchedHost.name} has ${mismatchedHost.version}.`,
     'All hosts need the same version (step 1).',
   );
 }
 
-async function registerHost(session: Session, name: string): Promise<void> {
+async function registerHost(session: SharedDatabaseSession, name: string): Promise<void> {
   await session.query(
     'INSERT INTO host VALUES ($1, $2, $3) ON CONFLICT (name) DO UPDATE SET address = excluded.address, version = excluded.version',
-    [name, ownAddress(), version()],
+    [name, ownAddress(), readOpenAtticVersion()],
   );
   const serial = createHash('sha256').update(name).digest('hex').slice(0, 8);
   makeDisk(serial, diskMegs);

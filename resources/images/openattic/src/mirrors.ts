@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 /** This host's side of a DRBD resource (a block device mirrored between hosts), with the state names that DRBD uses. */
-export interface Mirror {
+export interface DrbdMirror {
   readonly name: string;
   /** The number in `/dev/drbd10`. */
   readonly minor: number;
@@ -19,10 +19,10 @@ const resourceFolder = '/etc/drbd.d';
  * Reads the state of this host's DRBD resources, or returns null if it has no DRBD. A container can see its host's
  * DRBD, but has no devices for it.
  */
-export function ownMirrors(): readonly Mirror[] | null {
+export function readOwnMirrors(): readonly DrbdMirror[] | null {
   if (!existsSync('/proc/drbd') || !existsSync('/dev/mapper/control')) return null;
   const files = readdirSync(resourceFolder).filter((name) => name.endsWith('.res'));
-  return readMirrors(
+  return parseMirrors(
     files.map((name) => readFileSync(`${resourceFolder}/${name}`, 'utf8')),
     readFileSync('/proc/drbd', 'utf8'),
   );
@@ -34,7 +34,7 @@ export function ownMirrors(): readonly Mirror[] | null {
  * @param status `/proc/drbd` of DRBD 8.4, with lines like `10: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C
  *   r-----`
  */
-export function readMirrors(resources: readonly string[], status: string): readonly Mirror[] {
+export function parseMirrors(resources: readonly string[], status: string): readonly DrbdMirror[] {
   return resources.flatMap((text) => {
     // A resource file has lines like `resource data {` and `device minor 10;` or `device /dev/drbd10;`.
     const name = /^\s*resource\s+"?([\w.-]+)/m.exec(text)?.[1];

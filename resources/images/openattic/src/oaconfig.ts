@@ -1,10 +1,10 @@
 import { request } from 'node:http';
 import { readInventory, withDatabase, type Inventory } from './catalogue.ts';
-import { databaseLogin } from './database-ini.ts';
-import { install } from './install.ts';
+import { readDatabaseLogin } from './database-ini.ts';
+import { installHost } from './install.ts';
 import { removeHost } from './objects.ts';
-import { Refusal } from './refusal.ts';
-import { hostName, version } from './this-host.ts';
+import { OpenAtticError } from './refusal.ts';
+import { readFullHostName, readOpenAtticVersion } from './this-host.ts';
 
 const usage = `oaconfig: Quorate's re-creation of openATTIC's command
 
@@ -61,7 +61,7 @@ const columns: { readonly [K in keyof Inventory]: readonly (readonly [string, st
 const isInventoryKind = (word: string): word is keyof Inventory => Object.hasOwn(columns, word);
 
 async function printObjects(kind: keyof Inventory): Promise<void> {
-  const inventory = await withDatabase(databaseLogin(), readInventory);
+  const inventory = await withDatabase(readDatabaseLogin(), readInventory);
   const rows = inventory[kind] as unknown as readonly Record<string, unknown>[];
   printTable([
     columns[kind].map(([title]) => title),
@@ -70,7 +70,7 @@ async function printObjects(kind: keyof Inventory): Promise<void> {
 }
 
 const readToken = (): Promise<string> =>
-  withDatabase(databaseLogin(), async (session) => {
+  withDatabase(readDatabaseLogin(), async (session) => {
     const { rows } = await session.query<{ token: string }>('SELECT token FROM token LIMIT 1');
     return rows[0]?.token ?? '';
   });
@@ -92,11 +92,11 @@ async function requestChange(method: string, path: string, body: unknown): Promi
       },
     );
     outgoing.on('error', ({ message }) =>
-      reject(new Refusal(503, `The agent of this host does not respond: ${message}`)),
+      reject(new OpenAtticError(503, `The agent of this host does not respond: ${message}`)),
     );
     outgoing.end(text);
   });
-  if (result.by === undefined) throw new Refusal(409, result.error ?? 'no answer', result.hint ?? null);
+  if (result.by === undefined) throw new OpenAtticError(409, result.error ?? 'no answer', result.hint ?? null);
   const [firstHost = '', ...laterHosts] = result.by;
   print(
     laterHosts.length === 0
@@ -106,11 +106,11 @@ async function requestChange(method: string, path: string, body: unknown): Promi
 }
 
 async function run([verb = '', action, ...rest]: readonly string[]): Promise<void> {
-  if (verb === 'install' && action === undefined) return install(print);
+  if (verb === 'install' && action === undefined) return installHost(print);
   if (verb === 'token') return print(await readToken());
   if (verb === 'status') {
-    const login = databaseLogin();
-    print(`${hostName()}, version ${version()}, database on ${login.host}`);
+    const login = readDatabaseLogin();
+    print(`${readFullHostName()}, version ${readOpenAtticVersion()}, database on ${login.host}`);
     const inventory = await withDatabase(login, readInventory);
     const counts = Object.entries(inventory).map(([kind, objects]: readonly [string, readonly unknown[]]) =>
       objects.length === 1 ? `1 ${kind.slice(0, -1)}` : `${objects.length} ${kind}`,
@@ -120,18 +120,20 @@ async function run([verb = '', action, ...rest]: readonly string[]): Promise<voi
   if (isInventoryKind(verb) && action === undefined) return printObjects(verb);
   const [name = '', megs, owner] = rest;
   if (verb === 'hosts' && action === 'delete' && rest.length === 1)
-    return withDatabase(databaseLogin(), (session) => removeHost(session, name)).then(() => print(`Removed ${name}`));
+    return withDatabase(readDatabaseLogin(), (session) => removeHost(session, name)).then(() =>
+      print(`Removed ${name}`),
+    );
   if (verb === 'pools' || verb === 'volumes') {
     if (action === 'create' && rest.length === 3)
       return requestChange('POST', verb, { name, megs: Number(megs), [verb === 'pools' ? 'host' : 'pool']: owner });
     if (action === 'delete' && rest.length === 1)
       return requestChange('DELETE', `${verb}/${encodeURIComponent(name)}`, undefined);
   }
-  throw new Refusal(400, usage);
+  throw new OpenAtticError(400, usage);
 }
 
 run(process.argv.slice(2)).catch((error: unknown) => {
-  const lines = error instanceof Refusal ? [error.message, error.hint ?? ''] : [String(error)];
+  const lines = error instanceof OpenAtticError ? [error.message, error.hint ?? ''] : [String(error)];
   process.stderr.write(`${lines.filter((line) => line !== '').join('\n')}\n`);
   process.exitCode = 2;
 });

@@ -1,10 +1,10 @@
-import type { Session } from './catalogue.ts';
-import { Refusal } from './refusal.ts';
+import type { SharedDatabaseSession } from './catalogue.ts';
+import { OpenAtticError } from './refusal.ts';
 import { storage } from './storage.ts';
 
 /** The kinds of storage object that can be created and deleted. A pool belongs to a host, and a volume to a pool. */
-export type Kind = 'pools' | 'volumes';
-export const kinds: readonly Kind[] = ['pools', 'volumes'];
+export type StorageObjectKind = 'pools' | 'volumes';
+export const storageObjectKinds: readonly StorageObjectKind[] = ['pools', 'volumes'];
 
 /** A request to create an object. `host` is the owner of a pool, `pool` that of a volume. */
 export interface CreateObjectRequest {
@@ -15,20 +15,20 @@ export interface CreateObjectRequest {
 }
 
 /** Validates the body of a request to create a pool or volume. @throws Refusal with the reason */
-export function parseCreateObjectRequest(kind: Kind, body: unknown): CreateObjectRequest {
+export function parseCreateObjectRequest(kind: StorageObjectKind, body: unknown): CreateObjectRequest {
   const { name, megs, host, pool } = (typeof body === 'object' && body !== null ? body : {}) as Record<string, unknown>;
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(name))
-    throw new Refusal(400, '"name" must have letters, digits, "-" and "_", and at most 40 of them.');
+    throw new OpenAtticError(400, '"name" must have letters, digits, "-" and "_", and at most 40 of them.');
   if (typeof megs !== 'number' || !Number.isInteger(megs) || megs < 1 || megs > 1_000_000)
-    throw new Refusal(400, '"megs" must be a whole number from 1 to 1000000.');
+    throw new OpenAtticError(400, '"megs" must be a whole number from 1 to 1000000.');
   const owner = kind === 'pools' ? host : pool;
   const key = kind === 'pools' ? 'host' : 'pool';
-  if (typeof owner !== 'string' || owner === '') throw new Refusal(400, `"${key}" is missing.`);
+  if (typeof owner !== 'string' || owner === '') throw new OpenAtticError(400, `"${key}" is missing.`);
   return { name, megs, [key]: owner };
 }
 
 /** The host that carries out a request for a new object. @throws Refusal if there is none */
-export async function getNewObjectHost(session: Session, request: CreateObjectRequest): Promise<string> {
+export async function getNewObjectHost(session: SharedDatabaseSession, request: CreateObjectRequest): Promise<string> {
   const { host, pool } = request;
   const { rows } =
     pool === undefined
@@ -36,11 +36,15 @@ export async function getNewObjectHost(session: Session, request: CreateObjectRe
       : await session.query<{ host: string }>('SELECT host FROM pool WHERE name = $1', [pool]);
   const [row] = rows;
   if (row !== undefined) return row.host;
-  throw new Refusal(404, pool === undefined ? `There is no host "${host}".` : `There is no pool "${pool}".`);
+  throw new OpenAtticError(404, pool === undefined ? `There is no host "${host}".` : `There is no pool "${pool}".`);
 }
 
 /** The host of an existing object. @throws Refusal if there is none */
-export async function getObjectHost(session: Session, kind: Kind, name: string): Promise<string> {
+export async function getObjectHost(
+  session: SharedDatabaseSession,
+  kind: StorageObjectKind,
+  name: string,
+): Promise<string> {
   const query =
     kind === 'pools'
       ? 'SELECT host FROM pool WHERE name = $1'
@@ -48,7 +52,7 @@ export async function getObjectHost(session: Session, kind: Kind, name: string):
   const { rows } = await session.query<{ host: string }>(query, [name]);
   const [row] = rows;
   if (row !== undefined) return row.host;
-  throw new Refusal(404, `There is no ${kind.slice(0, -1)} "${name}".`);
+  throw new OpenAtticError(404, `There is no ${kind.slice(0, -1)} "${name}".`);
 }
 
 /**
@@ -56,9 +60,9 @@ export async function getObjectHost(session: Session, kind: Kind, name: string):
  * back.
  * @throws Refusal
  */
-export function create(
-  session: Session,
-  kind: Kind,
+export function createStorageObject(
+  session: SharedDatabaseSession,
+  kind: StorageObjectKind,
   { name, megs, host, pool = '' }: CreateObjectRequest,
 ): Promise<void> {
   return inTransaction(session, async () => {
@@ -74,7 +78,7 @@ export function create(
       [pool],
     );
     const free = rows[0]?.free ?? 0;
-    if (free < megs) throw new Refusal(409, `"${pool}" has only ${free} MB free.`);
+    if (free < megs) throw new OpenAtticError(409, `"${pool}" has only ${free} MB free.`);
     await insertUnique(session, 'INSERT INTO volume (name, pool, megs, type) VALUES ($1, $2, $3, $4)', [
       ...[name, pool, megs, storage.types.volume],
     ]);
@@ -83,7 +87,11 @@ export function create(
 }
 
 /** Deletes an object of this host. @throws Refusal */
-export function remove(session: Session, kind: Kind, name: string): Promise<void> {
+export function removeStorageObject(
+  session: SharedDatabaseSession,
+  kind: StorageObjectKind,
+  name: string,
+): Promise<void> {
   return inTransaction(session, async () => {
     if (kind === 'volumes') {
       const { rows } = await session.query<{ pool: string }>('DELETE FROM volume WHERE name = $1 RETURNING pool', [
@@ -93,34 +101,34 @@ export function remove(session: Session, kind: Kind, name: string): Promise<void
       return;
     }
     const { rows } = await session.query('SELECT name FROM volume WHERE pool = $1 LIMIT 1', [name]);
-    if (rows.length > 0) throw new Refusal(409, `"${name}" still has volumes.`, 'Delete them first.');
+    if (rows.length > 0) throw new OpenAtticError(409, `"${name}" still has volumes.`, 'Delete them first.');
     await session.query('DELETE FROM pool WHERE name = $1', [name]);
     storage.removePool(name);
   });
 }
 
 /** Removes a host from the database, with everything it owns. Its files are not touched. @throws Refusal */
-export function removeHost(session: Session, name: string): Promise<void> {
+export function removeHost(session: SharedDatabaseSession, name: string): Promise<void> {
   return inTransaction(session, async () => {
     await session.query('DELETE FROM volume USING pool WHERE volume.pool = pool.name AND pool.host = $1', [name]);
     await session.query('DELETE FROM pool WHERE host = $1', [name]);
     await session.query('DELETE FROM disk WHERE host = $1', [name]);
     const { rowCount } = await session.query('DELETE FROM host WHERE name = $1', [name]);
-    if (rowCount === 0) throw new Refusal(404, `There is no host "${name}".`);
+    if (rowCount === 0) throw new OpenAtticError(404, `There is no host "${name}".`);
   });
 }
 
-async function insertUnique(session: Session, query: string, values: readonly unknown[]): Promise<void> {
+async function insertUnique(session: SharedDatabaseSession, query: string, values: readonly unknown[]): Promise<void> {
   try {
     await session.query(query, [...values]);
   } catch (error) {
     // 23505 is PostgreSQL's code for unique_violation.
     if ((error as { code?: string }).code !== '23505') throw error;
-    throw new Refusal(409, `"${String(values[0])}" exists already.`);
+    throw new OpenAtticError(409, `"${String(values[0])}" exists already.`);
   }
 }
 
-async function inTransaction(session: Session, work: () => Promise<void>): Promise<void> {
+async function inTransaction(session: SharedDatabaseSession, work: () => Promise<void>): Promise<void> {
   await session.query('BEGIN');
   try {
     await work();

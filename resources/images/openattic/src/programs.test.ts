@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { readDatabaseIni, withPassword } from './database-ini.ts';
+import { parseDatabaseIni, withPassword } from './database-ini.ts';
 import { explainConnection } from './explain.ts';
 import { parseCreateObjectRequest } from './objects.ts';
 import { validateHostName } from './this-host.ts';
 
 const ini =
   '[default]\nname     = openattic\nuser     = openattic\npassword =\nhost     = openattic01.yourdomain.com\nport     =\n';
-const login = readDatabaseIni(ini);
+const login = parseDatabaseIni(ini);
 
 describe('database.ini', () => {
   it('has the login, with the usual port if there is none', () => {
@@ -17,8 +17,8 @@ describe('database.ini', () => {
       host: 'openattic01.yourdomain.com',
       port: 5432,
     });
-    expect(readDatabaseIni(withPassword(ini, 'a=b')).password).toBe('a=b');
-    expect(() => readDatabaseIni('host = a')).toThrow('has no "name"');
+    expect(parseDatabaseIni(withPassword(ini, 'a=b')).password).toBe('a=b');
+    expect(() => parseDatabaseIni('host = a')).toThrow('has no "name"');
   });
 });
 

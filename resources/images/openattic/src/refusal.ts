@@ -1,5 +1,5 @@
 /** A request that cannot be carried out, with its HTTP status. */
-export class Refusal extends Error {
+export class OpenAtticError extends Error {
   constructor(
     readonly status: number,
     message: string,

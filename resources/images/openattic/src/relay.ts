@@ -1,10 +1,10 @@
 import { request as send } from 'node:http';
-import { Refusal } from './refusal.ts';
+import { OpenAtticError } from './refusal.ts';
 
 /** The header that names the host which forwarded a request. Such a request is never forwarded again. */
-export const relayedBy = 'x-openattic-proxy-host';
+export const forwardedByHeader = 'x-openattic-proxy-host';
 
-export interface RelayedRequest {
+export interface ForwardedRequest {
   readonly method: string;
   readonly path: string;
   readonly body: string;
@@ -13,7 +13,7 @@ export interface RelayedRequest {
   /** Name and address of the host that owns the object. */
   readonly owner: string;
   readonly address: string;
-  readonly own: string;
+  readonly ownName: string;
 }
 
 /**
@@ -21,10 +21,16 @@ export interface RelayedRequest {
  * in `by`, to which this host adds itself.
  * @throws Refusal if the owner does not respond
  */
-export function relay(request: RelayedRequest): Promise<{ readonly status: number; readonly body: unknown }> {
-  const { method, path, body, token, owner, address, own } = request;
+export function forwardToOwner(
+  request: ForwardedRequest,
+): Promise<{ readonly status: number; readonly body: unknown }> {
+  const { method, path, body, token, owner, address, ownName } = request;
   return new Promise((resolve, reject) => {
-    const headers = { authorization: `Token ${token}`, [relayedBy]: own, 'content-length': Buffer.byteLength(body) };
+    const headers = {
+      authorization: `Token ${token}`,
+      [forwardedByHeader]: ownName,
+      'content-length': Buffer.byteLength(body),
+    };
     const outgoing = send({ host: address, port: 8080, method, path, headers, timeout: 10_000 }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (piece: string) => (text += piece));
@@ -32,13 +38,13 @@ export function relay(request: RelayedRequest): Promise<{ readonly status: numbe
         const parsed = JSON.parse(text) as { readonly by?: readonly string[] };
         resolve({
           status: response.statusCode ?? 500,
-          body: parsed.by === undefined ? parsed : { ...parsed, by: [own, ...parsed.by] },
+          body: parsed.by === undefined ? parsed : { ...parsed, by: [ownName, ...parsed.by] },
         });
       });
     });
     outgoing.on('timeout', () => outgoing.destroy(new Error('no answer within 10 s')));
     outgoing.on('error', ({ message }) =>
-      reject(new Refusal(502, `${owner} owns this object, but does not respond: ${message}`, `Start ${owner}.`)),
+      reject(new OpenAtticError(502, `${owner} owns this object, but does not respond: ${message}`, `Start ${owner}.`)),
     );
     outgoing.end(body);
   });

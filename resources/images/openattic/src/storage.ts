@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { diskFile, makeDisk, makeSparseFile, root } from './disks.ts';
-import { Refusal } from './refusal.ts';
+import { diskFile, makeDisk, makeSparseFile, storageRoot } from './disks.ts';
+import { OpenAtticError } from './refusal.ts';
 
 /** How a host makes its pools and volumes. Sizes are in MiB. */
 interface Storage {
@@ -14,7 +14,7 @@ interface Storage {
   removeVolume(pool: string, volume: string): void;
 }
 
-const poolFolder = (pool: string) => join(root, 'pools', pool);
+const poolFolder = (pool: string) => join(storageRoot, 'pools', pool);
 
 const fileStorage: Storage = {
   types: { pool: 'directory', volume: 'sparse file' },
@@ -56,7 +56,7 @@ function removeDisk(pool: string): void {
 /** Runs a program and returns its output. @throws Refusal with the program's own message */
 function run(program: string, ...args: readonly string[]): string {
   const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: 'utf8', timeout: 30_000 });
-  if (status !== 0) throw new Refusal(409, `${program} failed: ${error?.message ?? stderr.trim()}`);
+  if (status !== 0) throw new OpenAtticError(409, `${program} failed: ${error?.message ?? stderr.trim()}`);
   return stdout.trim();
 }
 

@@ -1,20 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { Refusal } from './refusal.ts';
+import { OpenAtticError } from './refusal.ts';
 
 /** The software's version. It must be the same on all hosts. */
-export const version = (): string => readFileSync('/usr/share/openattic/version', 'utf8').trim();
+export const readOpenAtticVersion = (): string => readFileSync('/usr/share/openattic/version', 'utf8').trim();
 
 const namesHint = 'Set a full name in /etc/hosts, e.g. "172.28.31.11 openattic01.yourdomain.com openattic01" (step 1).';
 
 /** Returns this host's fully qualified name, under which it owns its objects. @throws Refusal */
-export function hostName(): string {
+export function readFullHostName(): string {
   let name: string;
   try {
     name = execFileSync('hostname', ['--fqdn'], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
   } catch {
-    throw new Refusal(400, 'This host does not know its own full name: `hostname --fqdn` fails.', namesHint);
+    throw new OpenAtticError(400, 'This host does not know its own full name: `hostname --fqdn` fails.', namesHint);
   }
   return validateHostName(name);
 }
@@ -26,9 +26,9 @@ export function hostName(): string {
  */
 export function validateHostName(name: string): string {
   const [shortName = '', domain] = name.split('.');
-  if (domain === undefined) throw new Refusal(400, `The host name "${name}" has no domain.`, namesHint);
+  if (domain === undefined) throw new OpenAtticError(400, `The host name "${name}" has no domain.`, namesHint);
   if (/^\d+$/.test(shortName) || shortName.length > 15)
-    throw new Refusal(400, `"${shortName}" must have fewer than 16 characters, and not only digits.`, namesHint);
+    throw new OpenAtticError(400, `"${shortName}" must have fewer than 16 characters, and not only digits.`, namesHint);
   return name;
 }
 
@@ -37,5 +37,5 @@ export function ownAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   const external = addresses.find(({ family, internal }) => family === 'IPv4' && !internal);
   if (external !== undefined) return external.address;
-  throw new Refusal(500, 'This host has no network.');
+  throw new OpenAtticError(500, 'This host has no network.');
 }

@@ -29,14 +29,14 @@ async function tryWrites(context: FolderCaseContext): Promise<void> {
       'it succeeds',
       (await client.runUntilSuccess('prepare')) === null ? 'it fails' : null,
     );
-  for (const node of lab.usable)
+  for (const node of lab.usableNodes)
     reportCheck(
       `write from ${node}`,
       'all copies get it',
       await describeUnstoredWrite(client, await client.write([node])),
     );
 
-  const unwrittenNumber = client.next();
+  const unwrittenNumber = client.nextWriteNumber();
   await tryUnwritten(context, client, unwrittenNumber);
   client.lastFailure = [];
   const stored = await client.list();
@@ -65,7 +65,7 @@ function getProbeVariables({ lab, roles }: CanaryClient): { readonly server: str
 
 /** Checks that the `has` script reports a number that was never written as absent, on every node. */
 async function tryUnwritten({ report }: FolderCaseContext, client: CanaryClient, n: number): Promise<void> {
-  for (const node of client.lab.usable) {
+  for (const node of client.lab.usableNodes) {
     const result = await client.run('has', node, { n });
     const details = formatScriptOutput('canary.has', node, result);
     const expectedResponse = 'no';
@@ -106,19 +106,23 @@ async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryCl
 
 /** Checks that writes and probes fail from every node while all servers are stopped. */
 async function tryStopped(context: FolderCaseContext): Promise<void> {
-  const { recipe, bench, report } = context;
+  const { recipe, labFixture, report } = context;
   const client = await prepareLabWithWrite(context, getLabShape(recipe));
   const { lab } = client;
   const probeVariables = getProbeVariables(client);
   const services = recipe.services.map(({ name }) => name);
   await runFaultsAndRecover(context, client, async () => {
-    if (services.length > 0) await stopServices(lab, lab.usable, services);
+    if (services.length > 0) await stopServices(lab, lab.usableNodes, services);
     else await killServers(context, client);
     const scriptNames = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
     const attempts = await Promise.all(
       scriptNames.flatMap((name) =>
-        lab.usable.map(async (node) => {
-          const result = await client.run(name, node, name === 'write' ? { n: client.next() } : probeVariables);
+        lab.usableNodes.map(async (node) => {
+          const result = await client.run(
+            name,
+            node,
+            name === 'write' ? { n: client.nextWriteNumber() } : probeVariables,
+          );
           const failure = result.exitCode === 0 ? 'it succeeds' : null;
           return buildCheck(
             `${name} from ${node}`,
@@ -133,7 +137,7 @@ async function tryStopped(context: FolderCaseContext): Promise<void> {
     // After a failed check, the lab is left as it is.
     const shouldRecover = attempts.every(({ result }) => result !== 'failed');
     // Without services, nothing would restart the killed servers, so the lab cannot be reused.
-    if (shouldRecover && services.length === 0) await bench.discard();
+    if (shouldRecover && services.length === 0) await labFixture.discard();
     return shouldRecover;
   });
 }
@@ -145,6 +149,6 @@ async function killServers({ recipe }: FolderCaseContext, { lab }: CanaryClient)
     const killOn = async (node: string) => {
       await runScriptOrThrow(lab, node, `kill of ${id}`, { text: kill, user, kind: 'node' });
     };
-    await waitForAll(lab.usable.map(killOn));
+    await waitForAll(lab.usableNodes.map(killOn));
   }
 }

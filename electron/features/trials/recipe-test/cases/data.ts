@@ -63,7 +63,7 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
 }
 
 async function tryAction(context: FolderCaseContext, action: FileAction): Promise<void> {
-  const { recipe, bench } = context;
+  const { recipe, labFixture } = context;
   const shape = getLabShape(recipe);
   const effect = getActionEffect(recipe, action);
   const buildChange = ({ lab }: CanaryClient, node: string): RiskyChange => {
@@ -80,36 +80,36 @@ async function tryAction(context: FolderCaseContext, action: FileAction): Promis
   if (stall === null) return;
   const wasRefused = await tryChange(context, stall, buildChange(stall.client, stall.node));
   // A change that has run leaves the lab unfit for the next case.
-  if (!wasRefused) return bench.discard();
+  if (!wasRefused) return labFixture.discard();
   // The guard refused, so the action's steps have not run. Repeat the action without a stall, to check that its steps
   // preserve the writes that arrive meanwhile.
   const client = await prepareLabWithWrite(context, shape);
   const node = client.roles.pick('follower');
   const noStall = { client, node, written: [], isStalled: false };
   const wasRefusedAgain = await tryChange(context, noStall, buildChange(client, node));
-  if (!wasRefusedAgain) await bench.discard();
+  if (!wasRefusedAgain) await labFixture.discard();
 }
 
 async function tryRemoval(context: FolderCaseContext, role: 'leader' | 'follower'): Promise<void> {
-  const { recipe, bench } = context;
+  const { recipe, labFixture } = context;
   const stall = await stallFollower(context, getLabShape(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
   if (stall === null) return;
   const { lab, roles } = stall.client;
   const node = role === 'leader' ? roles.pick('leader') : stall.node;
   const run = () => lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force: false }));
   const wasRefused = await tryChange(context, stall, { what: `remove ${roles.formatNode(node)}`, run });
-  if (!wasRefused) await bench.discard();
+  if (!wasRefused) await labFixture.discard();
 }
 
 /** Tests the recipe's claim `choosesNewest`: that its failover manager promotes the most up-to-date replica. */
 async function tryFailover(context: FolderCaseContext): Promise<void> {
-  const { recipe, bench, report, note } = context;
+  const { recipe, labFixture, report, note } = context;
   const stall = await stallFollower(context, getLabShape(recipe));
   if (stall === null) return;
   const { client, node, written } = stall;
   const { lab, roles } = client;
   const leader = roles.pick('leader');
-  const others = lab.usable.filter((one) => one !== node && one !== leader);
+  const others = lab.usableNodes.filter((one) => one !== node && one !== leader);
   const isReplicated = async () => (await client.findNodesWithWrite(written.at(-1) ?? 0, others)).length > 0;
   const what = `kill ${roles.formatNode(leader)} while ${node} is stalled`;
   if (!(await lab.waitUntil(client.timeoutMs, isReplicated)))
@@ -125,7 +125,7 @@ async function tryFailover(context: FolderCaseContext): Promise<void> {
     const failure = (await client.write()) === null ? 'no write works' : await describeLostWrites(client, written);
     report(buildCheck(what, 'the newest copy is promoted', failure, client.lastFailure));
   }
-  await bench.discard();
+  await labFixture.discard();
 }
 
 interface StalledFollower {
@@ -147,7 +147,7 @@ async function stallFollower(context: FolderCaseContext, shape: LabShape): Promi
   const client = await prepareLabWithWrite(context, shape);
   const { lab, roles } = client;
   const node = roles.pick('follower');
-  const others = lab.usable.filter((one) => one !== node);
+  const others = lab.usableNodes.filter((one) => one !== node);
   const port = getMainDatabase(context.recipe).ports?.peers;
   const fault = { delayMs: linkLimits.delayMs, loss: 0, ...(port === undefined ? {} : { port }) };
   const links = (roles.leader === null ? others : [roles.leader]).map((from) => ({ ...fault, from, to: node }));
@@ -197,7 +197,7 @@ async function tryChange(
   };
   const endStall = async () => {
     await lab.waitUntil(
-      maxStallMs[getMainDatabase(context.recipe).kind] * lab.factor,
+      maxStallMs[getMainDatabase(context.recipe).kind] * lab.timeoutFactor,
       () => changeState.isOver === true,
     );
     await lab.repair();

@@ -43,12 +43,15 @@ async function tryTest(baseContext: FolderCaseContext, test: FileTest, name: str
   };
   // Each round gets a new lab (`isPersistent`), because a node that is killed and restarted may either lose the fault
   // or keep it.
-  await tryKillRounds(context, hasFault ? { shape, reach, fault: name, lasts: true } : { shape, reach, fault: '' });
+  await tryKillRounds(
+    context,
+    hasFault ? { shape, reach, fault: name, isPersistent: true } : { shape, reach, fault: '' },
+  );
   if (test.repair !== null && !hasFailed) await tryRepair(context, test, test.repair);
 }
 
 function resolveTestNodes({ roles, lab }: CanaryClient, { on }: FileTest): readonly string[] {
-  if (on === 'all') return lab.usable;
+  if (on === 'all') return lab.usableNodes;
   return on === 'followers' ? roles.followers : [roles.pick(on)];
 }
 
@@ -93,7 +96,7 @@ async function awaitExpected({ report, note }: FolderCaseContext, client: Canary
   const { lab } = client;
   const claimed = describeExpectedHeadline(test.expect);
   note(`waiting for the verdict: ${claimed}`);
-  const timeoutMs = client.failoverMs + headlineGraceMs * lab.factor;
+  const timeoutMs = client.failoverMs + headlineGraceMs * lab.timeoutFactor;
   const isShown = await lab.waitUntil(
     timeoutMs,
     () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
@@ -103,17 +106,17 @@ async function awaitExpected({ report, note }: FolderCaseContext, client: Canary
 }
 
 async function tryRepair(context: FolderCaseContext, test: FileTest, repair: string): Promise<void> {
-  const { bench, report, note, recipe } = context;
+  const { labFixture, report, note, recipe } = context;
   const client = await prepareLabWithWrite(context, getLabShape(recipe, test.nodes, test.set));
   const nodes = await injectTestFault(context, client, test);
   const { lab } = client;
   await lab.waitUntil(
-    client.failoverMs + headlineGraceMs * lab.factor,
+    client.failoverMs + headlineGraceMs * lab.timeoutFactor,
     () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
   );
   note(`do ${repair}`);
   await runAction(context, client, repair, nodes, {});
-  const failure = (await bench.awaitRecovery()) ?? ((await waitUntilWritesWork(client)) ? null : 'no write works');
+  const failure = (await labFixture.awaitRecovery()) ?? ((await waitUntilWritesWork(client)) ? null : 'no write works');
   report(buildCheck(`do ${repair}`, 'the lab is healthy, and writes work', failure, client.lastFailure));
-  if (failure === null) await bench.discard();
+  if (failure === null) await labFixture.discard();
 }

@@ -56,7 +56,7 @@ async function breakFollowerDisk(
  * works.
  */
 async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
-  const { report, bench } = context;
+  const { report, labFixture } = context;
   const { client, node } = await breakFollowerDisk(context, fault);
   const { lab } = client;
   const writeDuringFault = await client.write(lab.members.filter((one) => one !== node));
@@ -66,9 +66,9 @@ async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
   const isNamedInWarning = () =>
     lab.view.warnings.some((warning) => warning.node === node || warning.message.includes(node));
   // After a wipe, a product can resynchronise its data by itself, so that no warning appears.
-  const hasHealedItself = () => fault.is === 'wipe' && lab.isSteady && bench.describeDegradation(lab) === null;
+  const hasHealedItself = () => fault.is === 'wipe' && lab.isSteady && labFixture.describeDegradation(lab) === null;
   const isShown = await lab.waitUntil(
-    bench.recoveryTimeoutMs,
+    labFixture.recoveryTimeoutMs,
     () => (isNamedInWarning() && lab.isSteady) || hasHealedItself(),
   );
   report(
@@ -79,7 +79,7 @@ async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
     ),
   );
   await repairAndCheck(context, client, writeDuringFault === null ? [] : [writeDuringFault]);
-  if (fault.is === 'wipe') await bench.discard();
+  if (fault.is === 'wipe') await labFixture.discard();
 }
 
 async function tryPower(context: CaseContext): Promise<void> {

@@ -25,7 +25,7 @@ export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[
     quick: true,
     run: async (context) => {
       const deployError = await tryDeployUnformed(context);
-      const lab = await context.bench.open();
+      const lab = await context.labFixture.open();
       const scripts = listRecipeScripts(context.recipe);
       const syntaxErrors = [];
       for (const script of scripts) syntaxErrors.push(...(await findSyntaxErrors(lab, script, mapScriptLine)));
@@ -41,9 +41,9 @@ export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[
  * Deploys a one-node lab, and returns the error if a command fails. A syntax error in `prepare` fails the deploy, but
  * leaves a node in which bash can locate it.
  */
-async function tryDeployUnformed({ bench }: FolderCaseContext): Promise<LabError | null> {
+async function tryDeployUnformed({ labFixture }: FolderCaseContext): Promise<LabError | null> {
   try {
-    await bench.deploy(unformedShape);
+    await labFixture.deploy(unformedShape);
     return null;
   } catch (error) {
     if (error instanceof LabError && error.code === 'command/failed') return error;

@@ -28,7 +28,9 @@ async function tryHold(context: FolderCaseContext): Promise<void> {
   const leader = roles.pick('leader');
   const run = (title: string, text: string) => runScriptOrThrow(lab, leader, title, { text, user, kind: 'node' });
   await run('holdWrites', holdWrites);
-  const writes = await Promise.all(lab.members.map((node) => client.run('write', node, { n: client.next() })));
+  const writes = await Promise.all(
+    lab.members.map((node) => client.run('write', node, { n: client.nextWriteNumber() })),
+  );
   await run('releaseWrites', releaseWrites);
   report(buildCheck(what, claimed, writes.some(({ exitCode }) => exitCode === 0) ? 'one was' : null));
   const failure = (await client.write()) === null ? 'no write works' : null;

@@ -111,7 +111,7 @@ async function leaveTwice(context: FolderCaseContext): Promise<void> {
  */
 async function tryAfterwards(context: FolderCaseContext): Promise<void> {
   const shape = getGrowableShape(context.recipe);
-  const { view } = await context.bench.getHealthyLab(shape);
+  const { view } = await context.labFixture.getHealthyLab(shape);
   const isAsDeployed = view.nodes.every(({ name }, index) => name === `node-${index + 1}`);
   // The kills need a lab that has its original size, and from which a node has been removed.
   if (isAsDeployed || view.nodes.length > shape.nodes) await removeRunning(context);

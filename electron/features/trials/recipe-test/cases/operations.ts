@@ -96,7 +96,7 @@ async function tryReplace(caseContext: CaseContext): Promise<void> {
  */
 async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
   const isStale = survivorIs === 'stale';
-  const { report, note, bench } = caseContext;
+  const { report, note, labFixture } = caseContext;
   const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab } = client;
   const lastWrite = Math.max(...client.rows);
@@ -136,7 +136,7 @@ async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 're
         refusal === null ? 'it was done' : null,
       ),
     );
-    return bench.discard();
+    return labFixture.discard();
   }
   if (refusal !== null) await recover(true);
   note(`replace ${formatList(lostNodes)}`);
@@ -178,11 +178,11 @@ async function tryUpgrade(caseContext: CaseContext): Promise<void> {
   const failure =
     versions.length === 1 && versions[0] !== '' ? null : `they show ${versions.map((one) => one || 'none').join('; ')}`;
   caseContext.report(buildCheck('look at the nodes', 'all show one version', failure));
-  await caseContext.bench.discard();
+  await caseContext.labFixture.discard();
 }
 
 async function tryData(caseContext: CaseContext): Promise<void> {
-  const { report, note, bench } = caseContext;
+  const { report, note, labFixture } = caseContext;
   const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab } = client;
   const onCleanupError = (error: unknown) =>
@@ -236,5 +236,5 @@ async function tryData(caseContext: CaseContext): Promise<void> {
   client.rows.clear();
   await client.runUntilSuccess('prepare');
   await checkLabAfterChange(caseContext, client, 'write after the load');
-  await bench.discard();
+  await labFixture.discard();
 }

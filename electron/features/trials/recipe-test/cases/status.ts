@@ -27,9 +27,9 @@ export const unformedCase: FolderCase = {
   id: 'status/unformed',
   title: 'Before bootstrap, every status is none',
   quick: true,
-  run: async ({ recipe, bench, report }) => {
-    if (bench.lab === null) await bench.deploy(unformedShape);
-    const lab = await bench.open();
+  run: async ({ recipe, labFixture, report }) => {
+    if (labFixture.lab === null) await labFixture.deploy(unformedShape);
+    const lab = await labFixture.open();
     for (const database of recipe.databases) {
       const run = await runStatusScript(lab, database, lab.view.nodes[0]?.name ?? '');
       report(buildStatusCheck(`status of ${database.id}`, 'role none', run, run.role === 'none' ? 'passed' : 'failed'));
@@ -60,11 +60,11 @@ const buildStatusCheck = (what: string, claimed: string, run: StatusRun, result:
   details: formatStatusOutput(run),
 });
 
-async function tryHealthy({ recipe, bench, report }: FolderCaseContext): Promise<void> {
-  const lab = await bench.getHealthyLab(getLabShape(recipe));
+async function tryHealthy({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
+  const lab = await labFixture.getHealthyLab(getLabShape(recipe));
   for (const database of recipe.databases) {
     const cpuTimesMs = [];
-    for (const node of lab.usable) {
+    for (const node of lab.usableNodes) {
       const run = await runStatusScript(lab, database, node);
       const check = buildStatusCheck(`status of ${database.id} on ${node}`, 'a valid line', run, 'passed');
       if (run.role === null) report({ ...check, result: 'failed' });
@@ -108,8 +108,8 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
   return Math.min(...totalsMs);
 }
 
-async function tryStopped({ recipe, bench, report }: FolderCaseContext): Promise<void> {
-  const lab = await bench.getHealthyLab(getLabShape(recipe));
+async function tryStopped({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
+  const lab = await labFixture.getHealthyLab(getLabShape(recipe));
   const roles = new LabRoles(recipe, lab.view);
   const node = roles.followers[0] ?? roles.pick('leader');
   const services = recipe.services.map(({ name }) => name);

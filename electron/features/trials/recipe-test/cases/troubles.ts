@@ -30,7 +30,7 @@ export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestC
   }));
 
 async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<void> {
-  const { bench, recipe } = baseContext;
+  const { labFixture, recipe } = baseContext;
   let hasFailed = false;
   const report: CaseContext['report'] = (check) => {
     hasFailed ||= check.result === 'failed';
@@ -59,7 +59,7 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
     },
   });
   if (hasFailed) return;
-  if (repaired === null || trouble.leavesNoTrace !== true) await bench.discard();
+  if (repaired === null || trouble.leavesNoTrace !== true) await labFixture.discard();
   if (repaired?.canLoseNode !== true || context.skipsSlowKills) return;
   // The headline says that the lab can lose a node. Test that kill after staging the trouble again, because it would
   // have changed the state that the repair advice was about.
@@ -67,7 +67,7 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
   const unrecordedContext = { ...context, witness: () => undefined };
   const restaged = await stageTrouble(unrecordedContext, secondClient, trouble, { isSecondStaging: true });
   if (restaged !== null) await tryAllowedLoss(context, secondClient);
-  if (!hasFailed) await bench.discard();
+  if (!hasFailed) await labFixture.discard();
 }
 
 /**

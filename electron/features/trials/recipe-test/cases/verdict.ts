@@ -76,7 +76,7 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
  * status script may report its quorum wrongly.
  */
 const pickNodesToLoseQuorum = ({ lab, roles }: CanaryClient) =>
-  roles.followers.slice(0, Math.ceil(lab.usable.length / 2));
+  roles.followers.slice(0, Math.ceil(lab.usableNodes.length / 2));
 
 function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
@@ -89,7 +89,7 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const killMajorityAndRestartRest = async (context: CaseContext, client: CanaryClient) => {
     const { lab, roles } = client;
     const killed = pickNodesToLoseQuorum(client);
-    const survivors = lab.usable.filter((node) => !killed.includes(node));
+    const survivors = lab.usableNodes.filter((node) => !killed.includes(node));
     await lab.act('kill', killed);
     await lab.act('restart', survivors);
     await tryWritesInState(

@@ -21,9 +21,9 @@ export const wholeLabCases: readonly RecipeTestCase[] = [
  * keep its data in memory by design.
  * @returns whether the lab works
  */
-async function checkStart({ bench, report }: CaseContext, client: CanaryClient, what: string): Promise<boolean> {
+async function checkStart({ labFixture, report }: CaseContext, client: CanaryClient, what: string): Promise<boolean> {
   client.lastFailure = [];
-  const failure = (await bench.awaitRecovery()) ?? (await describeWriteFailure(client));
+  const failure = (await labFixture.awaitRecovery()) ?? (await describeWriteFailure(client));
   report(buildCheck(what, 'the lab is healthy, and writes work', failure, client.lastFailure));
   if (failure !== null) return false;
   const lost = await client.countLostRows();
@@ -55,14 +55,14 @@ async function tryRestart(context: CaseContext): Promise<void> {
  * Follows the quorum repair if one is offered, since some products need manual recovery after all their servers were
  * stopped.
  */
-async function repairQuorum({ bench, note }: CaseContext, { lab }: CanaryClient): Promise<void> {
+async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryClient): Promise<void> {
   const user = await SimulatedUser.create(lab);
   const action = user.recipe.actions.find(({ repairs }) => repairs === 'quorum')?.id;
   if (action === undefined) return;
   const findOfferedRemedy = () =>
     user.offered.find((one) => one.do === 'action' && one.action === action && !('caution' in one));
   await lab.waitUntil(
-    bench.recoveryTimeoutMs * lab.factor,
+    labFixture.recoveryTimeoutMs * lab.timeoutFactor,
     () => lab.isSteady && (lab.verdict.healthy || findOfferedRemedy() !== undefined),
   );
   const remedy = findOfferedRemedy();
@@ -116,13 +116,13 @@ async function trySnapshot(context: CaseContext): Promise<void> {
   note('restoring the snapshot');
   await lab.perform((backend) => backend.call('snapshot.restore', snapshot));
   if (!(await checkStart(context, client, 'restore a snapshot'))) return;
-  const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.usable)).length > 0;
+  const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.usableNodes)).length > 0;
   report(buildCheck('has', 'a write after the snapshot is gone', hasLaterWrite ? 'it is still there' : null));
 }
 
-async function tryDestroy({ recipe, bench, report }: CaseContext): Promise<void> {
-  await bench.getHealthyLab(getLabShape(recipe));
+async function tryDestroy({ recipe, labFixture, report }: CaseContext): Promise<void> {
+  await labFixture.getHealthyLab(getLabShape(recipe));
   // This throws if any resource remains.
-  await bench.discard();
+  await labFixture.discard();
   report(buildCheck('destroy', 'no node, network or snapshot is left', null));
 }

@@ -21,7 +21,7 @@ export interface LabFixtureOptions {
 /** The state of a lab right after its deploy, to which a recovery is compared. */
 interface Baseline {
   readonly margin: number;
-  readonly warnings: number;
+  readonly warningCount: number;
   readonly isGreen: boolean;
 }
 
@@ -63,7 +63,7 @@ export class LabFixture {
     this.#shapeJson = JSON.stringify(shape);
     this.#baseline = {
       margin: lab.verdict.margin,
-      warnings: lab.view.warnings.length,
+      warningCount: lab.view.warnings.length,
       isGreen: lab.verdict.mark === 'ok',
     };
     return lab;
@@ -101,7 +101,7 @@ export class LabFixture {
   async awaitRecovery(): Promise<string | null> {
     const lab = await this.open();
     const isRecovered = () => lab.isSteady && this.describeDegradation(lab) === null;
-    if (await lab.waitUntil(this.recoveryTimeoutMs * lab.factor, isRecovered)) return null;
+    if (await lab.waitUntil(this.recoveryTimeoutMs * lab.timeoutFactor, isRecovered)) return null;
     return this.describeDegradation(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
   }
 
@@ -139,9 +139,9 @@ export class LabFixture {
   /** Describes how a lab is worse than after its deploy, without a full stop. Null if it is not. */
   describeDegradation({ view, verdict }: TestedLab): string | null {
     // A setting can cause a warning on purpose, so warnings only count if there are more than after the deploy.
-    const { margin, warnings, isGreen } = this.#baseline ?? { margin: 0, warnings: Infinity, isGreen: false };
+    const { margin, warningCount, isGreen } = this.#baseline ?? { margin: 0, warningCount: Infinity, isGreen: false };
     return (
-      explainUnhealthy(view.warnings.length > warnings ? view : { ...view, warnings: [] }) ??
+      explainUnhealthy(view.warnings.length > warningCount ? view : { ...view, warnings: [] }) ??
       (verdict.margin < margin ? `the verdict is "${verdict.text}", but it could lose any ${margin} before` : null) ??
       (isGreen && verdict.mark !== 'ok' ? `the verdict "${verdict.text}" is not green` : null)
     );

@@ -21,7 +21,7 @@ const maxRepairs = 10;
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
-  { bench, note, witness }: CaseContext,
+  { labFixture, note, witness }: CaseContext,
   user: SimulatedUser,
   client: CanaryClient,
   wasRepairedByHand: boolean,
@@ -33,13 +33,15 @@ export async function followAdvice(
   // Whether a remedy may be followed at once, without waiting for the grace period of the previous repair.
   let isDueAtOnce: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
   let lastRepairAt = Date.now();
-  const isRecovered = () => lab.isSteady && bench.describeDegradation(lab) === null;
+  const isRecovered = () => lab.isSteady && labFixture.describeDegradation(lab) === null;
   const isNextRemedyDue = () => {
     const remedy = lab.isSteady ? findNextRemedy() : undefined;
-    return remedy !== undefined && (isDueAtOnce(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.factor);
+    return (
+      remedy !== undefined && (isDueAtOnce(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.timeoutFactor)
+    );
   };
   while (followedCommands.length < maxRepairs) {
-    await lab.waitUntil(bench.recoveryTimeoutMs * lab.factor, () => isRecovered() || isNextRemedyDue());
+    await lab.waitUntil(labFixture.recoveryTimeoutMs * lab.timeoutFactor, () => isRecovered() || isNextRemedyDue());
     const remedy = isRecovered() ? undefined : findNextRemedy();
     if (remedy === undefined) break;
     followedCommands.push(formatRemedy(remedy));
@@ -57,7 +59,7 @@ export async function followAdvice(
     ...followedCommands.map((line) => line.replaceAll(` ${lab.name}`, ' LAB')),
   ];
   const { view } = lab;
-  const failure = bench.describeDegradation(lab) ?? (await describeClientFailure(client));
+  const failure = labFixture.describeDegradation(lab) ?? (await describeClientFailure(client));
   if (failure === null) witness({ is: 'repaired', view });
   const what = `law 5: ${repairsMade.join('; ') || 'follow the advice'}`;
   const happened = failure !== null && repairsMade.length === 0 ? 'no repair is offered' : failure;

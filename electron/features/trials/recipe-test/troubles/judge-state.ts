@@ -46,7 +46,7 @@ export async function judgeTroubleState({ note, witness }: CaseContext, staged: 
   const writes = new ConcurrentWrites(client);
   const watcher = new TroubleWatcher(staged, writes);
   try {
-    await lab.waitUntil(failoverMs + durationsMs.notice * lab.factor + (staged.trouble.stableMs ?? 0), () => {
+    await lab.waitUntil(failoverMs + durationsMs.notice * lab.timeoutFactor + (staged.trouble.stableMs ?? 0), () => {
       writes.sendIfDue(durationsMs.pace);
       return watcher.isConclusive();
     });
@@ -112,13 +112,13 @@ class TroubleWatcher {
     const shownSince = this.shownAt === null ? null : this.#correctSinceAt;
     const since = shownSince ?? now - 2 * outageMs;
     const writes = { history: this.writes.history, since, now, lastFailure };
-    const colourCheck = judgeWrites(view, writes, lab.factor);
+    const colourCheck = judgeWrites(view, writes, lab.timeoutFactor);
     this.#checks = [...viewChecks, ...invariantChecks, colourCheck];
     this.moment = { is: 'staged', view, writes };
     if (hasFlickered || getWorstCheckResult(invariantChecks) === 'failed') return true;
     const elapsedMs = now - this.#startedAt;
     // A lab that looks healthy may not have noticed the trouble yet.
-    if (lab.verdict.healthy && elapsedMs < durationsMs.harmless * lab.factor) return false;
+    if (lab.verdict.healthy && elapsedMs < durationsMs.harmless * lab.timeoutFactor) return false;
     // Keep waiting if the trouble expects no particular headline, since a failover may still end the outage.
     if (!canWrite(view, []).can && expect === null && elapsedMs < failoverMs) return false;
     return this.shownAt !== null && now - this.shownAt >= stableMs && colourCheck.result !== 'failed';

@@ -35,7 +35,7 @@ async function tryKill(
   const { lab, roles } = client;
   const nodes = kill === 'leader' && roles.leader !== null ? [roles.leader] : cast.nodes(kill);
   const isPromised = canWrite(lab.view, nodes).can;
-  if (survives === undefined && !(isPromised && nodes.every((node) => lab.usable.includes(node)))) return;
+  if (survives === undefined && !(isPromised && nodes.every((node) => lab.usableNodes.includes(node)))) return;
   if (survives === false && !isPromised && context.skipsSlowKills) {
     context.report({ what: `kill the ${kill}`, claimed: 'writes stop', happened: 'not watched', result: 'skipped' });
     return lab.act('kill', nodes);
@@ -68,7 +68,7 @@ async function tryClients(
     report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
   }
   const results = resolveNodes(failOn).map(async (node) => {
-    const { exitCode } = await client.run('write', node, { n: client.next() });
+    const { exitCode } = await client.run('write', node, { n: client.nextWriteNumber() });
     return buildCheck(`write on ${node}`, 'it fails', exitCode === 0 ? 'it works' : null);
   });
   for (const check of await Promise.all(results)) report(check);

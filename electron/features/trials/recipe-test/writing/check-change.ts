@@ -9,13 +9,13 @@ import { waitUntilWritesWork } from '../../scripted/client-works.ts';
  * @param concurrentWrites the writes that were acknowledged during the change
  */
 export async function checkLabAfterChange(
-  { bench, report }: CaseContext,
+  { labFixture, report }: CaseContext,
   client: CanaryClient,
   what: string,
   concurrentWrites: readonly number[] = [],
 ): Promise<void> {
   const failure =
-    (await bench.awaitRecovery()) ??
+    (await labFixture.awaitRecovery()) ??
     (await describeWriteProblem(client)) ??
     (await client.describeUnlistedWrites(concurrentWrites));
   report(buildCheck(what, 'the lab is healthy, and has all writes', failure, client.lastFailure));

@@ -31,10 +31,10 @@ export function quoteHeadline({ view }: Pick<TestedLab, 'view'>): string {
  * @throws LabError if that write fails or is not replicated, or of the deploy
  */
 export async function prepareLabWithWrite(
-  { recipe, bench, note }: CaseContext,
+  { recipe, labFixture, note }: CaseContext,
   shape: LabShape,
 ): Promise<CanaryClient> {
-  const client = new CanaryClient(recipe, await bench.getHealthyLab(shape));
+  const client = new CanaryClient(recipe, await labFixture.getHealthyLab(shape));
   note('writing to the healthy lab');
   const createFailure = (message: string) =>
     new LabError('command/failed', message, { detail: client.lastFailure.join('\n') });
@@ -78,7 +78,7 @@ export async function tryNodeLoss(
   const lost = await reportFault(
     context,
     client,
-    { what, before: prediction, headlineLines: [headlineLine], silent },
+    { what, prediction, headlineLines: [headlineLine], unresponsiveBefore: silent },
     watched,
   );
   const hasSurvived = watched.writes !== 'stop' && lost === 0;
@@ -96,34 +96,35 @@ export async function tryWritesInState(context: CaseContext, client: CanaryClien
   // If the headline says that writes fail, a few successful writes are not enough to refute it.
   const mayStopLater = !canWrite(client.lab.view, []).can;
   const watched = await watchWrites(client, mayStopLater);
-  await reportFault(context, client, { what, before: null, headlineLines: [], silent: [] }, watched);
+  await reportFault(context, client, { what, prediction: null, headlineLines: [], unresponsiveBefore: [] }, watched);
 }
 
-interface InjectedFault extends Pick<FaultEvidence, 'before'> {
+interface InjectedFault extends Pick<FaultEvidence, 'prediction'> {
   readonly what: string;
   /** Lines about the headline before the fault, for the check's details. */
   readonly headlineLines: readonly string[];
   /** The nodes whose servers did not respond before the fault, e.g. because they hang. */
-  readonly silent: readonly string[];
+  readonly unresponsiveBefore: readonly string[];
 }
 
 /** Judges a fault, and reports the checks. @returns how many earlier writes are known to be lost */
 async function reportFault(context: CaseContext, client: CanaryClient, fault: InjectedFault, watched: ObservedWrites) {
-  const { what, before, headlineLines, silent } = fault;
+  const { what, prediction, headlineLines, unresponsiveBefore } = fault;
   const { writes, pause, last: lastWrite, view } = watched;
   const writability = canWrite(view, []);
   const rows =
     writes === 'stop' || lastWrite === null
       ? {}
       : { rows: await inspectRowsAfterFault(client, lastWrite, writability) };
-  const outcome = judgeFault({ before, now: writability, writes, pause, ...rows });
+  const outcome = judgeFault({ prediction, currentClaim: writability, writes, pause, ...rows });
   const failureOutput = outcome.result === 'failed' ? client.lastFailure : [];
   context.report({
     what,
     ...outcome,
     details: [...headlineLines, `Afterwards it was ${quoteHeadline(watched)}.`, ...failureOutput],
   });
-  for (const check of await checkFailingStatusScripts(context.recipe, client.lab, silent)) context.report(check);
+  for (const check of await checkFailingStatusScripts(context.recipe, client.lab, unresponsiveBefore))
+    context.report(check);
   return rows.rows?.lost ?? 0;
 }
 
@@ -136,14 +137,14 @@ async function inspectRowsAfterFault(
   const laggingNodes = writability.can ? await client.findNodesMissingWrite(lastWrite) : [];
   const running = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
   const nodesWithWrite = await client.findNodesWithWrite(lastWrite, running);
-  if (nodesWithWrite.length === 0) return { stored: false, lacking: [], lost: null };
+  if (nodesWithWrite.length === 0) return { isStored: false, nodesMissingWrite: [], lost: null };
   if (!writability.can && writability.cause === 'split') {
     const { leaders } = getTally(client.roles.database);
-    return { stored: true, lacking: leaders.filter((node) => !nodesWithWrite.includes(node)), lost: null };
+    return { isStored: true, nodesMissingWrite: leaders.filter((node) => !nodesWithWrite.includes(node)), lost: null };
   }
   const lost = await client.countLostRows();
   if (writability.can) client.rows.add(lastWrite);
-  return { stored: true, lacking: laggingNodes, lost };
+  return { isStored: true, nodesMissingWrite: laggingNodes, lost };
 }
 
 /**
@@ -152,7 +153,7 @@ async function inspectRowsAfterFault(
  * @param schedule returns false to leave the lab as it is
  */
 export async function runFaultsAndRecover(
-  { bench, report, note }: CaseContext,
+  { labFixture, report, note }: CaseContext,
   client: CanaryClient,
   schedule: () => Promise<boolean>,
 ): Promise<void> {
@@ -164,11 +165,11 @@ export async function runFaultsAndRecover(
   await runScriptedTrial(client, {
     schedule,
     undo: async (shouldRecover) => {
-      if (!shouldRecover || bench.lab !== client.lab || !client.lab.isBroken) return false;
+      if (!shouldRecover || labFixture.lab !== client.lab || !client.lab.isBroken) return false;
       note('ending the faults');
       const startedAt = Date.now();
       await client.lab.repair();
-      const problem = await bench.awaitRecovery();
+      const problem = await labFixture.awaitRecovery();
       if (problem !== null) warn(`not after ${getElapsedSeconds(startedAt).toFixed(0)} s`, [`${problem}.`]);
       return problem === null;
     },
@@ -178,5 +179,5 @@ export async function runFaultsAndRecover(
       else if (lost > 0) warn(describeLostWriteCount(lost));
     },
   });
-  if (mustDiscardLab) await bench.discard();
+  if (mustDiscardLab) await labFixture.discard();
 }

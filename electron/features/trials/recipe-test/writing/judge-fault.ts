@@ -13,9 +13,9 @@ export interface FaultEvidence extends Pick<ObservedWrites, 'writes' | 'pause'> 
    * What the headline predicted for the loss of these nodes. Null for a fault for which it makes no prediction, e.g. a
    * stopped service.
    */
-  readonly before: Writability | null;
+  readonly prediction: Writability | null;
   /** What the headline says about writes after the fault. */
-  readonly now: Writability;
+  readonly currentClaim: Writability;
   /** If writes work: what happened to their rows. */
   readonly rows?: RowsAfterFault;
 }
@@ -23,12 +23,12 @@ export interface FaultEvidence extends Pick<ObservedWrites, 'writes' | 'pause'> 
 /** The state of the test rows after a fault. */
 export interface RowsAfterFault {
   /** Whether any node has the last acknowledged write. */
-  readonly stored: boolean;
+  readonly isStored: boolean;
   /**
    * The nodes that are missing that write although the headline counts on them. In a split brain: the leaders that are
    * missing it.
    */
-  readonly lacking: readonly string[];
+  readonly nodesMissingWrite: readonly string[];
   /** How many writes from before the fault are lost. Null if they cannot be listed. */
   readonly lost: number | null;
 }
@@ -40,10 +40,10 @@ type Outcome = Pick<CaseCheck, 'happened' | 'result'>;
  * and one that promised too little gets a warning.
  */
 export function judgeFault(evidence: FaultEvidence): Omit<CaseCheck, 'what'> {
-  const { before, now } = evidence;
+  const { prediction, currentClaim } = evidence;
   let claimed: string;
-  if (before === null) claimed = describeCurrentClaim(now);
-  else claimed = before.can ? 'writes go on' : describePredictedStop(before);
+  if (prediction === null) claimed = describeCurrentClaim(currentClaim);
+  else claimed = prediction.can ? 'writes go on' : describePredictedStop(prediction);
   return { claimed, ...(evidence.writes === 'stop' ? judgeStoppedWrites(evidence) : judgeWorkingWrites(evidence)) };
 }
 
@@ -52,17 +52,17 @@ const describeCurrentClaim = (now: Writability) => (now.can ? 'writes work' : (c
 const describePredictedStop = ({ maybe }: Extract<Writability, { can: false }>) =>
   maybe ? 'writes may stop' : 'writes stop';
 
-function judgeStoppedWrites({ before, now, pause }: FaultEvidence): Outcome {
+function judgeStoppedWrites({ prediction, currentClaim, pause }: FaultEvidence): Outcome {
   const happened = `no write for ${pause.toFixed(0)} s`;
-  const wereWritesPromised = before === null ? now.can : before.can;
+  const wereWritesPromised = prediction === null ? currentClaim.can : prediction.can;
   if (wereWritesPromised) return { happened, result: 'failed' };
-  if (now.can) return { happened: `${happened}, but the verdict now says that they work`, result: 'failed' };
+  if (currentClaim.can) return { happened: `${happened}, but the verdict now says that they work`, result: 'failed' };
   return { happened, result: 'passed' };
 }
 
 function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
-  const { before, now, writes, pause, rows } = evidence;
-  const isPromised = before?.can === true;
+  const { prediction, currentClaim, writes, pause, rows } = evidence;
+  const isPromised = prediction?.can === true;
   const failure = rows === undefined ? null : findRowFailure(rows, evidence);
   if (failure !== null) return { happened: failure, result: 'failed' };
   const worksText = Math.round(pause) === 0 ? 'writes work' : `writes work after ${pause.toFixed(0)} s`;
@@ -70,25 +70,29 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
     return { happened: `${worksText}, later than canary.failover`, result: 'failed' };
   // Writes were lost, but the headline had not promised to survive this fault, so it was right.
   if (rows !== undefined && (rows.lost ?? 0) > 0)
-    return { happened: describeLostWriteCount(rows.lost ?? 0), result: before === null ? 'warning' : 'passed' };
-  if (!now.can && now.cause === 'split') return judgeSplitBrain(worksText, rows?.lacking ?? []);
-  const wereWritesRuledOut = before?.can === false && before.maybe !== true;
+    return { happened: describeLostWriteCount(rows.lost ?? 0), result: prediction === null ? 'warning' : 'passed' };
+  if (!currentClaim.can && currentClaim.cause === 'split')
+    return judgeSplitBrain(worksText, rows?.nodesMissingWrite ?? []);
+  const wereWritesRuledOut = prediction?.can === false && prediction.maybe !== true;
   if (wereWritesRuledOut) return { happened: worksText, result: 'warning' };
-  if (now.can || now.maybe === true) return { happened: worksText, result: 'passed' };
+  if (currentClaim.can || currentClaim.maybe === true) return { happened: worksText, result: 'passed' };
   return {
     happened: isPromised ? `${worksText}, but the verdict now says that they do not` : worksText,
     result: 'warning',
   };
 }
 
-function findRowFailure({ stored, lacking, lost }: RowsAfterFault, { before, now }: FaultEvidence): string | null {
-  if (!stored) return 'a write was acknowledged, but no node has it';
-  if (before?.can === true && lost !== null && lost > 0) return describeLostWriteCount(lost);
-  if (!now.can) return null;
+function findRowFailure(
+  { isStored, nodesMissingWrite, lost }: RowsAfterFault,
+  { prediction, currentClaim }: FaultEvidence,
+): string | null {
+  if (!isStored) return 'a write was acknowledged, but no node has it';
+  if (prediction?.can === true && lost !== null && lost > 0) return describeLostWriteCount(lost);
+  if (!currentClaim.can) return null;
   if (lost === null) return 'writes work, but no node can list them';
-  return lacking.length === 0
+  return nodesMissingWrite.length === 0
     ? null
-    : `${describeNodesMissingWrite(lacking)}, although the verdict counts on every copy`;
+    : `${describeNodesMissingWrite(nodesMissingWrite)}, although the verdict counts on every copy`;
 }
 
 function judgeSplitBrain(worksText: string, lacking: readonly string[]): Outcome {

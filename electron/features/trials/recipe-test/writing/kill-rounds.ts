@@ -18,7 +18,7 @@ export interface TestedLabState {
   /** Brings a healthy lab into this state, and reports checks on the way. */
   reach?(context: CaseContext, client: CanaryClient): Promise<unknown>;
   /** Set if the state cannot be undone, so that each round needs a new lab. */
-  readonly lasts?: true;
+  readonly isPersistent?: true;
 }
 
 /** Nodes that are killed together. */
@@ -55,15 +55,17 @@ export function listKillRounds(roles: LabRoles, margin: number): readonly KillRo
  * writes stop, the key depends on the surviving nodes, and on the fault only if that cannot be undone.
  */
 export function getKillKey(
-  { shape, fault, lasts }: TestedLabState,
+  { shape, fault, isPersistent }: TestedLabState,
   client: CanaryClient,
   nodes: readonly string[],
 ): string {
   const { lab, roles } = client;
-  const survivorsKey = roles.getRoleKey(lab.usable.filter((node) => !nodes.includes(node)));
+  const survivorsKey = roles.getRoleKey(lab.usableNodes.filter((node) => !nodes.includes(node)));
   const isPromised = canWrite(lab.view, nodes).can;
   return JSON.stringify(
-    isPromised ? [shape, survivorsKey, fault, roles.getRoleKey(nodes)] : [shape, survivorsKey, lasts ? fault : ''],
+    isPromised
+      ? [shape, survivorsKey, fault, roles.getRoleKey(nodes)]
+      : [shape, survivorsKey, isPersistent ? fault : ''],
   );
 }
 
@@ -100,11 +102,11 @@ export async function tryKillRounds(baseContext: CaseContext, state: TestedLabSt
         context.tried.set(getKillKey(state, client, round.nodes), context.id);
         await tryNodeLoss(context, client, 'kill', round.nodes);
       }
-      const shouldRecover = !hasFailed && state.lasts !== true;
+      const shouldRecover = !hasFailed && state.isPersistent !== true;
       return shouldRecover;
     });
     if (hasFailed) return;
-    if (state.lasts) await context.bench.discard();
+    if (state.isPersistent) await context.labFixture.discard();
   }
 }
 

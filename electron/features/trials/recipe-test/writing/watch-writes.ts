@@ -67,7 +67,7 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
     const areStarting = () =>
       !areWorking() && listAcknowledgedBetween(Date.now() - getPauseThresholdMs(writes.history)).length > 0;
     if (!isConclusive)
-      await writeUntil(catchUpGraceMs * lab.factor, () => !areStarting() && headlineAgrees(areWorking()));
+      await writeUntil(catchUpGraceMs * lab.timeoutFactor, () => !areStarting() && headlineAgrees(areWorking()));
     const hasBegunInTime = listAcknowledgedBetween(lastThirdAt, deadlineAt).length > 0;
     const classifyWrites = (): ObservedWrites['writes'] => {
       if (isConclusive) return 'work';

@@ -32,7 +32,8 @@ export function isSql(text: string, language: string, context: Recipes): boolean
   const hasSqlPrompt = /^\w+=[#>] /.test(start);
   const beginsWithKeyword = new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, hasSqlLanguage ? 'i' : '').test(start);
   if (hasSqlPrompt || beginsWithKeyword) return true;
-  // An SQL fence can also have a client's command such as `\dt`, or another statement, unless it calls the client itself.
+  // An SQL fence can also have a client's command such as `\dt`, or another statement, unless it calls the client
+  // itself.
   const callsClient = allClients(context).some(({ program }) => start.split(/\W/).includes(program));
   return hasSqlLanguage && (start.startsWith('\\') || (start.trimEnd().endsWith(';') && !callsClient));
 }

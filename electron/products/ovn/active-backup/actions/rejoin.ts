@@ -73,14 +73,14 @@ function plan(request: NodeActionRequest): readonly Step[] {
   const sourceNames = formatList([...new Set(sources.map(({ source }) => source))]);
   const [nb = null, sb = null] = sources.map(({ source }) => getActiveBackupNode(request, source));
   const needsServerStart =
-    restartPlan?.starts !== true && !databaseViews.every((database) => respondsWithRole(database, node));
+    restartPlan?.startsServers !== true && !databaseViews.every((database) => respondsWithRole(database, node));
   const saveSteps = sources.map(({ database, source }) => ({
     ...saveRowsStep([{ node, database }], source),
     id: `save-${database.id}`,
   }));
   return [
     ...(restartPlan?.wake ?? []),
-    ...(restartPlan?.starts === true ? [respondStep(node)] : []),
+    ...(restartPlan?.startsServers === true ? [respondStep(node)] : []),
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
         { ...on(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [heldOptions] },

@@ -43,7 +43,7 @@ export function readNetwork(
   );
   return {
     switches: readSwitches(tables, {
-      places: southboundIndex,
+      southboundIndex,
       southboundAnswers: sources.southbound.answers,
       routers,
       acls,

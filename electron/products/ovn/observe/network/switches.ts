@@ -26,7 +26,7 @@ const boundTypes: ReadonlySet<string> = new Set(['', 'virtual', 'external', 'l2g
 
 /** What is needed besides the Northbound's tables to convert its switches. */
 export interface SwitchReadContext {
-  readonly places: SouthboundIndex;
+  readonly southboundIndex: SouthboundIndex;
   readonly southboundAnswers: boolean;
   readonly routers: readonly LogicalRouter[];
   /** All ACLs, in the order in which each switch should list its own. */
@@ -78,7 +78,7 @@ function groupsByPort(northbound: OvsdbTables): ReadonlyMap<string, readonly Ovs
 
 function readPort(
   [id, row]: readonly [string, OvsdbRow],
-  { places, southboundAnswers }: SwitchReadContext,
+  { southboundIndex, southboundAnswers }: SwitchReadContext,
 ): SwitchPort {
   const [name, type, addresses] = [
     readStringColumn(row['name']),
@@ -89,7 +89,7 @@ function readPort(
   const addressTokens = [...addresses, readStringColumn(row['dynamic_addresses'])].flatMap((one) =>
     one.split(/[\s,]+/),
   );
-  const binding = boundTypes.has(type) ? (places.binding(name) ?? { place: null, up: null }) : null;
+  const binding = boundTypes.has(type) ? (southboundIndex.binding(name) ?? { place: null, up: null }) : null;
   let peer: string | undefined;
   if (type === 'router') peer = options.get('router-port');
   else if (type === 'switch') peer = readStringColumn(row['peer']);
@@ -105,7 +105,7 @@ function readPort(
     options: Object.fromEntries(options),
     peer: peer || null,
     ...(parent === '' ? {} : { trunk: { parent, tag: readIntegerColumn(row['tag']) } }),
-    ...(type === 'localnet' && { mappedOn: places.listMappedNodes(options.get('network_name') ?? '') }),
+    ...(type === 'localnet' && { mappedOn: southboundIndex.listMappedNodes(options.get('network_name') ?? '') }),
     boundTo: binding?.place ?? null,
     state:
       readBooleanColumn(row['enabled']) === false ? 'disabled' : binding && getPortState(binding, southboundAnswers),

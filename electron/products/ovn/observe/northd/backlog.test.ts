@@ -41,7 +41,9 @@ test.each<[Contents, Contents, string | undefined]>([
   [{}, { Port_Binding: {} }, 'the port vm1 is missing there'],
   [{ Logical_Switch_Port: { p: { name: 'up', type: 'router' } } }, {}, undefined],
 ])('what northd has not passed on, with %j and %j', (nb, sb, words) => {
-  expect(findNorthdBacklog(tablesOf({ ...northbound, ...nb }), tablesOf({ ...southbound, ...sb }))?.words).toBe(words);
+  expect(findNorthdBacklog(tablesOf({ ...northbound, ...nb }), tablesOf({ ...southbound, ...sb }))?.description).toBe(
+    words,
+  );
 });
 
 test('a chassis lags until it has confirmed the last nb_cfg', () => {

@@ -11,7 +11,7 @@ export interface NorthdBacklog {
   /** Identifies the change. It stays the same for as long as northd makes no progress. */
   readonly key: string;
   /** A description for messages, e.g. `the switch ls1 is missing there`. */
-  readonly words: string;
+  readonly description: string;
 }
 
 const readGlobalCounter = (tables: OvsdbTables, table: string, column: string) =>
@@ -28,7 +28,7 @@ export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTabl
   // look like progress.
   const counterBacklog =
     appliedSeqno < requestedSeqno
-      ? { key: `sb_cfg ${appliedSeqno}`, words: `sb_cfg stays at ${appliedSeqno}, behind nb_cfg` }
+      ? { key: `sb_cfg ${appliedSeqno}`, description: `sb_cfg stays at ${appliedSeqno}, behind nb_cfg` }
       : null;
   return findMissingRow(northbound, southbound) ?? counterBacklog;
 }
@@ -43,7 +43,8 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
     }),
   );
   for (const [uuid, name] of southboundSwitchNames)
-    if (!switches.has(uuid)) return { key: `deleted ${uuid}`, words: `the deleted switch ${name} is still there` };
+    if (!switches.has(uuid))
+      return { key: `deleted ${uuid}`, description: `the deleted switch ${name} is still there` };
   const southboundPorts = new Set(
     [...southbound.table('Port_Binding').values()].map((row) => readStringColumn(row['logical_port'])),
   );
@@ -52,7 +53,7 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
   );
   for (const [uuid, row] of switches) {
     if (!southboundSwitchNames.has(uuid))
-      return { key: uuid, words: `the switch ${readStringColumn(row['name'])} is missing there` };
+      return { key: uuid, description: `the switch ${readStringColumn(row['name'])} is missing there` };
     for (const id of readUuidColumn(row['ports'])) {
       const port = northbound.table('Logical_Switch_Port').get(id);
       const name = readStringColumn(port?.['name']);
@@ -63,7 +64,7 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
         readStringColumn(port?.['parent_name']) === '' &&
         !routerPorts.has(name);
       if (port !== undefined && isPlain && !southboundPorts.has(name))
-        return { key: id, words: `the port ${name} is missing there` };
+        return { key: id, description: `the port ${name} is missing there` };
     }
   }
   return null;

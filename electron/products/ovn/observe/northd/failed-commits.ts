@@ -27,6 +27,6 @@ export class FailedCommitDetector {
     const failedAt = now <= this.#watchEndsAt ? find([/OVNSB commit failed/])?.log?.at : undefined;
     if (failedAt === undefined || now - failedAt > windowsMs.fresh) return null;
     this.#watchEndsAt = now + windowsMs.watch;
-    return { key: 'failed commits', words: 'its commits keep failing' };
+    return { key: 'failed commits', description: 'its commits keep failing' };
   }
 }

@@ -86,11 +86,11 @@ test('standbys do not count if none of them gets the lock', () => {
 });
 
 test('an active one that passes nothing on keeps the others from working', () => {
-  const backlog = { key: 'a', words: 'the switch a is missing there' };
+  const backlog = { key: 'a', description: 'the switch a is missing there' };
   expect(after(5, [active, standby, standby], { backlog }).warnings).toEqual([]);
   expect(after(15, [active, standby, standby], { backlog })).toMatchObject({
     part: { nodes: [] },
-    warnings: [{ message: `ovn-northd on node-1 is active, but does not update OVN SB: ${backlog.words}.`, quote }],
+    warnings: [{ message: `ovn-northd on node-1 is active, but does not update OVN SB: ${backlog.description}.`, quote }],
   });
 });
 

@@ -44,7 +44,7 @@ export interface FaultyNorthd {
   readonly node: string;
   readonly fault: NorthdFault;
   /** The fault as the predicate of a sentence, e.g. `is paused`. */
-  readonly words: string;
+  readonly description: string;
 }
 
 /** The health of ovn-northd across a lab. `part` lists the nodes on which it works, for the lab's headline. */
@@ -89,7 +89,7 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
     if (fault.is === 'stopped' && !isExpected) continue;
     const isBacklog = fault.is === 'stuck';
     if (isDue(`${node} ${getDebounceKey(fault)}`, getDebounceKind(fault, hasRun), [instance], isBacklog))
-      faulty.push({ node, fault, words: describeFault(fault, databases) });
+      faulty.push({ node, fault, description: describeFault(fault, databases) });
     else {
       isSettled = false;
       // northd recovers from these faults by itself, e.g. after an election, so it counts as working until they
@@ -191,9 +191,9 @@ function describeFault(fault: NorthdFault, databases: NorthdInputs['databases'])
  * there are none.
  */
 function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
-  const descriptions = [...new Set(faulty.map(({ words }) => words))];
+  const descriptions = [...new Set(faulty.map(({ description }) => description))];
   const formatNodes = (kind: string) =>
-    formatList(faulty.filter(({ words }) => words === kind).map(({ node }) => node));
+    formatList(faulty.filter(({ description }) => description === kind).map(({ node }) => node));
   return descriptions.map((kind) => `ovn-northd on ${formatNodes(kind)} ${kind}`).join('; ');
 }
 

@@ -54,13 +54,13 @@ export function listNorthdWarnings(
   const isDownEverywhere = part.nodes.length === 0 && part.asking !== true;
   const isAbsent = isDownEverywhere && faulty.every(({ fault }) => fault.is === 'stopped');
   const nodeWarnings = faulty.map((one): Warning => {
-    const { node, fault, words } = one;
+    const { node, fault, description } = one;
     let detail = '.';
-    if (fault.is === 'stuck') detail = `: ${fault.backlog.words}.`;
+    if (fault.is === 'stuck') detail = `: ${fault.backlog.description}.`;
     else if (isDownEverywhere) detail = `. ${effect}`;
     return {
       code: isAbsent ? 'northd/absent' : 'northd/not-working',
-      message: `ovn-northd on ${node} ${words}${detail}`,
+      message: `ovn-northd on ${node} ${description}${detail}`,
       ...suggestRepair(one, context),
       node,
       ...(fault.is === 'disconnected' || fault.is === 'stuck' ? { peers: [] } : {}),

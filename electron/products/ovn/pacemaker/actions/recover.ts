@@ -13,8 +13,8 @@ import { getDemoPortName } from '../../workloads/demo-ports.ts';
  * vote (corosync-quorumtool(8)), and pcs removes the lost nodes from its configuration.
  */
 export const pacemakerRecoverAction = recoverQuorumAction({
-  byFiles: ['nb'],
-  madeAgain: ['corosync', 'sb'],
+  comparedByFiles: ['nb'],
+  disposableDatabases: ['corosync', 'sb'],
   copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, request, subnets }, lostNodes) => {
     const settings = getPacemakerSettings(request);

@@ -48,7 +48,7 @@ export interface FailoverForecast {
 }
 
 export interface ForecastOptions {
-  readonly ask: ClusterQueryRunner;
+  readonly runQuery: ClusterQueryRunner;
   /** The node on which queries run if they name none. `mon` is its view of the cluster. */
   readonly node: string;
   readonly mon: CrmMon;
@@ -68,15 +68,10 @@ const maxRepairs = 24;
  * checks each backup for why it could not take over.
  * @throws LabError if Pacemaker's tools fail
  */
-export async function forecastFailovers({
-  ask: runQuery,
-  node,
-  mon,
-  resource,
-}: ForecastOptions): Promise<FailoverForecast> {
+export async function forecastFailovers({ runQuery, node, mon, resource }: ForecastOptions): Promise<FailoverForecast> {
   const { stdout: cib } = await runRequiredQuery(runQuery, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
   const online = mon.nodes.filter((one) => one.online).map(({ name }) => name);
-  const scheduler = new PacemakerScheduler({ ask: runQuery, node, resource, online, cib });
+  const scheduler = new PacemakerScheduler({ runQuery, node, resource, online, cib });
   const commonFields = { repairs: scheduler.repairs, dependsOnTime: cib.includes('<date_expression') };
   const currentOutcome = scheduler.judge(
     mon.instances.flatMap(({ id, role, nodes }) =>

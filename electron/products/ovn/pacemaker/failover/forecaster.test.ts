@@ -5,7 +5,7 @@ import type { ExecOptions } from '../../../../engines/node-access.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 import { FailoverForecaster } from './forecaster.ts';
 
-const { mon, ask } = loadRecordedSimulation('healthy');
+const { mon, runQuery } = loadRecordedSimulation('healthy');
 /** The programs that were run, and the file in the node. */
 let ran: string[];
 let kept: string;
@@ -17,7 +17,7 @@ async function exec(_id: string, [program = '', ...words]: readonly string[], { 
   if (program === 'dd' || hangs) return { exitCode: 0, stdout: '', stderr: '', timedOut: hangs };
   const lost = words.flatMap((word) => /^--node-fail=(.*)/.exec(word)?.[1] ?? []);
   const label = program === 'cibadmin' ? 'cib' : `without ${lost.join(' ')}`;
-  return { ...(await ask({ label, words })), timedOut: false };
+  return { ...(await runQuery({ label, words })), timedOut: false };
 }
 
 const lab = {

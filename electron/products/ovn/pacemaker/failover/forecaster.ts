@@ -142,7 +142,7 @@ export class FailoverForecaster implements ObserverPart {
       results.set(query.label, result);
       return result;
     };
-    const forecast = await forecastFailovers({ ask: runCachedQuery, node, mon, resource: this.resource });
+    const forecast = await forecastFailovers({ runQuery: runCachedQuery, node, mon, resource: this.resource });
     const hasNewResults = results.size > Object.keys(cachedResults).length;
     if (!forecast.dependsOnTime && hasNewResults) {
       const resolvedResults = await Promise.all(

@@ -31,7 +31,7 @@ export type SchedulerOutcome = {
 );
 
 export interface SchedulerOptions {
-  readonly ask: ClusterQueryRunner;
+  readonly runQuery: ClusterQueryRunner;
   /** The node on which queries run if they name none. */
   readonly node: string;
   /** The resource that manages the databases. */
@@ -95,7 +95,7 @@ export class PacemakerScheduler {
   }
 
   async #simulate(label: string, stdin: string, without: readonly string[]): Promise<SchedulerOutcome> {
-    const { ask: runQuery, node, resource } = this.options;
+    const { runQuery, node, resource } = this.options;
     const result = await runRequiredQuery(runQuery, { label, words: buildCrmSimulateArgv(without), stdin });
     const { before, after, fences, favourites, complaints } = parseCrmSimulation(result, without);
     const fencingFailure = await this.#findFencingFailure(fences, without);
@@ -121,7 +121,7 @@ export class PacemakerScheduler {
   }
 
   async #findFencingFailure(targets: readonly string[], without: readonly string[]): Promise<FencingFailure | null> {
-    const { ask: runQuery, online } = this.options;
+    const { runQuery, online } = this.options;
     const remaining = online.filter((node) => !without.includes(node) && !targets.includes(node));
     for (const target of targets) {
       const problem = await findFencingFailure(runQuery, this.#parseCibXml(), target, remaining);

@@ -19,9 +19,9 @@ describe('while Pacemaker responds on no node', () => {
 
   it('shows the resources in the configuration on disk as stopped', () => {
     const all = buildPacemakerReports({
-      p1: { opinion: stored },
+      p1: { clusterView: stored },
       p2: null,
-      p3: { opinion: { ...stored, stored: null } },
+      p3: { clusterView: { ...stored, stored: null } },
     });
     const constraint = expect.stringContaining('promote ovndb_servers-master then') as string;
     expect(
@@ -54,7 +54,7 @@ describe('while Pacemaker responds on no node', () => {
 
   it('does not call them stopped if Pacemaker runs', () => {
     const silent = (node: string) => ({
-      opinion: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'], stored: stored.stored }),
+      clusterView: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'], stored: stored.stored }),
     });
     const reports = buildPacemakerReports({ p1: silent('p1'), p2: silent('p2'), p3: null });
     expect(buildPacemakerEntities(reports, null).map(({ state, pending }) => [state, pending])).toEqual([
@@ -90,7 +90,7 @@ describe('where resources run', () => {
   it('comes with the reason', () => {
     const mon = parseCrmMon(readPacemakerFixture('crm-mon-standby.xml'));
     const reports = [
-      { node: 'node-2', answers: true, cut: false, opinion: buildPacemakerOpinion('p2', { pacemaker: mon }) },
+      { node: 'node-2', answers: true, cut: false, clusterView: buildPacemakerOpinion('p2', { pacemaker: mon }) },
     ];
     const promotion = [
       { resource: 'ovndb_servers', node: 'node-2', score: '10' },
@@ -106,13 +106,13 @@ describe('where resources run', () => {
   });
 
   it('is taken from the side with quorum after a network failure; the other side only reports itself', () => {
-    const reports = buildPacemakerReports({ p1: { cut: true, opinion: buildIsolatedOpinion('p1') } });
+    const reports = buildPacemakerReports({ p1: { cut: true, clusterView: buildIsolatedOpinion('p1') } });
     expect(chooseBestReport(reports)?.node).toBe('p2');
     expect(listReportedRoles(reports).filter(({ role }) => role === 'Promoted')).toMatchObject([
       { node: 'p1', by: 'p1' },
     ]);
     expect(
-      chooseBestReport(buildPacemakerReports({ p1: { opinion: buildIsolatedOpinion('p1') }, p2: null }))?.node,
+      chooseBestReport(buildPacemakerReports({ p1: { clusterView: buildIsolatedOpinion('p1') }, p2: null }))?.node,
     ).toBe('p3');
     expect(chooseBestReport(buildPacemakerReports({ p1: null, p2: null, p3: null }))).toBeNull();
   });
@@ -127,15 +127,15 @@ describe('where resources run', () => {
     };
     const reports = buildPacemakerReports({
       p1: { answers: false },
-      p2: { opinion: buildPacemakerOpinion('p2', { ...moved, addresses: ['10.233.0.100'] }) },
-      p3: { opinion: buildPacemakerOpinion('p3', moved) },
+      p2: { clusterView: buildPacemakerOpinion('p2', { ...moved, addresses: ['10.233.0.100'] }) },
+      p3: { clusterView: buildPacemakerOpinion('p3', moved) },
     });
     expect(buildPacemakerEntities(reports, readRecordedReasons())[1]?.on).toEqual([{ node: 'p2', state: 'Started' }]);
   });
 
   it('shows that an address is on no interface, although Pacemaker started it', () => {
     const [, address] = buildPacemakerEntities(
-      buildPacemakerReports({ p1: { opinion: buildPacemakerOpinion('p1', { addresses: [] }) } }),
+      buildPacemakerReports({ p1: { clusterView: buildPacemakerOpinion('p1', { addresses: [] }) } }),
       readRecordedReasons(),
     );
     expect(address?.on).toEqual([{ node: 'p1', state: 'Started, not on an interface', absent: true }]);

@@ -24,7 +24,7 @@ export function buildPacemakerEntities(
   reasons: PlacementInputs | null,
   lastCib: Cib | null = null,
 ): readonly EntityView[] {
-  const mon = chooseBestReport(reports)?.opinion?.pacemaker ?? null;
+  const mon = chooseBestReport(reports)?.clusterView?.pacemaker ?? null;
   if (mon === null) return storedEntities(reports);
   const roles = listReportedRoles(reports);
   return [...groupInstancesByResource(mon.instances)].map(([resource, instances]) => {
@@ -85,7 +85,7 @@ export function buildPacemakerEntities(
  */
 function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
   const isUnresponsive = listUnresponsivePacemakers(reports).length > 0;
-  const stored = reports.flatMap(({ answers, opinion: clusterView }) =>
+  const stored = reports.flatMap(({ answers, clusterView }) =>
     answers && clusterView !== null ? (clusterView.stored ?? []) : [],
   );
   const countEntries = ({ resources, constraints }: Cib) => resources.length + constraints.length;
@@ -149,7 +149,7 @@ function listAddressHolders(
 ): EntityView['on'] {
   return reports.flatMap((report) => {
     const reported = roles.find(({ node }) => node === report.node);
-    const hasAddress = report.answers && report.opinion?.addresses.includes(ip) === true;
+    const hasAddress = report.answers && report.clusterView?.addresses.includes(ip) === true;
     if (reported === undefined && !hasAddress) return [];
     const isAddressMissing = reported !== undefined && report.answers && !hasAddress;
     let state = 'has the address';

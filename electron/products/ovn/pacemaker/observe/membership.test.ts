@@ -14,7 +14,7 @@ const facts = (node: string, change: Partial<MembershipFacts> = {}): MembershipF
   answers: true,
   asking: false,
   lastAnswerAt: 1,
-  opinion: buildPacemakerOpinion(node),
+  clusterView: buildPacemakerOpinion(node),
   ...change,
 });
 const three = (changed: Readonly<Record<string, Partial<MembershipFacts>>> = {}) =>
@@ -28,7 +28,7 @@ const brief = (all: readonly MembershipFacts[]) =>
     answers,
   ]);
 
-/** The opinion of a node without a cluster. */
+/** The clusterView of a node without a cluster. */
 const none = {
   addresses: [],
   unstarted: [],
@@ -57,7 +57,11 @@ describe('the membership', () => {
 
   it('shows which node has no configuration although others list it', () => {
     const configured = ['p1', 'p2', 'p3'].map((name, index) => ({ id: `${index + 1}`, name }));
-    const half = three({ p1: { opinion: { ...none, configured } }, p2: { opinion: none }, p3: { opinion: none } });
+    const half = three({
+      p1: { clusterView: { ...none, configured } },
+      p2: { clusterView: none },
+      p3: { clusterView: none },
+    });
     const { replicas } = buildCorosyncView(half, null);
     expect(replicas.map(({ servers }) => servers.length)).toEqual([3, 0, 0]);
     expect(replicas.every(({ answers }) => !answers)).toBe(true);
@@ -70,7 +74,7 @@ describe('the membership', () => {
   });
 
   it('shows a disconnected node as its own Corosync sees it, but counts only the other side', () => {
-    const view = buildCorosyncView(three({ p1: { cut: true, opinion: buildIsolatedOpinion('p1') } }), null);
+    const view = buildCorosyncView(three({ p1: { cut: true, clusterView: buildIsolatedOpinion('p1') } }), null);
     expect(view.replicas[0]).toMatchObject({
       role: 'DC',
       status: 'not quorate: Activity blocked',
@@ -88,33 +92,33 @@ describe('the membership', () => {
         own.links === null
           ? null
           : { ...own.links, links: own.links.links.map((link) => ({ ...link, nodes: link.nodes.slice(0, 2) })) };
-      return facts(node, { opinion: { ...own, corosync, links } });
+      return facts(node, { clusterView: { ...own, corosync, links } });
     });
     expect(getQuorum(buildCorosyncView(pair, null))).toMatchObject({ voters: 2, needed: 1, canLose: 1 });
   });
 
   it('says under which policies databases keep running without a quorum', () => {
     const under = (noQuorumPolicy: string) => {
-      const opinion = buildPacemakerOpinion('p1', { pacemaker: { ...readHealthyCrmMon(), noQuorumPolicy } });
-      return buildCorosyncView(three({ p1: { opinion } }), null).withoutQuorum;
+      const clusterView = buildPacemakerOpinion('p1', { pacemaker: { ...readHealthyCrmMon(), noQuorumPolicy } });
+      return buildCorosyncView(three({ p1: { clusterView } }), null).withoutQuorum;
     };
     expect(['stop', 'demote', 'freeze', 'ignore'].map(under)).toEqual([undefined, undefined, 'freezes', 'continues']);
   });
 
   it('distinguishes a node without a cluster from one whose Corosync is stopped', () => {
-    const fresh = ['p1', 'p2'].map((node) => facts(node, { opinion: none }));
+    const fresh = ['p1', 'p2'].map((node) => facts(node, { clusterView: none }));
     expect(brief(fresh)).toEqual([
       ['p1', 'none', null, null, true],
       ['p2', 'none', null, null, true],
     ]);
-    const stopped = three({ p3: { opinion: none } });
+    const stopped = three({ p3: { clusterView: none } });
     expect(brief(stopped)[2]).toEqual(['p3', 'stopped', null, null, false]);
     expect(getQuorum(buildCorosyncView(stopped, null))).toMatchObject({ voters: 3, answering: 2 });
   });
 
   it('is unknown, not in an election, while Pacemaker runs but responds on no node', () => {
     const silent = (node: string) => ({
-      opinion: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
+      clusterView: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
     });
     const none = buildCorosyncView(three({ p1: silent('p1'), p2: silent('p2'), p3: silent('p3') }), null);
     expect(getQuorum(none)).toMatchObject({ state: 'unknown', leader: null, asking: true });
@@ -132,7 +136,10 @@ describe('the membership', () => {
     const view = buildCorosyncView(three({ p2: late, p3: late }), null);
     expect(getQuorum(view)).toMatchObject({ state: 'unknown', asking: true });
     // Its own Corosync says that it is alone.
-    const lost = buildCorosyncView(three({ p1: { opinion: buildIsolatedOpinion('p1') }, p2: late, p3: late }), null);
+    const lost = buildCorosyncView(
+      three({ p1: { clusterView: buildIsolatedOpinion('p1') }, p2: late, p3: late }),
+      null,
+    );
     expect(getQuorum(lost)).toMatchObject({ state: 'lost', answering: 1, asking: false });
     // Nodes that have stopped according to the engine are not late.
     const ended = { ...late, state: 'stopped' as const };
@@ -141,7 +148,7 @@ describe('the membership', () => {
 
   it('is read from corosync.conf while Corosync is stopped on every node', () => {
     const halted = { ...none, configured: buildPacemakerOpinion('p1').configured };
-    const all = ['p1', 'p2', 'p3'].map((node) => facts(node, { opinion: node === 'p3' ? none : halted }));
+    const all = ['p1', 'p2', 'p3'].map((node) => facts(node, { clusterView: node === 'p3' ? none : halted }));
     expect(brief(all).map(([, kind]) => kind)).toEqual(['stopped', 'stopped', 'stopped']);
     const view = buildCorosyncView(all, null);
     expect(view.replicas[0]?.servers).toEqual([1, 2, 3].map((k) => ({ id: `${k}`, address: `p${k}`, node: `p${k}` })));
@@ -149,7 +156,7 @@ describe('the membership', () => {
     // A running Corosync counts more than the configuration of a node that was stopped before the others changed
     // theirs.
     const four = [...halted.configured, { id: '4', name: 'p4' }];
-    const later = three({ p3: { opinion: { ...none, configured: four } } });
+    const later = three({ p3: { clusterView: { ...none, configured: four } } });
     expect(buildCorosyncView(later, null).replicas[0]?.servers.map(({ id }) => id)).toEqual(['1', '2', '3']);
   });
 });

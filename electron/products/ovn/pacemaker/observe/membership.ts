@@ -30,7 +30,7 @@ export interface MembershipFacts {
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
   /** The node's own view of the cluster. While the node does not respond, this is the last known view. */
-  readonly opinion: NodeClusterView | null;
+  readonly clusterView: NodeClusterView | null;
 }
 
 /**
@@ -41,22 +41,24 @@ export interface MembershipFacts {
 export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = listKnownServers(nodeFacts);
   // Corosync's own number of needed votes is used, because with `two_node` one of two is enough (votequorum(5)).
-  const responding = nodeFacts.filter(({ answers, opinion: clusterView }) => answers && clusterView?.corosync != null);
-  const best = responding.find(({ opinion: clusterView }) => clusterView?.corosync?.quorate) ?? responding[0];
-  const needed = best?.opinion?.corosync?.needed;
+  const responding = nodeFacts.filter(({ answers, clusterView }) => answers && clusterView?.corosync != null);
+  const best = responding.find(({ clusterView }) => clusterView?.corosync?.quorate) ?? responding[0];
+  const needed = best?.clusterView?.corosync?.needed;
   // Only Pacemaker knows the DC. If Pacemaker runs but responds on no node, the DC is unknown. That does not mean that
   // there is an election.
-  const isDcUnknown = !nodeFacts.some(({ answers, opinion: clusterView }) => answers && clusterView?.pacemaker != null);
+  const isDcUnknown = !nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
   // If too few nodes respond to Quorate, but Corosync on one of them has a quorum, then its members are present and
   // only respond late.
   const lateMembers =
-    best?.opinion?.corosync?.quorate === true && responding.length < (needed ?? 0) ? best.opinion.corosync.members : [];
+    best?.clusterView?.corosync?.quorate === true && responding.length < (needed ?? 0)
+      ? best.clusterView.corosync.members
+      : [];
   // Nor is there an election if other nodes name a DC whose own tools are slow or hang. In both cases, the node counts
   // as not having responded yet (`asking`).
   const isNamedAsDc = (node: string) =>
-    nodeFacts.some(({ answers, opinion: clusterView }) => answers && clusterView?.pacemaker?.dc === node);
+    nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker?.dc === node);
   const replicas = nodeFacts.map((facts): Replica => {
-    const isPacemakerUnresponsive = facts.answers && facts.opinion?.silent.includes('pacemaker') === true;
+    const isPacemakerUnresponsive = facts.answers && facts.clusterView?.silent.includes('pacemaker') === true;
     if ((isDcUnknown || isNamedAsDc(facts.node)) && isPacemakerUnresponsive)
       return { ...buildReplica({ ...facts, answers: false }, servers), asking: true };
     const replica = buildReplica(facts, servers);
@@ -67,7 +69,7 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
     ...corosyncMembership,
     electionTimer: null,
     ...(needed === undefined ? {} : { needed }),
-    ...withoutQuorum(best?.opinion?.pacemaker?.noQuorumPolicy),
+    ...withoutQuorum(best?.clusterView?.pacemaker?.noQuorumPolicy),
     ...(leaderlessSince === null ? {} : { leaderlessSince }),
     replicas,
   };
@@ -89,10 +91,8 @@ function withoutQuorum(policy: string | undefined): Pick<DatabaseView, 'withoutQ
 function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly KnownServer[] {
   const names = new Map<string, string>();
   const ids = new Set<string>();
-  const isCorosyncRunning = nodeFacts.some(
-    ({ answers, opinion: clusterView }) => answers && clusterView?.links != null,
-  );
-  for (const { answers, opinion: clusterView } of nodeFacts) {
+  const isCorosyncRunning = nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.links != null);
+  for (const { answers, clusterView } of nodeFacts) {
     if (clusterView === null) continue;
     for (const { id, name } of [
       ...clusterView.configured,
@@ -112,7 +112,7 @@ function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly Known
 }
 
 function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): Replica {
-  const { node, answers, opinion: clusterView, cut, asking } = facts;
+  const { node, answers, clusterView, cut, asking } = facts;
   const isConfigured = servers.some((server) => server.node === node);
   const corosync = clusterView?.corosync ?? null;
   const dc = clusterView?.pacemaker?.dc ?? null;
@@ -154,11 +154,7 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
   });
 }
 
-function getKind(
-  { state, answers, opinion: clusterView }: MembershipFacts,
-  leads: boolean,
-  isConfigured: boolean,
-): ReplicaKind {
+function getKind({ state, answers, clusterView }: MembershipFacts, leads: boolean, isConfigured: boolean): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';

@@ -8,7 +8,7 @@ export interface NodeReport {
   readonly answers: boolean;
   /** Whether the engine has disconnected it from the others. */
   readonly cut: boolean;
-  readonly opinion: NodeClusterView | null;
+  readonly clusterView: NodeClusterView | null;
 }
 
 /** The role of a resource on a node, and which node reported it. */
@@ -28,9 +28,9 @@ export interface ReportedRole {
  */
 export function chooseBestReport<T extends NodeReport>(reports: readonly T[]): T | null {
   // Lower is better, and each criterion outweighs all later ones.
-  const rank = ({ node, cut, opinion: clusterView }: T) =>
+  const rank = ({ node, cut, clusterView }: T) =>
     (clusterView?.pacemaker?.quorate === true ? 0 : 4) + (cut ? 2 : 0) + (clusterView?.pacemaker?.dc === node ? 0 : 1);
-  const usable = reports.filter(({ answers, opinion: clusterView }) => answers && clusterView?.pacemaker != null);
+  const usable = reports.filter(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
   return usable.toSorted((a, b) => rank(a) - rank(b))[0] ?? null;
 }
 
@@ -41,8 +41,8 @@ export function chooseBestReport<T extends NodeReport>(reports: readonly T[]): T
 export function listUnresponsivePacemakers(reports: readonly NodeReport[]): readonly string[] {
   const best = chooseBestReport(reports);
   return reports
-    .filter(({ node }) => best === null || best.opinion?.pacemaker?.dc === node)
-    .filter(({ answers, opinion: clusterView }) => answers && clusterView?.silent.includes('pacemaker') === true)
+    .filter(({ node }) => best === null || best.clusterView?.pacemaker?.dc === node)
+    .filter(({ answers, clusterView }) => answers && clusterView?.silent.includes('pacemaker') === true)
     .map(({ node }) => node);
 }
 
@@ -53,8 +53,8 @@ export function listUnresponsivePacemakers(reports: readonly NodeReport[]): read
 export function listReportedRoles(reports: readonly NodeReport[]): readonly ReportedRole[] {
   const best = chooseBestReport(reports);
   return reports.flatMap((report) => {
-    const by = report.answers && report.opinion?.pacemaker != null ? report : best;
-    const instances = by?.opinion?.pacemaker?.instances ?? [];
+    const by = report.answers && report.clusterView?.pacemaker != null ? report : best;
+    const instances = by?.clusterView?.pacemaker?.instances ?? [];
     return instances
       .filter(({ nodes, role }) => nodes.includes(report.node) && role !== 'Stopped')
       .map(({ id, role }) => ({ resource: id, node: report.node, role, by: by?.node ?? '' }));

@@ -158,7 +158,7 @@ it('asks for the reasons at first and then only on request, and never shows outd
 
 it('shows an answer without its reasons if they take long or never arrive', async () => {
   const mon = readPacemakerFixture('crm-mon.xml');
-  const role = () => source.opinion?.pacemaker?.instances.map((one) => one.role).includes('Promoted');
+  const role = () => source.clusterView?.pacemaker?.instances.map((one) => one.role).includes('Promoted');
   node.report = part('crm_mon', mon);
   open();
   source.setRequestsReasons(true);

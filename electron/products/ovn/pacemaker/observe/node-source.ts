@@ -89,7 +89,7 @@ export class PacemakerNodeSource extends PolledSource {
   }
 
   /** The node's view of the cluster in its last response. It is kept while the node does not respond. */
-  get opinion(): NodeClusterView | null {
+  get clusterView(): NodeClusterView | null {
     return this.#clusterView;
   }
 

@@ -66,7 +66,7 @@ class PacemakerWatch implements ProductWatch {
     // If no node responds, it is unknown whether there is a designated controller (DC).
     if (state !== 'unknown') this.#leaderless.record(leader !== null, this.lab.now());
     const best = chooseBestReport(this.#collectReports());
-    const mon = best?.opinion?.pacemaker;
+    const mon = best?.clusterView?.pacemaker;
     const hasResource = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
     // The forecast waits for the DC instead of using a node that only responds sooner, because the DC has the cached
     // results of earlier simulations.
@@ -89,7 +89,7 @@ class PacemakerWatch implements ProductWatch {
     const reasons = source?.reasons ?? null;
     this.#lastCib = reasons?.cib ?? this.#lastCib;
     const entities = buildPacemakerEntities(reports, reasons, this.#lastCib);
-    const mon = best?.opinion?.pacemaker ?? null;
+    const mon = best?.clusterView?.pacemaker ?? null;
     const members: readonly MemberView[] =
       mon === null ? [] : buildPacemakerMembers(mon, observed, (node) => this.#getCorosyncAddress(node));
     const corosync = markOfflineReplicas(this.#buildMembership(), reports);
@@ -120,7 +120,7 @@ class PacemakerWatch implements ProductWatch {
       ),
       unfinished: new Set(
         reports
-          .filter(({ opinion: clusterView }) => clusterView?.unstarted.includes('ovn-controller'))
+          .filter(({ clusterView }) => clusterView?.unstarted.includes('ovn-controller'))
           .map(({ node }) => node)
           // The Southbound database knows a new chassis immediately, whereas the node only reports it in its next
           // response.
@@ -157,7 +157,7 @@ class PacemakerWatch implements ProductWatch {
         node: node.node,
         answers: node.state === 'running' && source?.answers === true,
         cut: listDetachedAddresses(node).length > 0,
-        opinion: source?.opinion ?? null,
+        clusterView: source?.clusterView ?? null,
       };
     });
   }
@@ -168,11 +168,11 @@ class PacemakerWatch implements ProductWatch {
       this.lab.nodes.all.map((node, index) => ({
         node: node.node,
         state: node.state,
-        cut: isCut(node, reports[index]?.opinion?.links?.links[0]?.address),
+        cut: isCut(node, reports[index]?.clusterView?.links?.links[0]?.address),
         answers: reports[index]?.answers === true,
         asking: this.#sources.asking(node.node),
         lastAnswerAt: this.#sources.of(node.node)?.lastAnswerAt ?? null,
-        opinion: reports[index]?.opinion ?? null,
+        clusterView: reports[index]?.clusterView ?? null,
       })),
       this.#leaderless.since,
     );
@@ -180,15 +180,15 @@ class PacemakerWatch implements ProductWatch {
 
   #listServices(node: string): readonly string[] {
     const report = this.#collectReports().find((one) => one.node === node);
-    if (report?.answers !== true || report.opinion === null) return [];
+    if (report?.answers !== true || report.clusterView === null) return [];
     // Corosync is not listed beside Pacemaker, because Pacemaker implies it, and the node's card shows it anyway.
-    const { corosync, pacemaker, silent } = report.opinion;
+    const { corosync, pacemaker, silent } = report.clusterView;
     if (pacemaker !== null || silent.includes('pacemaker')) return ['pacemaker'];
     return corosync !== null || silent.includes('corosync') ? ['corosync'] : [];
   }
 
   #getCorosyncAddress(node: string): string {
-    return this.#sources.of(node)?.opinion?.links?.links[0]?.address ?? '';
+    return this.#sources.of(node)?.clusterView?.links?.links[0]?.address ?? '';
   }
 
   #observeNode(node: FoundNode, managed: Observed | undefined): Observed {

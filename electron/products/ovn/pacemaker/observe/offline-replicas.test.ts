@@ -19,13 +19,13 @@ function seen(own: NodeClusterView, isMember: boolean) {
     const { corosync } = buildPacemakerOpinion(node);
     const members = corosync?.members.filter(({ name }) => isMember || name !== 'p3') ?? [];
     return {
-      opinion: buildPacemakerOpinion(node, {
+      clusterView: buildPacemakerOpinion(node, {
         pacemaker: { ...mon, nodes },
         corosync: corosync && { ...corosync, members },
       }),
     };
   };
-  const reports = buildPacemakerReports({ p1: other('p1'), p2: other('p2'), p3: { opinion: own } });
+  const reports = buildPacemakerReports({ p1: other('p1'), p2: other('p2'), p3: { clusterView: own } });
   const nb = database([replica(3, { node: 'p3' })], { protocol: 'ovsdb-sync' });
   const { message, remedies } = markOfflineReplicas(nb, reports).replicas[0]?.impaired ?? {};
   return [

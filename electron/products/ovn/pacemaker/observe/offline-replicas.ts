@@ -9,7 +9,7 @@ import { chooseBestReport, type NodeReport } from './node-reports.ts';
  * because the engine's state explains them better.
  */
 export function markOfflineReplicas(database: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
-  const bestView = chooseBestReport(reports)?.opinion;
+  const bestView = chooseBestReport(reports)?.clusterView;
   const replicas = database.replicas.map((replica) => {
     const report = reports.find(({ node }) => node === replica.node);
     const status = bestView?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
@@ -22,7 +22,7 @@ export function markOfflineReplicas(database: DatabaseView, reports: readonly No
   return { ...database, replicas };
 }
 
-function explainOffline({ node, opinion: clusterView }: NodeReport, status: string, hasVote: boolean): Impairment {
+function explainOffline({ node, clusterView }: NodeReport, status: string, hasVote: boolean): Impairment {
   const cause = 'offline';
   if (clusterView !== null && clusterView.stopped.length > 0) {
     const situation =

@@ -20,7 +20,7 @@ import {
 
 /** Reports of a cluster in which p1 is the only node that responds. */
 const reportsWith = (mon: CrmMon) =>
-  buildPacemakerReports({ p1: { opinion: buildPacemakerOpinion('p1', { pacemaker: mon }) }, p2: null, p3: null });
+  buildPacemakerReports({ p1: { clusterView: buildPacemakerOpinion('p1', { pacemaker: mon }) }, p2: null, p3: null });
 
 it('warns about notify=true on the resource instead of the clone', () => {
   const { cib } = readRecordedReasons();

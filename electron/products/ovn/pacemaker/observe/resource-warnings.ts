@@ -47,7 +47,7 @@ function notifyWarnings({ reasons, resource }: PacemakerWarningFacts): readonly 
 
 /** Warns about resources that Pacemaker was told to stop. */
 function disabledWarnings({ reports }: PacemakerWarningFacts): readonly WarningWithCommands[] {
-  const instances = chooseBestReport(reports)?.opinion?.pacemaker?.instances ?? [];
+  const instances = chooseBestReport(reports)?.clusterView?.pacemaker?.instances ?? [];
   const names = new Set(instances.filter(({ targetRole }) => targetRole === 'Stopped').map(({ id }) => id));
   return [...names].map((name) => {
     const message = `${name} is disabled, so it runs on no node.`;
@@ -63,7 +63,7 @@ function unmanagedWarnings(
   { reports, resource, outlook }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly WarningWithCommands[] {
-  const instances = chooseBestReport(reports)?.opinion?.pacemaker?.instances ?? [];
+  const instances = chooseBestReport(reports)?.clusterView?.pacemaker?.instances ?? [];
   const unmanagedInstances = instances.filter(({ id, managed }) => id === resource && !managed);
   const repairs = (outlook.forecast?.repairs ?? []).filter(({ name }) => /^(?:is-managed|maintenance)/.test(name));
   if (unmanagedInstances.length === 0 || (repairs.length === 0 && !hasPersisted('unmanaged', causeTimeoutMs)))
@@ -81,7 +81,7 @@ function unmanagedWarnings(
  * again, or is blocked only by its fail count.
  */
 function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): readonly WarningWithCommands[] {
-  const mon = chooseBestReport(reports)?.opinion?.pacemaker;
+  const mon = chooseBestReport(reports)?.clusterView?.pacemaker;
   return (mon?.failures ?? []).map((failure) => {
     const { task, node, result, reason } = failure;
     const resource = getFailedResourceId(failure);

@@ -23,7 +23,7 @@ it('shows no warning for a healthy cluster', () => {
 
 it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
   const silent = (node: string) => ({
-    opinion: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
+    clusterView: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
   });
   const reports = buildPacemakerReports({ p1: silent('p1'), p2: silent('p2'), p3: null });
   const after = (ms: number) =>
@@ -45,7 +45,9 @@ it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
 
 it('does not take a DC that is slow to respond for an election, and warns if it stays silent', () => {
   const facts = buildPacemakerWarningFacts(
-    buildPacemakerReports({ p2: { opinion: buildPacemakerOpinion('p2', { pacemaker: null, silent: ['pacemaker'] }) } }),
+    buildPacemakerReports({
+      p2: { clusterView: buildPacemakerOpinion('p2', { pacemaker: null, silent: ['pacemaker'] }) },
+    }),
   );
   expect(facts.corosync.replicas.find(({ node }) => node === 'p2')?.asking).toBe(true);
   expect(listDebouncedPacemakerWarnings(facts)).toMatchObject([{ code: 'cluster/silent', node: 'p2' }]);
@@ -62,13 +64,13 @@ it('warns about two promoted nodes, and about two nodes with the same address', 
     }),
   };
   const other = (node: string, addresses: readonly string[] = []) => ({
-    opinion: buildPacemakerOpinion(node, { pacemaker: moved, addresses }),
+    clusterView: buildPacemakerOpinion(node, { pacemaker: moved, addresses }),
   });
   const warned = (...addresses: readonly string[]) =>
     listImmediatePacemakerWarnings(
       buildPacemakerWarningFacts(
         buildPacemakerReports({
-          p1: { cut: true, opinion: buildIsolatedOpinion('p1') },
+          p1: { cut: true, clusterView: buildIsolatedOpinion('p1') },
           p2: other('p2', addresses),
           p3: other('p3'),
         }),
@@ -125,9 +127,12 @@ describe('a database server whose role differs from what Pacemaker says', () => 
 it('warns if no node has the address of the databases', () => {
   const databases = [activeBackup(['active', 'backup', 'backup'])];
   const withAddresses = (...addresses: string[]) =>
-    buildPacemakerWarningFacts(buildPacemakerReports({ p1: { opinion: buildPacemakerOpinion('p1', { addresses }) } }), {
-      databases,
-    });
+    buildPacemakerWarningFacts(
+      buildPacemakerReports({ p1: { clusterView: buildPacemakerOpinion('p1', { addresses }) } }),
+      {
+        databases,
+      },
+    );
   expect(listDebouncedPacemakerWarnings(withAddresses('10.233.0.100'))).toEqual([]);
   expect(listImmediatePacemakerWarnings(withAddresses())).toEqual([]);
   expect(listDebouncedPacemakerWarnings(withAddresses())).toEqual([
@@ -143,7 +148,7 @@ it('warns if no node has the address of the databases', () => {
 
 it('warns about a lost quorum with the effect of the policy, and about a node outside the cluster', () => {
   const reports = buildPacemakerReports({
-    p1: { opinion: buildIsolatedOpinion('p1') },
+    p1: { clusterView: buildIsolatedOpinion('p1') },
     p2: { answers: false },
     p3: { answers: false },
   });

@@ -47,7 +47,7 @@ function forecastWarnings(
   others: readonly WarningWithCommands[],
   hasPersisted: HasPersisted,
 ) {
-  const mon = chooseBestReport(reports)?.opinion?.pacemaker;
+  const mon = chooseBestReport(reports)?.clusterView?.pacemaker;
   if (mon == null || (!mon.quorate && mon.noQuorumPolicy !== 'ignore')) return [];
   return listPacemakerFailoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, hasPersisted);
 }
@@ -119,7 +119,7 @@ function nonMemberWarnings(
   { running, reports }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const members = chooseBestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
+  const members = chooseBestReport(reports)?.clusterView?.pacemaker?.nodes.map(({ name }) => name);
   if (members === undefined) return [];
   return running
     .filter((node) => !members.includes(node) && hasPersisted(`outsider ${node}`, debounceMs.outsider))
@@ -146,7 +146,7 @@ function offlineWarnings({ corosync, databases }: PacemakerWarningFacts): readon
 function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly Warning[] {
   const quorum = getQuorum(corosync);
   if (quorum.state !== 'lost') return [];
-  const policy = reports.find(({ answers }) => answers)?.opinion?.pacemaker?.noQuorumPolicy ?? 'stop';
+  const policy = reports.find(({ answers }) => answers)?.clusterView?.pacemaker?.noQuorumPolicy ?? 'stop';
   const effect = {
     stop: 'Pacemaker stops all resources',
     freeze: 'Pacemaker starts no further resources',
@@ -176,7 +176,8 @@ function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFac
     if (role === 'Promoted' && node === by)
       promotedNodesByResource.set(resource, [...(promotedNodesByResource.get(resource) ?? []), node]);
   const isOnline = (node: string) =>
-    chooseBestReport(reports)?.opinion?.pacemaker?.nodes.some(({ name, online }) => name === node && online) === true;
+    chooseBestReport(reports)?.clusterView?.pacemaker?.nodes.some(({ name, online }) => name === node && online) ===
+    true;
   const holders = entities
     .filter(({ kind }) => kind === 'address')
     .map((address) => ({

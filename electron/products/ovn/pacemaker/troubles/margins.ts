@@ -63,7 +63,7 @@ export const pacemakerQuorumTroubles: readonly Trouble[] = [
   }),
 ];
 
-const northboundFile = `${debianOvnFolders.data}/ovnnb_db.db`;
+const northboundFile = `${debianOvnFolders.dataDir}/ovnnb_db.db`;
 const serverCommandPrefix = `${appctlScript(debianOvnFolders)} ovsdb-server`;
 
 /**

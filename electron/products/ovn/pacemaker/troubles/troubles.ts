@@ -234,7 +234,7 @@ const balancerTroubles: readonly Trouble[] = [
  * `quorate recipe test`.
  */
 export const pacemakerTroubles: RecipeTroubles = {
-  client: chassisClient(debianOvnFolders.run, 60),
+  client: chassisClient(debianOvnFolders.runDir, 60),
   // The address is monitored so rarely that Pacemaker does not repair a fault before it has been inspected.
   settings: { token: 3000, monitorAddress: 600 },
   troubles: [

@@ -10,7 +10,7 @@ export interface Flag {
   /** Description for the help. A word in back quotes is the name of the value, as in pflag. */
   readonly usage: string;
   /** Default value. The help shows it unless it is empty, zero or false. */
-  readonly fallback?: string;
+  readonly defaultValue?: string;
 }
 
 /** The result of parsing: the arguments that are not flags, in order, and the flags. */
@@ -33,7 +33,7 @@ export class FlagValues {
 
   /** The last value that was given, the default value, or `''`. */
   text(name: string): string {
-    return this.given.get(name)?.at(-1) ?? this.declared.find((flag) => flag.name === name)?.fallback ?? '';
+    return this.given.get(name)?.at(-1) ?? this.declared.find((flag) => flag.name === name)?.defaultValue ?? '';
   }
 
   /** All values that were given, in order. */

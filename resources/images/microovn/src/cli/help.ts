@@ -57,7 +57,7 @@ function flagLines(flags: readonly Flag[]): string[] {
   const rows = flags.map((flag) => {
     const [, valueName] = /`([^`]+)`/.exec(flag.usage) ?? [];
     const shorthandText = flag.shorthand === undefined ? '    ' : `-${flag.shorthand}, `;
-    const defaultText = ['', '0', undefined].includes(flag.fallback) ? '' : ` (default ${flag.fallback ?? ''})`;
+    const defaultText = ['', '0', undefined].includes(flag.defaultValue) ? '' : ` (default ${flag.defaultValue ?? ''})`;
     return {
       left: `  ${shorthandText}--${flag.name}${valueName === undefined ? valueLabelsByKind[flag.kind] : ` ${valueName}`}`,
       right: flag.usage.replaceAll('`', '') + defaultText,

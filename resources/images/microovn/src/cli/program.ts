@@ -9,7 +9,7 @@ import { microOvnStatusCommand } from './commands/status.ts';
 import { waitreadyCommand } from './commands/waitready.ts';
 
 /** The root command of Quorate's imitation of `microovn`, with its subcommands in the order of the help. */
-export const program: MicroOvnCommand = {
+export const microOvnRootCommand: MicroOvnCommand = {
   name: 'microovn',
   short: 'OVN as a cluster',
   long: `OVN as a cluster: members, databases and certificates managed together.

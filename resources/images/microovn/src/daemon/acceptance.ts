@@ -8,7 +8,7 @@ import type { JoinResponse, JoinRequest } from './peer-api.ts';
 import { DaemonApiError } from './refusal.ts';
 import { getClusterAuthority } from './cluster-contents.ts';
 import { secretHash } from './token.ts';
-import { dnsNames } from './x509.ts';
+import { listCertificateDnsNames } from './x509.ts';
 
 /**
  * Admits a node to the MicroOVN cluster if it presents the secret of a join token. The token is consumed and the member
@@ -33,7 +33,7 @@ export async function acceptJoin(
       if (token === undefined) throw new DaemonApiError(404, 'CoreTokenRecord not found');
       const canExpire = token.expires !== 0;
       if (canExpire && token.expires < Date.now()) throw new DaemonApiError(403, 'Token expired');
-      if (request.name !== token.name || !dnsNames(certificate).includes(token.name))
+      if (request.name !== token.name || !listCertificateDnsNames(certificate).includes(token.name))
         throw new DaemonApiError(403, 'Joining server certificate SAN does not contain join token name');
       if (snapshot.members.some((other) => other.name === request.name))
         throw new DaemonApiError(409, 'This "core_cluster_members" entry already exists');

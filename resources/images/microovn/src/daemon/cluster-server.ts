@@ -5,10 +5,10 @@ import { writeFileIfChanged } from './flat-yaml.ts';
 import { bareAddress, bracketIpv6 } from './ovn-env.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { describeThrownValue } from './refusal.ts';
-import { leaveRaft, serverState, waitForServerState } from './server-state.ts';
+import { leaveRaft, readServerState, waitForServerState } from './server-state.ts';
 import { unixctl } from './streams.ts';
 import * as supervisor from './supervisor.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 /** The ports for Raft between the voters, and for members that access the database as clients. */
 const RAFT_PORT = 6645;
@@ -88,7 +88,7 @@ export class ClusterServer {
         const { databaseControl: control, databaseSocket: socket } = this.paths;
         await leaveRaft({ control, socket }, DATABASE_NAME, 5000);
       } catch (error) {
-        log(`database: left without confirmation from the other servers: ${describeThrownValue(error)}`);
+        writeDaemonLog(`database: left without confirmation from the other servers: ${describeThrownValue(error)}`);
       }
     }
     await this.stop();
@@ -104,7 +104,7 @@ export class ClusterServer {
    * Removes the servers of another member from the Raft cluster, which needs a majority.
    * @param address the member's daemon address, `ip:6686`
    */
-  kick(address: string): Promise<void> {
+  kickMember(address: string): Promise<void> {
     return this.kickServer(toRaftAddress(address));
   }
 
@@ -118,7 +118,7 @@ export class ClusterServer {
   }
 
   /** Lists the Raft addresses of all servers as this node's server knows them, e.g. `ssl:172.28.31.11:6645`. */
-  async servers(): Promise<readonly string[]> {
+  async listRaftAddresses(): Promise<readonly string[]> {
     return (await this.#listServers()).map(({ address }) => address);
   }
 
@@ -130,7 +130,7 @@ export class ClusterServer {
   /** Checks whether the server is connected to a majority. */
   async isConnected(): Promise<boolean> {
     try {
-      return (await serverState(this.paths.databaseSocket, DATABASE_NAME)) === 'connected';
+      return (await readServerState(this.paths.databaseSocket, DATABASE_NAME)) === 'connected';
     } catch {
       return false;
     }

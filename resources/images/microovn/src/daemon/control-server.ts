@@ -16,17 +16,17 @@ import { findMemberNameProblem } from '../names.ts';
 import { TransactionError } from './transaction.ts';
 import type { NodeMember } from './node-member.ts';
 import { listCentralAddresses, deleteConfig, insertConfig, purgeTokens, replaceAuthority } from './operations.ts';
-import { expectedSchema } from './ovn-services.ts';
+import { readExpectedSchemaVersion } from './ovn-services.ts';
 import { findCentralAddressesProblem } from './ovn-env.ts';
 import type { PeerReissueResponse } from './peer-api.ts';
-import { reissueAll } from './peer-server.ts';
-import { newAuthority } from './pki.ts';
+import { reissueAllCertificates } from './peer-server.ts';
+import { createCertificateAuthority } from './pki.ts';
 import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { removeMember } from './removal.ts';
 import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
-import { encodeToken, newSecret, secretHash } from './token.ts';
+import { encodeJoinToken, createTokenSecret, secretHash } from './token.ts';
 import { findCaProblem, fingerprint } from './x509.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 const STATUS_TIMEOUT_MS = 3000;
 const PEER_TIMEOUT_MS = 30_000;
@@ -36,27 +36,27 @@ const PEER_TIMEOUT_MS = 30_000;
  * by force. `requireMemberEvenIfRemoved` throws only in the first case.
  */
 interface ControlledDaemon {
-  member(): NodeMember;
-  formed(): NodeMember;
-  ready(): ReadyResponse;
-  form(request: ControlRequest): Promise<void>;
-  removed(): void;
+  requireMember(): NodeMember;
+  requireMemberEvenIfRemoved(): NodeMember;
+  getReadiness(): ReadyResponse;
+  bootstrapOrJoin(request: ControlRequest): Promise<void>;
+  resetAndExit(): void;
 }
 
 /** Creates the handlers for the daemon's control socket, which serve the `microovn` command on this node. */
 export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
-  const member = () => daemon.member();
+  const member = () => daemon.requireMember();
   return {
     'POST /core/control': async ({ body }) => {
-      await daemon.form(body);
+      await daemon.bootstrapOrJoin(body);
       return null;
     },
-    'GET /core/1.0/ready': () => Promise.resolve(daemon.ready()),
+    'GET /core/1.0/ready': () => Promise.resolve(daemon.getReadiness()),
     'GET /core/1.0/cluster': () => listMembers(member()),
     'DELETE /core/1.0/cluster/:name': async ({ params, query }) => {
-      const localMember = daemon.formed();
+      const localMember = daemon.requireMemberEvenIfRemoved();
       const hasLeft = await removeMember(localMember, params.name, query.force === 'true');
-      if (hasLeft) daemon.removed();
+      if (hasLeft) daemon.resetAndExit();
       return null;
     },
     'POST /core/1.0/tokens': async ({ body }) => ({ token: await issueToken(member(), body) }),
@@ -146,7 +146,7 @@ async function issueToken(
   const { name, expireAfterSeconds: seconds } = body;
   const problem = findMemberNameProblem(name);
   if (problem !== null) throw new DaemonApiError(400, `Token name "${name}" is not a valid FQDN: ${problem}`);
-  const secret = newSecret();
+  const secret = createTokenSecret();
   const now = Date.now();
   // 0 means that the token never expires.
   const expires = seconds === 0 ? 0 : Math.ceil(now + seconds * 1000);
@@ -161,7 +161,7 @@ async function issueToken(
     );
   }
   const { members } = await localMember.database.ready();
-  return encodeToken({
+  return encodeJoinToken({
     secret,
     fingerprint: fingerprint(localMember.identity.cluster.certificate),
     join_addresses: members.map((member) => member.address),
@@ -206,7 +206,7 @@ async function reissue(
       await localMember.reissue([name]);
       reissued.push(name);
     } catch (error) {
-      log(`certificates: ${name}: ${describeThrownValue(error)}`);
+      writeDaemonLog(`certificates: ${name}: ${describeThrownValue(error)}`);
       failed.push(name);
     }
   }
@@ -223,10 +223,10 @@ async function setAuthority(
   const isAlreadyInUse =
     givenAuthority !== null && caProblem === null && isCurrentCaCertificate(givenAuthority.certificate, snapshot);
   if (caProblem !== null || isAlreadyInUse) {
-    log(`certificates: the CA was not replaced: ${caProblem ?? 'it is the one in use'}`);
+    writeDaemonLog(`certificates: the CA was not replaced: ${caProblem ?? 'it is the one in use'}`);
     return { issued: false, hosts: [], errors: [] };
   }
-  const authority = givenAuthority ?? newAuthority();
+  const authority = givenAuthority ?? createCertificateAuthority();
   // Only a generated CA is renewed automatically.
   const autoRenew = givenAuthority === null;
   await localMember.database.change(() => replaceAuthority(authority, autoRenew));
@@ -251,7 +251,7 @@ async function reissueOnMember(
   other: ClusterMemberRow,
   certificate: string,
 ): Promise<PeerReissueResponse> {
-  if (other.name === localMember.identity.name) return reissueAll(localMember, certificate);
+  if (other.name === localMember.identity.name) return reissueAllCertificates(localMember, certificate);
   const call = { method: 'PUT', path: '/core/internal/certificates', body: { certificate } } as const;
   return (await localMember.callMember(other.address, {
     ...call,
@@ -276,7 +276,7 @@ async function getExpectedSchema(
   database: 'nb' | 'sb',
 ): Promise<ExpectedSchema> {
   if (other.name === localMember.identity.name)
-    return { member: other.name, version: expectedSchema(database), problem: null };
+    return { member: other.name, version: readExpectedSchemaVersion(database), problem: null };
   try {
     const path = `/1.0/ovsdb/schema/${database}/expected`;
     const call = {

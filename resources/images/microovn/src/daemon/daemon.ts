@@ -8,11 +8,11 @@ import { keepLogsSmall } from './log-files.ts';
 import { NodeMember } from './node-member.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { createForciblyRemovedError, DaemonApiError, describeThrownValue } from './refusal.ts';
-import { renew, renewDaily } from './renewal.ts';
+import { renewCertificates, renewCertificatesDaily } from './renewal.ts';
 import { makeFolders, resetNode } from './reset.ts';
-import { restListener, type RestHandler } from './rest.ts';
-import { log } from './log.ts';
-import { runTypedCommand, TYPED_COMMAND } from './typed-command.ts';
+import { createRestListener, type RestHandler } from './rest.ts';
+import { writeDaemonLog } from './log.ts';
+import { runTypedCommand, TYPED_COMMAND_PATH } from './typed-command.ts';
 
 /**
  * The MicroOVN daemon (`microovnd`) of a node. It serves the `microovn` command, both before and after the node becomes
@@ -41,9 +41,9 @@ export class Daemon {
       const member = new NodeMember(this.paths, identity, this.#settings());
       this.#member = member;
       await member.listen();
-      void member.announce().catch((error: unknown) => log(`announce: ${describeThrownValue(error)}`));
-      renew(member);
-      renewDaily(member);
+      void member.announce().catch((error: unknown) => writeDaemonLog(`announce: ${describeThrownValue(error)}`));
+      renewCertificates(member);
+      renewCertificatesDaily(member);
     }
     await this.#serveControlSocket();
   }
@@ -52,9 +52,9 @@ export class Daemon {
    * Returns this node's membership.
    * @throws DaemonApiError 503 if this node is not a member, 409 if others have removed it by force
    */
-  member(): NodeMember {
-    const member = this.formed();
-    if (member.isForgotten) throw createForciblyRemovedError(member.identity.name);
+  requireMember(): NodeMember {
+    const member = this.requireMemberEvenIfRemoved();
+    if (member.wasRemovedByForce) throw createForciblyRemovedError(member.identity.name);
     return member;
   }
 
@@ -62,12 +62,12 @@ export class Daemon {
    * Like `requireMember`, but works even if others have removed this node by force.
    * @throws DaemonApiError 503 if this node is not a member
    */
-  formed(): NodeMember {
+  requireMemberEvenIfRemoved(): NodeMember {
     if (this.#member === null) throw new DaemonApiError(503, DATABASE_TEXT.uninitialised);
     return this.#member;
   }
 
-  ready(): ReadyResponse {
+  getReadiness(): ReadyResponse {
     const member = this.#member;
     if (member === null) return { database: 'uninitialised', name: null, address: null };
     const hasJustStarted = Date.now() - this.#startedAt < 10_000;
@@ -79,7 +79,7 @@ export class Daemon {
   /**
    * Bootstraps a new cluster, or joins an existing one. If that fails after it has changed the node, the node is reset.
    */
-  async form(request: ControlRequest): Promise<void> {
+  async bootstrapOrJoin(request: ControlRequest): Promise<void> {
     if (this.#member !== null || this.#isBusy)
       throw new DaemonApiError(503, 'Unable to initialize cluster: Database is online');
     this.#isBusy = true;
@@ -90,7 +90,7 @@ export class Daemon {
           ? await bootstrapMicroOvnCluster(this.paths, request, settings)
           : await joinMicroOvnCluster(this.paths, request, settings);
       this.#member = member;
-      renewDaily(member);
+      renewCertificatesDaily(member);
     } catch (error) {
       if (error instanceof FormationError) await resetNode(this.paths, /* keepsBackup */ false);
       throw error instanceof FormationError ? new DaemonApiError(500, error.message) : error;
@@ -100,7 +100,7 @@ export class Daemon {
   }
 
   /** Called when this node has left its cluster. Resets the node and exits, after which runit starts a new daemon. */
-  removed(): void {
+  resetAndExit(): void {
     if (this.#isExiting) return;
     this.#isExiting = true;
     // Wait one turn of the event loop, so that the response is sent first.
@@ -109,7 +109,7 @@ export class Daemon {
       resetNode(this.paths, /* keepsBackup */ true)
         .then(() => process.exit(0))
         .catch((error: unknown) => {
-          log(`reset: ${describeThrownValue(error)}`);
+          writeDaemonLog(`reset: ${describeThrownValue(error)}`);
           process.exit(1);
         });
     });
@@ -122,15 +122,15 @@ export class Daemon {
   }
 
   #settings() {
-    return { electionTimer: this.electionTimer, onRemoved: () => this.removed() };
+    return { electionTimer: this.electionTimer, onRemoved: () => this.resetAndExit() };
   }
 
   async #serveControlSocket(): Promise<void> {
     rmSync(this.paths.control, { force: true });
     const routes = createControlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;
-    const handleRest = restListener(routes);
+    const handleRest = createRestListener(routes);
     const server = createServer((request, response) => {
-      if (request.url === TYPED_COMMAND) void runTypedCommand(request, response);
+      if (request.url === TYPED_COMMAND_PATH) void runTypedCommand(request, response);
       else handleRest(request, response);
     });
     await new Promise<void>((resolve, reject) => {

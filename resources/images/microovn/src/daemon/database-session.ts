@@ -3,8 +3,8 @@ import { type OvsdbRow, OvsdbTables } from '../../../../../shared/ovsdb/rows.ts'
 import { JsonRpcSession, type Json } from '../../../../../shared/ovsdb/session.ts';
 import { setColumns, type ClusterContents, readClusterContents } from './cluster-contents.ts';
 import { nodeTimers, toTextStream } from './streams.ts';
-import type { Operation } from './transaction.ts';
-import { until } from './until.ts';
+import type { OvsdbOperation } from './transaction.ts';
+import { pollUntil } from './until.ts';
 
 export const DATABASE_NAME = 'MicroOVN';
 
@@ -46,7 +46,7 @@ export class DatabaseSession {
     const session = new DatabaseSession(source, await source.open());
     try {
       await session.#startMonitors();
-      await until(`${source.name} to catch up`, 2000, () =>
+      await pollUntil(`${source.name} to catch up`, 2000, () =>
         Promise.resolve(session.snapshot().generation >= generation ? true : null),
       );
       if (session.#rpc.closed) throw new Error('closed');
@@ -68,7 +68,7 @@ export class DatabaseSession {
   }
 
   /** Whether this node's own server leads the database. */
-  get leads(): boolean {
+  get isLeader(): boolean {
     return this.source.isLocal && this.#serverStateRow?.['leader'] === true;
   }
 
@@ -77,7 +77,7 @@ export class DatabaseSession {
   }
 
   /** Runs a transaction. @throws LabError 'source/silent' at the timeout, or if the session closes */
-  transact(operations: readonly Operation[], timeoutMs: number): Promise<Json> {
+  transact(operations: readonly OvsdbOperation[], timeoutMs: number): Promise<Json> {
     return this.#rpc.call('transact', [DATABASE_NAME, ...operations], timeoutMs);
   }
 

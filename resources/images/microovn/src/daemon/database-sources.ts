@@ -9,10 +9,15 @@ import { fingerprint } from './x509.ts';
  * Lists the servers of MicroOVN's cluster database in order of preference: the member's own, then the last known
  * voters, then the others.
  */
-export function listDatabaseSources({ identity, paths, server, trusted }: LocalMember): readonly DatabaseSource[] {
+export function listDatabaseSources({
+  identity,
+  paths,
+  server,
+  trustedMembers,
+}: LocalMember): readonly DatabaseSource[] {
   const pinnedCertificates = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };
   const rank = (role: string) => ['voter', 'PENDING', 'spare', 'stand-by'].indexOf(role);
-  const remoteSources = trusted
+  const remoteSources = trustedMembers
     .filter(({ name }) => name !== identity.name)
     .sort((a, b) => rank(a.role) - rank(b.role))
     .map(({ name, address }) => ({

@@ -7,7 +7,7 @@ import { JsonStream } from '../../../../../shared/ovsdb/json-stream.ts';
 import type { DatabaseSource } from './database-session.ts';
 import { ClusterDatabase } from './database.ts';
 import { connectUnix } from './streams.ts';
-import { until } from './until.ts';
+import { pollUntil } from './until.ts';
 
 interface Request {
   readonly id: number;
@@ -86,17 +86,17 @@ afterEach(() => {
 });
 
 function usesLocal(): Promise<true> {
-  return until('the near server', 3000, () => Promise.resolve(database.usesLocal ? true : null));
+  return pollUntil('the near server', 3000, () => Promise.resolve(database.usesLocalServer ? true : null));
 }
 
 test('skips a server without a majority, and uses the preferred one once it has one', async () => {
   expect((await database.ready()).generation).toBe(5);
-  expect(database.usesLocal).toBe(false);
-  expect(database.leads).toBe(false);
+  expect(database.usesLocalServer).toBe(false);
+  expect(database.isLeader).toBe(false);
   local.connected = true;
   database.reselect();
   await usesLocal();
-  expect(database.leads).toBe(true);
+  expect(database.isLeader).toBe(true);
 });
 
 test('does not lose a change that arrives together with the initial contents', async () => {
@@ -109,7 +109,7 @@ test('waits for a running transaction before it changes the server', async () =>
   let release = (): void => {};
   remote.answer = new Promise((resolve) => (release = resolve));
   const done = database.transact([{ op: 'comment', comment: 'x' }]);
-  await until('the transaction', 2000, () => Promise.resolve(remote.transactions > 0 ? true : null));
+  await pollUntil('the transaction', 2000, () => Promise.resolve(remote.transactions > 0 ? true : null));
   local.connected = true;
   database.reselect();
   release();
@@ -122,14 +122,14 @@ test('skips the preferred server while its contents are old', async () => {
   local.connected = true;
   local.generation = 4;
   database.reselect();
-  await until('the search to end', 5000, () => Promise.resolve(database.snapshot === null ? true : null));
+  await pollUntil('the search to end', 5000, () => Promise.resolve(database.snapshot === null ? true : null));
   expect((await database.ready()).generation).toBe(5);
-  expect(database.usesLocal).toBe(false);
+  expect(database.usesLocalServer).toBe(false);
 });
 
 test('fails at the time limit without a server', async () => {
   remote.close();
   local.close();
-  await until('the loss', 2000, () => Promise.resolve(database.snapshot === null ? true : null));
+  await pollUntil('the loss', 2000, () => Promise.resolve(database.snapshot === null ? true : null));
   await expect(database.ready(50)).rejects.toThrow('context deadline exceeded');
 });

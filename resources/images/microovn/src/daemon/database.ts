@@ -3,9 +3,14 @@ import { DatabaseSession, type DatabaseSource } from './database-session.ts';
 import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import type { ClusterContents } from './cluster-contents.ts';
 import { nodeTimers } from './streams.ts';
-import { checkResults, checkAndBumpGeneration, TransactionError, type Operation } from './transaction.ts';
-import { Queue } from './until.ts';
-import { log } from './log.ts';
+import {
+  checkTransactionResults,
+  checkAndBumpGeneration,
+  TransactionError,
+  type OvsdbOperation,
+} from './transaction.ts';
+import { SerialQueue } from './until.ts';
+import { writeDaemonLog } from './log.ts';
 
 const CALL_TIMEOUT_MS = 10_000;
 /**
@@ -31,7 +36,7 @@ export class ClusterDatabase {
   #isReselectPending = false;
   #skipSearchDelay: (() => void) | null = null;
   readonly #listeners = new Set<() => void>();
-  readonly #changeQueue = new Queue();
+  readonly #changeQueue = new SerialQueue();
   readonly #idleWatchdog: NodeJS.Timeout;
 
   /** @param sources returns the servers to try, in order of preference. Called for each search */
@@ -49,11 +54,11 @@ export class ClusterDatabase {
   }
 
   /** Whether this node's own server leads the database. */
-  get leads(): boolean {
-    return this.#session?.leads === true;
+  get isLeader(): boolean {
+    return this.#session?.isLeader === true;
   }
 
-  get usesLocal(): boolean {
+  get usesLocalServer(): boolean {
     return this.#session?.source.isLocal === true;
   }
 
@@ -70,7 +75,7 @@ export class ClusterDatabase {
    * transactions finish first, because their outcome would otherwise be unknown.
    */
   reselect(): void {
-    if (this.usesLocal) return;
+    if (this.usesLocalServer) return;
     if (this.#session === null) this.#skipSearchDelay?.();
     else if (this.#pendingTransactions > 0) this.#isReselectPending = true;
     else this.#session.close();
@@ -122,7 +127,7 @@ export class ClusterDatabase {
    * @throws TransactionError if the database refuses, DaemonApiError 500 `context deadline exceeded` if it does not
    *   respond
    */
-  async transact(operations: readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
+  async transact(operations: readonly OvsdbOperation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
     await this.ready(timeoutMs);
     const session = this.#session;
     if (session === null) throw new DaemonApiError(500, 'context deadline exceeded');
@@ -141,7 +146,7 @@ export class ClusterDatabase {
         this.reselect();
       }
     }
-    checkResults(results);
+    checkTransactionResults(results);
   }
 
   /**
@@ -149,7 +154,7 @@ export class ClusterDatabase {
    * change is planned again.
    * @param plan returns the operations for the current contents, or throws to refuse the change
    */
-  change(plan: (snapshot: ClusterContents) => readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
+  change(plan: (snapshot: ClusterContents) => readonly OvsdbOperation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
     return this.#changeQueue.run(async () => {
       const deadlineAt = Date.now() + timeoutMs;
       let snapshot = await this.ready(timeoutMs);
@@ -203,7 +208,7 @@ export class ClusterDatabase {
       session = await DatabaseSession.open(source, this.#generation);
     } catch (error) {
       if (!this.#stopped && process.env['MICROOVN_DEBUG'] !== undefined)
-        log(`database: ${source.name}: ${describeThrownValue(error)}`);
+        writeDaemonLog(`database: ${source.name}: ${describeThrownValue(error)}`);
       return false;
     }
     if (this.#stopped) {
@@ -213,7 +218,7 @@ export class ClusterDatabase {
     this.#session = session;
     session.onChange(() => this.#onSessionChange(session));
     session.onClose((reason) => this.#onSessionClose(session, reason));
-    log(`database: connected to ${source.name}`);
+    writeDaemonLog(`database: connected to ${source.name}`);
     this.#onSessionChange(session);
     return true;
   }
@@ -231,7 +236,7 @@ export class ClusterDatabase {
 
   #onSessionClose(session: DatabaseSession, reason: string): void {
     if (this.#session !== session) return;
-    log(`database: ${session.source.name} ended: ${reason}`);
+    writeDaemonLog(`database: ${session.source.name} ended: ${reason}`);
     this.#session = null;
     this.#notify();
     void this.#search();

@@ -3,7 +3,7 @@ export interface DerElement {
   readonly tag: number;
   readonly contents: Buffer;
   /** The element with its tag and length. */
-  readonly whole: Buffer;
+  readonly encoded: Buffer;
 }
 
 /**
@@ -23,7 +23,7 @@ export function parseDerElements(contents: Buffer): readonly DerElement[] {
     elements.push({
       tag: contents.readUInt8(offset),
       contents: contents.subarray(start, start + length),
-      whole: contents.subarray(offset, start + length),
+      encoded: contents.subarray(offset, start + length),
     });
     offset = start + length;
   }

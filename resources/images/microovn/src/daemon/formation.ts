@@ -13,17 +13,17 @@ import {
 } from './identity.ts';
 import type { MemberSettings } from './local-member.ts';
 import { NodeMember } from './node-member.ts';
-import { buildInitialContents, set, updateMember } from './operations.ts';
+import { buildInitialContents, toOvsdbSet, updateMember } from './operations.ts';
 import { bareAddress } from './ovn-env.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { callPeer } from './peer-client.ts';
 import { EXTENSIONS, type JoinResponse, type JoinRequest } from './peer-api.ts';
-import { newAuthority } from './pki.ts';
+import { createCertificateAuthority } from './pki.ts';
 import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { resetNode } from './reset.ts';
-import { decodeToken, type JoinToken } from './token.ts';
+import { decodeJoinToken, type JoinToken } from './token.ts';
 import { findCaProblem, type KeyPair } from './x509.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 /**
  * Formation is how a node becomes a member of a MicroOVN cluster: by a bootstrap or a join. While it runs, the file
@@ -67,7 +67,7 @@ export async function bootstrapMicroOvnCluster(
   let memberToCleanUp: NodeMember | null = null;
   try {
     saveIdentity(paths, identity);
-    const authority = request.ca ?? newAuthority();
+    const authority = request.ca ?? createCertificateAuthority();
     const services = request.services ?? ALL_SERVICES;
     const newMember = new NodeMember(paths, identity, settings);
     memberToCleanUp = newMember;
@@ -103,8 +103,8 @@ export async function joinMicroOvnCluster(
   settings: MemberSettings,
 ): Promise<NodeMember> {
   checkNameAndAddress(request);
-  log(`join: as ${request.name} at ${request.address}`);
-  const token = decodeToken(request.token);
+  writeDaemonLog(`join: as ${request.name} at ${request.address}`);
+  const token = decodeJoinToken(request.token);
   const { name, address } = request;
   const encapIp = request.encapsulationAddress ?? defaultEncapsulation(address);
   const serverKeyPair = newServerCertificate(name, address);
@@ -134,7 +134,7 @@ export async function joinMicroOvnCluster(
     for (const file of [paths.serverCertificate, paths.serverKey, paths.unfinished]) rmSync(file);
     throw error;
   }
-  log(`join: accepted with ${response.services.join(', ')}`);
+  writeDaemonLog(`join: accepted with ${response.services.join(', ')}`);
   let memberToCleanUp: NodeMember | null = null;
   try {
     const identity: MemberIdentity = { name, address, encapIp, server: serverKeyPair, cluster: response.cluster };
@@ -150,7 +150,7 @@ export async function joinMicroOvnCluster(
       newMember
         .listen()
         .then(() => newMember.announce(FORMATION_TIMEOUT_MS))
-        .then(() => log('join: the cluster database answers')),
+        .then(() => writeDaemonLog('join: the cluster database answers')),
     ]);
     await finishFormation(newMember, services);
     return newMember;
@@ -168,10 +168,10 @@ async function awaitAll(work: readonly Promise<unknown>[]): Promise<void> {
 
 async function finishFormation(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
   const { name } = member.identity;
-  const plan = () => [updateMember(name, { services: set(services), planned: set([]) })];
+  const plan = () => [updateMember(name, { services: toOvsdbSet(services), planned: toOvsdbSet([]) })];
   await member.database.change(plan, FORMATION_TIMEOUT_MS);
   rmSync(member.paths.unfinished);
-  log('formation: done');
+  writeDaemonLog('formation: done');
 }
 
 /**
@@ -223,11 +223,11 @@ function defaultEncapsulation(address: string): string {
 export async function rollBackUnfinished(paths: MicroOvnPaths, settings: MemberSettings): Promise<void> {
   const unfinished = readFlatYaml(paths.unfinished);
   if (unfinished === null) return;
-  log(`start: rolls back an unfinished ${unfinished['action'] ?? 'change'}`);
+  writeDaemonLog(`start: rolls back an unfinished ${unfinished['action'] ?? 'change'}`);
   const identity = loadIdentity(paths);
   if (unfinished['action'] === 'join' && identity !== null) {
     const member = new NodeMember(paths, identity, settings);
-    await member.database.ready(5000).catch((error: unknown) => log(`start: ${describeThrownValue(error)}`));
+    await member.database.ready(5000).catch((error: unknown) => writeDaemonLog(`start: ${describeThrownValue(error)}`));
     await member.leave();
     member.close();
   } else if (unfinished['action'] === 'join') await withdrawJoin(paths, unfinished);
@@ -246,7 +246,7 @@ async function withdrawJoin(paths: MicroOvnPaths, unfinished: Readonly<Record<st
       await callPeer(address, { fingerprint, client }, call);
       return;
     } catch (error) {
-      log(`start: ${describeThrownValue(error)}`);
+      writeDaemonLog(`start: ${describeThrownValue(error)}`);
     }
   }
 }

@@ -1,11 +1,11 @@
 import { toRaftAddress } from './cluster-server.ts';
-import type { Operation } from './transaction.ts';
+import type { OvsdbOperation } from './transaction.ts';
 import type { LocalMember } from './local-member.ts';
 import { deleteMember, purgeTokens, updateMember } from './operations.ts';
 import { describeThrownValue } from './refusal.ts';
 import { type AssignedMemberRole, assignRoles, type RoleCandidate } from './roles.ts';
 import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 const INTERVAL_MS = 10_000;
 const PROBE_TIMEOUT_MS = 2000;
@@ -48,8 +48,8 @@ export class Heartbeat {
 
   /** Starts a round if this member leads and the membership has changed since the last check. */
   #onDatabaseChange(): void {
-    const { leads, snapshot } = this.member.database;
-    if (!leads || snapshot === null) {
+    const { isLeader, snapshot } = this.member.database;
+    if (!isLeader || snapshot === null) {
       this.#membershipSignature = '';
       this.#missedRoundsByMember.clear();
       return;
@@ -69,7 +69,7 @@ export class Heartbeat {
       try {
         await this.#round(isRegularRound);
       } catch (error) {
-        log(`heartbeat: ${describeThrownValue(error)}`);
+        writeDaemonLog(`heartbeat: ${describeThrownValue(error)}`);
       }
     }
     this.#running = false;
@@ -78,7 +78,7 @@ export class Heartbeat {
   async #round(isRegularRound: boolean): Promise<void> {
     const { database, identity } = this.member;
     const initialSnapshot = database.snapshot;
-    if (!database.leads || initialSnapshot === null) return;
+    if (!database.isLeader || initialSnapshot === null) return;
     const responded = new Set<string>();
     await Promise.all(
       initialSnapshot.members.map(async (other) => {
@@ -89,7 +89,7 @@ export class Heartbeat {
       if (responded.has(name)) this.#missedRoundsByMember.delete(name);
       else if (isRegularRound) this.#missedRoundsByMember.set(name, (this.#missedRoundsByMember.get(name) ?? 0) + 1);
     }
-    if (this.#stopped || !database.leads) return;
+    if (this.#stopped || !database.isLeader) return;
     await this.#removeServers(database.snapshot ?? initialSnapshot, responded, isRegularRound);
     await database.change((snapshot) => this.#planUpdates(snapshot, responded, identity.name));
     // On a busy machine, a joining member can miss its first round. It should not have to wait for the next
@@ -125,7 +125,7 @@ export class Heartbeat {
   }
 
   /** Returns the database operations that record the result of a round. */
-  #planUpdates(snapshot: ClusterContents, responded: ReadonlySet<string>, ownName: string): readonly Operation[] {
+  #planUpdates(snapshot: ClusterContents, responded: ReadonlySet<string>, ownName: string): readonly OvsdbOperation[] {
     const now = Date.now();
     const roles = this.#assignRoles(snapshot, responded);
     const updates = snapshot.members.flatMap((member) => {
@@ -160,19 +160,19 @@ export class Heartbeat {
     const roles = this.#assignRoles(snapshot, responded);
     for (const other of snapshot.members) {
       if (other.role === 'voter' && roles.get(other.name) !== 'voter' && !responded.has(other.name)) {
-        log(`heartbeat: ${other.name} is offline and loses its vote`);
-        await server.kick(other.address);
+        writeDaemonLog(`heartbeat: ${other.name} is offline and loses its vote`);
+        await server.kickMember(other.address);
       }
     }
     if (!isRegularRound) return;
-    const servers = await server.servers();
+    const servers = await server.listRaftAddresses();
     const voters = snapshot.members.filter((other) => other.assignment === 'voter' || other.role === 'voter');
     const voterAddresses = new Set(voters.map((other) => toRaftAddress(other.address)));
     const strays = servers.filter((address) => !voterAddresses.has(address));
     // Remove a stray server only when it is seen in two rounds in a row.
     for (const address of strays) {
       if (!this.#previousStrays.has(address)) continue;
-      log(`heartbeat: ${address} belongs to no voter and is removed`);
+      writeDaemonLog(`heartbeat: ${address} belongs to no voter and is removed`);
       await server.kickServer(address);
     }
     this.#previousStrays = new Set(strays);

@@ -22,11 +22,11 @@ export interface LocalMember {
   readonly server: ClusterServer;
   readonly database: ClusterDatabase;
   /** The members whose certificates this node accepts. Available without the database. */
-  readonly trusted: readonly TrustedMember[];
+  readonly trustedMembers: readonly TrustedMember[];
   /** Whether the other members removed this one by force while it was unreachable. */
-  readonly isForgotten: boolean;
+  readonly wasRemovedByForce: boolean;
   /** Finds this member's own row in the contents of the cluster database. */
-  self(snapshot: ClusterContents): ClusterMemberRow;
+  getOwnRow(snapshot: ClusterContents): ClusterMemberRow;
   callMember(address: string, call: PeerRequest): Promise<unknown>;
   isResponsive(member: ClusterMemberRow, timeoutMs: number): Promise<boolean>;
   enable(service: MicroOvnService): Promise<ServiceChange>;

@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 import { describeThrownValue } from './refusal.ts';
 
 /** Maximum size of a log file in bytes. Older lines are in `NAME.log.1`, which has about the same size. */
@@ -13,7 +13,7 @@ export function keepLogsSmall(folder: string): void {
     try {
       rotateLargeLogs(folder, MAX_LOG_BYTES);
     } catch (error) {
-      log(`logs: ${describeThrownValue(error)}`);
+      writeDaemonLog(`logs: ${describeThrownValue(error)}`);
     }
   };
   rotate();

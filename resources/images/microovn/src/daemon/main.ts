@@ -2,7 +2,7 @@ import { DEFAULT_STATE_DIR } from '../api.ts';
 import { Daemon } from './daemon.ts';
 import { buildMicroOvnPaths } from './paths.ts';
 import { describeThrownValue } from './refusal.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 /** The daemon `microovnd`. Environment: STATE_DIR, MICROOVN_ELECTION_TIMER (milliseconds). */
 const DEFAULT_ELECTION_TIMER_MS = 16_000;
@@ -15,14 +15,14 @@ const electionTimer =
     : DEFAULT_ELECTION_TIMER_MS;
 const daemon = new Daemon(buildMicroOvnPaths(process.env['STATE_DIR'] ?? DEFAULT_STATE_DIR), electionTimer);
 
-log('security=true category=SYS event=sys_startup');
+writeDaemonLog('security=true category=SYS event=sys_startup');
 daemon.start().catch((error: unknown) => {
-  log(`start: ${describeThrownValue(error)}`);
+  writeDaemonLog(`start: ${describeThrownValue(error)}`);
   process.exit(1);
 });
 for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   process.once(signal, () => {
-    log('security=true category=SYS event=sys_shutdown');
+    writeDaemonLog('security=true category=SYS event=sys_shutdown');
     daemon.stop();
     process.exit(0);
   });

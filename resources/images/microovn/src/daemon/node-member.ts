@@ -6,7 +6,7 @@ import { listDatabaseSources } from './database-sources.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { type MemberIdentity, loadTruststore, saveTruststore, type TrustedMember } from './identity.ts';
 import type { LocalMember, MemberSettings } from './local-member.ts';
-import { listAnnouncedAddresses, listCentralAddresses, deleteMember, set, updateMember } from './operations.ts';
+import { listAnnouncedAddresses, listCentralAddresses, deleteMember, toOvsdbSet, updateMember } from './operations.ts';
 import { bareAddress } from './ovn-env.ts';
 import { OvnServices } from './ovn-services.ts';
 import type { MicroOvnPaths } from './paths.ts';
@@ -14,13 +14,13 @@ import { callPeer, type PeerRequest } from './peer-client.ts';
 import { buildPeerRoutes } from './peer-server.ts';
 import { listRequiredCertificates, Pki } from './pki.ts';
 import { createForciblyRemovedError, DaemonApiError, describeThrownValue } from './refusal.ts';
-import { restListener } from './rest.ts';
+import { createRestListener } from './rest.ts';
 import { RoleKeeper } from './role-keeper.ts';
 import { getClusterAuthority, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 import type { PinnedCertificates } from './streams.ts';
-import { Queue } from './until.ts';
+import { SerialQueue } from './until.ts';
 import { fingerprint } from './x509.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 const RENEW_DAYS = 10;
 
@@ -38,7 +38,7 @@ export class NodeMember implements LocalMember {
   readonly #heartbeat: Heartbeat;
   readonly #roleKeeper: RoleKeeper;
   /** Serialises changes to this node's services, certificates and environment. */
-  readonly #workQueue = new Queue();
+  readonly #workQueue = new SerialQueue();
   #listener: Server | null = null;
   #isUpdateQueued = false;
   #leaving = false;
@@ -78,7 +78,7 @@ export class NodeMember implements LocalMember {
       // is still unknown.
       rejectUnauthorized: false,
     };
-    const server = createServer(options, restListener(buildPeerRoutes(this)));
+    const server = createServer(options, createRestListener(buildPeerRoutes(this)));
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(new Error(`listen ${address}: ${error.message}`)));
       server.listen(Number(address.slice(address.lastIndexOf(':') + 1)), bareAddress(address), resolve);
@@ -92,20 +92,20 @@ export class NodeMember implements LocalMember {
     await this.database.change(plan, timeoutMs);
   }
 
-  self(snapshot: ClusterContents): ClusterMemberRow {
+  getOwnRow(snapshot: ClusterContents): ClusterMemberRow {
     const member = snapshot.members.find(({ name }) => name === this.identity.name);
     if (member === undefined) throw createForciblyRemovedError(this.identity.name);
     return member;
   }
 
   /** Whether the cluster has removed this member while it was away. */
-  get isForgotten(): boolean {
+  get wasRemovedByForce(): boolean {
     const { snapshot } = this.database;
     return snapshot !== null && !this.#leaving && !snapshot.members.some(({ name }) => name === this.identity.name);
   }
 
   /** All members that this one trusts. Also works without the database. */
-  get trusted(): readonly TrustedMember[] {
+  get trustedMembers(): readonly TrustedMember[] {
     return this.#trusted;
   }
 
@@ -143,7 +143,7 @@ export class NodeMember implements LocalMember {
   enable(service: MicroOvnService): Promise<ServiceChange> {
     return this.exclusively(async () => {
       const snapshot = await this.database.ready();
-      const { services, name } = this.self(snapshot);
+      const { services, name } = this.getOwnRow(snapshot);
       if (services.includes(service)) throw new DaemonApiError(409, 'this service is already enabled');
       await this.services.start([service], listCentralAddresses(snapshot), getClusterAuthority(snapshot));
       return this.#recordServices(name, (current) => [...current, service]);
@@ -157,7 +157,7 @@ export class NodeMember implements LocalMember {
   disable(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange> {
     return this.exclusively(async () => {
       const snapshot = await this.database.ready();
-      const { services, name } = this.self(snapshot);
+      const { services, name } = this.getOwnRow(snapshot);
       if (!services.includes(service)) throw new DaemonApiError(409, 'this service is not enabled');
       const hasOtherCentrals = snapshot.members.some(
         (member) => member.name !== name && member.services.includes('central'),
@@ -175,7 +175,7 @@ export class NodeMember implements LocalMember {
     changeServices: (current: readonly MicroOvnService[]) => readonly MicroOvnService[],
   ): Promise<ServiceChange> {
     await this.database.change((snapshot) => [
-      updateMember(name, { services: set(changeServices(this.self(snapshot).services)) }),
+      updateMember(name, { services: toOvsdbSet(changeServices(this.getOwnRow(snapshot).services)) }),
     ]);
     const updatedSnapshot = await this.database.ready();
     const environmentGenerated = await this.#updateEnvironment(updatedSnapshot);
@@ -194,20 +194,20 @@ export class NodeMember implements LocalMember {
   /** Reissues the certificates that are not from the current CA. */
   async adoptAuthority(): Promise<void> {
     const snapshot = await this.database.ready();
-    const names = listRequiredCertificates(this.self(snapshot).services);
+    const names = listRequiredCertificates(this.getOwnRow(snapshot).services);
     await this.exclusively(async () => this.pki.adopt(names, getClusterAuthority(snapshot)));
   }
 
   /** Names of the certificates this member has. */
   async certificateNames(): Promise<readonly CertificateName[]> {
-    return listRequiredCertificates(this.self(await this.database.ready()).services);
+    return listRequiredCertificates(this.getOwnRow(await this.database.ready()).services);
   }
 
   /** Renews this member's certificates that are invalid or expire within `days`. */
   async renew(days = RENEW_DAYS): Promise<void> {
     const snapshot = await this.database.ready();
     const names = await this.certificateNames();
-    const stale = this.pki.stale(names, getClusterAuthority(snapshot).certificate, days);
+    const stale = this.pki.listStale(names, getClusterAuthority(snapshot).certificate, days);
     if (stale.length > 0) await this.reissue(stale);
   }
 
@@ -222,7 +222,7 @@ export class NodeMember implements LocalMember {
       try {
         await work();
       } catch (error) {
-        log(`leave: ${what}: ${describeThrownValue(error)}`);
+        writeDaemonLog(`leave: ${what}: ${describeThrownValue(error)}`);
       }
     };
     const snapshot = this.database.snapshot;
@@ -269,13 +269,13 @@ export class NodeMember implements LocalMember {
       if (!this.pki.trusts(authority.certificate))
         this.pki.adopt(listRequiredCertificates(ownRecord.services), authority);
       await this.#updateEnvironment(current);
-    }).catch((error: unknown) => log(`environment: ${describeThrownValue(error)}`));
+    }).catch((error: unknown) => writeDaemonLog(`environment: ${describeThrownValue(error)}`));
   }
 
   async #updateEnvironment(snapshot: ClusterContents): Promise<boolean> {
     const centrals = listAnnouncedAddresses(snapshot);
     if (!this.services.writeEnvironment(centrals)) return false;
-    await this.services.follow(this.self(snapshot).services, centrals);
+    await this.services.reconfigure(this.getOwnRow(snapshot).services, centrals);
     return true;
   }
 }

@@ -1,6 +1,6 @@
 import type { MicroOvnService } from '../api.ts';
 import { bareAddress } from './ovn-env.ts';
-import type { Operation } from './transaction.ts';
+import type { OvsdbOperation } from './transaction.ts';
 import { EXTENSIONS, SCHEMA_VERSIONS } from './peer-api.ts';
 import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 import type { KeyPair } from './x509.ts';
@@ -22,7 +22,7 @@ export interface NewMember {
 }
 
 /** Builds the operation that adds a member in the role `PENDING`. @param snapshot `null` in a new database */
-export function insertMember(member: NewMember, snapshot: ClusterContents | null): Operation {
+export function insertMember(member: NewMember, snapshot: ClusterContents | null): OvsdbOperation {
   const { name, address, certificate, encapIp, planned } = member;
   const lastPosition = Math.max(-1, ...(snapshot?.members ?? []).map((other) => other.position));
   const row = {
@@ -30,23 +30,23 @@ export function insertMember(member: NewMember, snapshot: ClusterContents | null
     address,
     certificate,
     role: 'PENDING',
-    planned: set(planned),
+    planned: toOvsdbSet(planned),
     position: 1 + lastPosition,
     joined: Date.now(),
     schema_internal: SCHEMA_VERSIONS.internal,
     schema_external: SCHEMA_VERSIONS.external,
-    extensions: set(EXTENSIONS),
+    extensions: toOvsdbSet(EXTENSIONS),
     encap_ip: encapIp,
   };
   return { op: 'insert', table: 'Member', row };
 }
 
 /** Builds the OVSDB operation (RFC 7047 section 5.2) that sets the columns in `row` for a member. */
-export function updateMember(name: string, row: Operation): Operation {
+export function updateMember(name: string, row: OvsdbOperation): OvsdbOperation {
   return { op: 'update', table: 'Member', where: [['name', '==', name]], row };
 }
 
-export function deleteMember(name: string): Operation {
+export function deleteMember(name: string): OvsdbOperation {
   return { op: 'delete', table: 'Member', where: [['name', '==', name]] };
 }
 
@@ -55,7 +55,7 @@ export function buildInitialContents(
   firstMember: NewMember,
   authority: KeyPair,
   autoRenew: boolean,
-): readonly Operation[] {
+): readonly OvsdbOperation[] {
   return [
     { op: 'insert', table: 'Cluster', row: { generation: 1 } },
     insertMember(firstMember, null),
@@ -64,12 +64,12 @@ export function buildInitialContents(
 }
 
 /** Replaces the CA for OVN certificates. */
-export function replaceAuthority(authority: KeyPair, autoRenew: boolean): readonly Operation[] {
+export function replaceAuthority(authority: KeyPair, autoRenew: boolean): readonly OvsdbOperation[] {
   const keys = [configKey.caCertificate, configKey.caKey, configKey.caAutoRenew];
   return [...keys.map(deleteConfig), ...insertAuthority(authority, autoRenew)];
 }
 
-function insertAuthority(authority: KeyPair, autoRenew: boolean): readonly Operation[] {
+function insertAuthority(authority: KeyPair, autoRenew: boolean): readonly OvsdbOperation[] {
   return [
     insertConfig(configKey.caCertificate, authority.certificate),
     insertConfig(configKey.caKey, authority.key),
@@ -77,16 +77,16 @@ function insertAuthority(authority: KeyPair, autoRenew: boolean): readonly Opera
   ];
 }
 
-export function insertConfig(key: string, value: string): Operation {
+export function insertConfig(key: string, value: string): OvsdbOperation {
   return { op: 'insert', table: 'Config', row: { key, value } };
 }
 
-export function deleteConfig(key: string): Operation {
+export function deleteConfig(key: string): OvsdbOperation {
   return { op: 'delete', table: 'Config', where: [['key', '==', key]] };
 }
 
 /** Deletes tokens that expired before `now`. Tokens with 0 never expire. */
-export function purgeTokens(now: number): Operation {
+export function purgeTokens(now: number): OvsdbOperation {
   const where = [
     ['expires', '<', now],
     ['expires', '!=', 0],
@@ -95,7 +95,7 @@ export function purgeTokens(now: number): Operation {
 }
 
 /** Uses up a token. Fails with kind `wait` if another node has used it in the meantime. */
-export function consumeJoinToken(name: string, secretHash: string): readonly Operation[] {
+export function consumeJoinToken(name: string, secretHash: string): readonly OvsdbOperation[] {
   const where = [['secret_hash', '==', secretHash]];
   return [
     { op: 'wait', table: 'Token', where, columns: ['name'], until: '==', rows: [{ name }], timeout: 0 },
@@ -104,7 +104,7 @@ export function consumeJoinToken(name: string, secretHash: string): readonly Ope
 }
 
 /** Encodes values as an OVSDB set. */
-export function set(values: readonly string[]): Operation[string] {
+export function toOvsdbSet(values: readonly string[]): OvsdbOperation[string] {
   return ['set', [...values]];
 }
 

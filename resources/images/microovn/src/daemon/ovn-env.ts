@@ -15,7 +15,7 @@ export const NB_PORT = 6641;
 export const SB_PORT = 6642;
 
 /** `ssl:IP:PORT[,…]` with every member that has `central`. Empty if there is none. */
-export function connectString(centrals: readonly string[], port: number): string {
+export function buildOvsdbRemotes(centrals: readonly string[], port: number): string {
   return centrals.map((address) => `ssl:${bracketIpv6(address)}:${port}`).join(',');
 }
 
@@ -40,8 +40,8 @@ export function ovnEnvironmentFile({ centrals, local }: OvnEnvironment): string 
   const values = {
     OVN_INITIAL_NB: initial,
     OVN_INITIAL_SB: initial,
-    OVN_NB_CONNECT: connectString(centrals, NB_PORT),
-    OVN_SB_CONNECT: connectString(centrals, SB_PORT),
+    OVN_NB_CONNECT: buildOvsdbRemotes(centrals, NB_PORT),
+    OVN_SB_CONNECT: buildOvsdbRemotes(centrals, SB_PORT),
     OVN_LOCAL_IP: local,
   };
   const lines = Object.entries(values).map(([name, value]) => `${name}="${value}"\n`);

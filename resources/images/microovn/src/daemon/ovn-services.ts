@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import type { OvnDatabase, MicroOvnService } from '../api.ts';
 import { runSystemProgram } from './command.ts';
 import { writeFileIfChanged } from './flat-yaml.ts';
-import { bareAddress, bracketIpv6, connectString, NB_PORT, ovnEnvironmentFile, SB_PORT } from './ovn-env.ts';
+import { bareAddress, bracketIpv6, buildOvsdbRemotes, NB_PORT, ovnEnvironmentFile, SB_PORT } from './ovn-env.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { listRequiredCertificates, type Pki } from './pki.ts';
 import { describeThrownValue } from './refusal.ts';
 import { leaveRaft, waitForServerState } from './server-state.ts';
 import { callSocket, unixctl } from './streams.ts';
 import * as supervisor from './supervisor.ts';
-import { checkResults } from './transaction.ts';
-import { until } from './until.ts';
+import { checkTransactionResults } from './transaction.ts';
+import { pollUntil } from './until.ts';
 import type { KeyPair } from './x509.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 const databases = {
   nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, client: NB_PORT },
@@ -68,7 +68,7 @@ export class OvnServices {
     this.writeEnvironment(listRemotes());
     const setUpSwitch = async () => {
       if (!hasSwitch && !hasChassis) return;
-      await until('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
+      await pollUntil('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
       await this.#configureSwitch(hasChassis);
     };
     const results = await Promise.allSettled([hasCentral ? this.#startDatabases(centrals) : null, setUpSwitch()]);
@@ -79,7 +79,7 @@ export class OvnServices {
     if (hasCentral) await supervisor.start('ovn-northd');
     await this.setRemote(finalRemotes);
     if (hasChassis) await supervisor.start('chassis');
-    log('services: all are started');
+    writeDaemonLog('services: all are started');
   }
 
   /**
@@ -115,12 +115,12 @@ export class OvnServices {
    * Reconfigures the running services after the members with `central` have changed. Logs failures; the next
    * change tries again.
    */
-  async follow(services: readonly MicroOvnService[], centrals: readonly string[]): Promise<void> {
+  async reconfigure(services: readonly MicroOvnService[], centrals: readonly string[]): Promise<void> {
     const runLoggingFailure = async (what: string, work: () => Promise<unknown>) => {
       try {
         await work();
       } catch (error) {
-        log(`environment: ${what}: ${describeThrownValue(error)}`);
+        writeDaemonLog(`environment: ${what}: ${describeThrownValue(error)}`);
       }
     };
     if (services.includes('switch')) await runLoggingFailure('ovn-remote', () => this.setRemote(centrals));
@@ -137,14 +137,14 @@ export class OvnServices {
   /** Sets the address of the Southbound database in OVS. */
   async setRemote(centrals: readonly string[]): Promise<void> {
     if (!supervisor.isEnabled('switch-database')) return;
-    const remote = connectString(centrals, SB_PORT);
+    const remote = buildOvsdbRemotes(centrals, SB_PORT);
     const mutations = [
       ['external_ids', 'delete', 'ovn-remote'],
       ['external_ids', 'insert', ['map', remote === '' ? [] : [['ovn-remote', remote]]]],
     ];
     const change = { op: 'mutate', table: 'Open_vSwitch', where: [], mutations };
     const send = () => callSocket(this.paths.switchSocket, 'transact', ['Open_vSwitch', change]);
-    checkResults(await until('the database of Open vSwitch', 10_000, send));
+    checkTransactionResults(await pollUntil('the database of Open vSwitch', 10_000, send));
   }
 
   /**
@@ -156,10 +156,10 @@ export class OvnServices {
     for (const central of centrals) {
       const server = `ssl:${bracketIpv6(central)}:${client}`;
       try {
-        const args = ['--timeout=5', ...this.pki.options('client'), 'get-schema-version', server, name];
+        const args = ['--timeout=5', ...this.pki.getTlsOptions('client'), 'get-schema-version', server, name];
         return (await runSystemProgram('ovsdb-client', args)).trim();
       } catch (error) {
-        log(`schema of ${name}: ${describeThrownValue(error)}`);
+        writeDaemonLog(`schema of ${name}: ${describeThrownValue(error)}`);
       }
     }
     const title = database === 'nb' ? 'Northbound' : 'Southbound';
@@ -197,7 +197,7 @@ export class OvnServices {
       bothDatabases.map(async (database) => {
         const { name } = databases[database];
         await waitForServerState(this.#databaseSocket(database), name, 'connected', CONNECT_TIMEOUT_MS);
-        log(`services: ${name} is connected`);
+        writeDaemonLog(`services: ${name} is connected`);
       }),
     );
   }
@@ -234,7 +234,7 @@ export class OvnServices {
             const control = join(this.paths.ovnRun, `ovn${database}_db.ctl`);
             await leaveRaft({ control, socket: this.#databaseSocket(database) }, name, 30_000);
           } catch (error) {
-            log(`${name}: left without confirmation from the other servers: ${describeThrownValue(error)}`);
+            writeDaemonLog(`${name}: left without confirmation from the other servers: ${describeThrownValue(error)}`);
           }
         }),
       );
@@ -251,11 +251,11 @@ export class OvnServices {
   /** Lets a daemon shut down cleanly, so that it removes what it has created. */
   async #shutDown(unit: supervisor.Unit, daemon: string, pidFile: string, args: readonly string[]): Promise<void> {
     try {
-      await supervisor.once(unit);
+      await supervisor.disableRestart(unit);
       await this.#sendControlCommand(daemon, pidFile, join(pidFile, '..'), ['exit', ...args]);
-      await until(`${daemon} to end`, 5000, async () => (existsSync(pidFile) ? null : true));
+      await pollUntil(`${daemon} to end`, 5000, async () => (existsSync(pidFile) ? null : true));
     } catch (error) {
-      log(`${unit}: did not exit cleanly: ${describeThrownValue(error)}`);
+      writeDaemonLog(`${unit}: did not exit cleanly: ${describeThrownValue(error)}`);
     }
     await supervisor.stop(unit);
   }
@@ -281,7 +281,7 @@ export class OvnServices {
 }
 
 /** Schema version in the packages of this member. */
-export function expectedSchema(database: OvnDatabase): string {
+export function readExpectedSchemaVersion(database: OvnDatabase): string {
   const schema = JSON.parse(readFileSync(`/usr/share/ovn/ovn-${database}.ovsschema`, 'utf8')) as { version: string };
   return schema.version;
 }

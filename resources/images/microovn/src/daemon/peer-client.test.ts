@@ -4,7 +4,7 @@ import type { TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
 import { callPeer } from './peer-client.ts';
 import { DaemonApiError } from './refusal.ts';
-import { restListener, type RestHandler } from './rest.ts';
+import { createRestListener, type RestHandler } from './rest.ts';
 import { fingerprint, issueCertificate } from './x509.ts';
 
 const cluster = issueCertificate({ subject: [['CN', 'cluster']], days: 1 });
@@ -17,7 +17,7 @@ afterEach(() => server.close());
 
 async function serve(routes: Readonly<Record<string, RestHandler>>): Promise<string> {
   const options = { key: cluster.key, cert: cluster.certificate, requestCert: true, rejectUnauthorized: false };
-  server = createServer(options, restListener(routes));
+  server = createServer(options, createRestListener(routes));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }

@@ -4,7 +4,7 @@ import type { OvnDatabase, MicroOvnService } from '../api.ts';
 import { acceptJoin } from './acceptance.ts';
 import type { LocalMember } from './local-member.ts';
 import { deleteMember } from './operations.ts';
-import { expectedSchema } from './ovn-services.ts';
+import { readExpectedSchemaVersion } from './ovn-services.ts';
 import type { JoinRequest, PeerReissueResponse } from './peer-api.ts';
 import { listRequiredCertificates } from './pki.ts';
 import { DaemonApiError } from './refusal.ts';
@@ -20,7 +20,7 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
     (handler: RestHandler): RestHandler =>
     (input) => {
       const presented = fingerprint(getPeerCertificate(input));
-      if (!member.trusted.some((other) => fingerprint(other.certificate) === presented))
+      if (!member.trustedMembers.some((other) => fingerprint(other.certificate) === presented))
         throw new DaemonApiError(403, 'not authorized');
       return handler(input);
     };
@@ -50,9 +50,11 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
       member.disable(getServiceParam(input), input.query['allowDisableLastCentral'] === 'true'),
     ),
     'GET /1.0/ovsdb/schema/:database/expected': membersOnly((input) =>
-      Promise.resolve({ version: expectedSchema(input.params['database'] as OvnDatabase) }),
+      Promise.resolve({ version: readExpectedSchemaVersion(input.params['database'] as OvnDatabase) }),
     ),
-    'PUT /core/internal/certificates': membersOnly((input) => reissueAll(member, parseAuthority(input.body))),
+    'PUT /core/internal/certificates': membersOnly((input) =>
+      reissueAllCertificates(member, parseAuthority(input.body)),
+    ),
   };
 }
 
@@ -60,13 +62,13 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
  * Reissues all certificates of this member with a new CA.
  * @param authority certificate of the new CA. Waits until the database of this member has it
  */
-export async function reissueAll(member: LocalMember, authority: string): Promise<PeerReissueResponse> {
+export async function reissueAllCertificates(member: LocalMember, authority: string): Promise<PeerReissueResponse> {
   const snapshot = await member.database.waitFor(
     (current) => (current.config.get(configKey.caCertificate) === authority ? current : null),
     5000,
     'the new CA has not reached this member',
   );
-  const names = listRequiredCertificates(member.self(snapshot).services);
+  const names = listRequiredCertificates(member.getOwnRow(snapshot).services);
   await member.adoptAuthority();
   return { services: names.map((name) => ({ name, success: true })) };
 }

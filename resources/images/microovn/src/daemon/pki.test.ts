@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, watch, writeFileSync } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { listRequiredCertificates, newAuthority, Pki } from './pki.ts';
+import { listRequiredCertificates, createCertificateAuthority, Pki } from './pki.ts';
 import { issueCertificate } from './x509.ts';
 
 let folder = '';
@@ -16,7 +16,7 @@ test('a member needs the certificates of its services', () => {
 
 test('lists the issued certificates, whose files only root can read, and null for others', () => {
   const pki = new Pki(folder, 'node-1');
-  pki.issue(['client'], newAuthority());
+  pki.issue(['client'], createCertificateAuthority());
   const list = pki.list(['client', 'ovn-controller'], true);
   expect(list.ca).toMatchObject({ autoRenew: true, cert: { path: join(folder, 'cacert.pem'), present: true } });
   expect(list.services.client?.key).toEqual({ path: join(folder, 'client-privkey.pem'), present: true });
@@ -27,16 +27,16 @@ test('lists the issued certificates, whose files only root can read, and null fo
 
 test('finds certificates that are missing, from another CA, or expire soon', () => {
   const pki = new Pki(folder, 'node-1');
-  const [old, fresh] = [newAuthority(), newAuthority()];
+  const [old, fresh] = [createCertificateAuthority(), createCertificateAuthority()];
   pki.issue(['client', 'ovnnb', 'ovnsb'], old);
-  expect(pki.stale(['client', 'ovn-northd'], old.certificate, 10)).toEqual(['ovn-northd']);
+  expect(pki.listStale(['client', 'ovn-northd'], old.certificate, 10)).toEqual(['ovn-northd']);
   pki.issue(['client'], fresh);
-  expect(pki.stale(['client', 'ovnnb'], fresh.certificate, 10)).toEqual(['ovnnb']);
+  expect(pki.listStale(['client', 'ovnnb'], fresh.certificate, 10)).toEqual(['ovnnb']);
   const ending = issueCertificate({ subject: [['CN', 'node-1']], days: 9, issuer: fresh });
   writeFileSync(join(folder, 'client-cert.pem'), ending.certificate);
   writeFileSync(join(folder, 'client-privkey.pem'), ending.key);
-  expect(pki.stale(['client'], fresh.certificate, 10)).toEqual(['client']);
-  expect(pki.stale(['client'], fresh.certificate, 8)).toEqual([]);
+  expect(pki.listStale(['client'], fresh.certificate, 10)).toEqual(['client']);
+  expect(pki.listStale(['client'], fresh.certificate, 8)).toEqual([]);
   expect(pki.trusts(fresh.certificate)).toBe(true);
   expect(readFileSync(pki.caPath, 'utf8')).not.toBe(old.certificate);
 });
@@ -62,8 +62,8 @@ async function replaced(work: () => void): Promise<readonly string[]> {
 
 test('replaces the key after its certificate, and the CA last, because Open vSwitch only checks the key', async () => {
   const pki = new Pki(folder, 'node-1');
-  pki.issue(['client', 'ovnnb'], newAuthority());
-  expect(await replaced(() => pki.issue(['client', 'ovnnb'], newAuthority()))).toEqual([
+  pki.issue(['client', 'ovnnb'], createCertificateAuthority());
+  expect(await replaced(() => pki.issue(['client', 'ovnnb'], createCertificateAuthority()))).toEqual([
     'client-cert.pem',
     'client-privkey.pem',
     'ovnnb-cert.pem',
@@ -74,7 +74,7 @@ test('replaces the key after its certificate, and the CA last, because Open vSwi
 
 test('adopts a CA once, and completes an interrupted attempt', async () => {
   const pki = new Pki(folder, 'node-1');
-  const [old, fresh] = [newAuthority(), newAuthority()];
+  const [old, fresh] = [createCertificateAuthority(), createCertificateAuthority()];
   pki.adopt(['client', 'ovnnb'], old);
   expect(await replaced(() => pki.adopt(['client', 'ovnnb'], old))).toEqual([]);
   const key = readFileSync(pki.keyPath('ovnnb'), 'utf8');

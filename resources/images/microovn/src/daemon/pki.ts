@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { CERTIFICATE_NAMES, type CertificateName, type MemberCertificates, type MicroOvnService } from '../api.ts';
 import { replaceFilesInOrder } from './flat-yaml.ts';
 import { DaemonApiError } from './refusal.ts';
-import { expiry, hasKey, isIssuedBy, issueCertificate, type KeyPair } from './x509.ts';
+import { getCertificateExpiry, matchesPrivateKey, isIssuedBy, issueCertificate, type KeyPair } from './x509.ts';
 
 const CA_DAYS = 3650;
 const SERVICE_DAYS = 730;
 const DAY_MS = 86_400_000;
 
 /** Creates a CA for the OVN certificates, valid for ten years like MicroOVN's. */
-export function newAuthority(): KeyPair {
+export function createCertificateAuthority(): KeyPair {
   return issueCertificate({
     subject: [
       ['O', 'MicroOVN'],
@@ -56,7 +56,7 @@ export class Pki {
   }
 
   /** Options with which OVN and OVS programs use a certificate. */
-  options(name: CertificateName): readonly string[] {
+  getTlsOptions(name: CertificateName): readonly string[] {
     return [
       `--private-key=${this.keyPath(name)}`,
       `--certificate=${this.certificatePath(name)}`,
@@ -93,17 +93,17 @@ export class Pki {
    * reads it at the same time could load a key and a certificate that do not match.
    */
   adopt(names: readonly CertificateName[], authority: KeyPair): void {
-    const outdatedNames = this.trusts(authority.certificate) ? this.stale(names, authority.certificate, 0) : names;
+    const outdatedNames = this.trusts(authority.certificate) ? this.listStale(names, authority.certificate, 0) : names;
     if (outdatedNames.length > 0) this.issue(outdatedNames, authority);
   }
 
   /** The certificates that are missing, do not match their key, are from another CA, or expire within `days`. */
-  stale(names: readonly CertificateName[], authority: string, days: number): readonly CertificateName[] {
+  listStale(names: readonly CertificateName[], authority: string, days: number): readonly CertificateName[] {
     return names.filter((name) => {
       if (!existsSync(this.certificatePath(name)) || !existsSync(this.keyPath(name))) return true;
       const certificate = readFileSync(this.certificatePath(name), 'utf8');
       const isConsistent =
-        isIssuedBy(certificate, authority) && hasKey(certificate, readFileSync(this.keyPath(name), 'utf8'));
+        isIssuedBy(certificate, authority) && matchesPrivateKey(certificate, readFileSync(this.keyPath(name), 'utf8'));
       return !isConsistent || expiresWithinDays(certificate, days);
     });
   }
@@ -151,7 +151,7 @@ export class Pki {
 
 function readExpiry(path: string): number | null {
   try {
-    return expiry(readFileSync(path, 'utf8')).getTime();
+    return getCertificateExpiry(readFileSync(path, 'utf8')).getTime();
   } catch {
     return null;
   }
@@ -159,5 +159,5 @@ function readExpiry(path: string): number | null {
 
 /** Whether a certificate has expired, or will within this number of days. */
 export function expiresWithinDays(certificate: string, days: number): boolean {
-  return expiry(certificate).getTime() < Date.now() + days * DAY_MS;
+  return getCertificateExpiry(certificate).getTime() < Date.now() + days * DAY_MS;
 }

@@ -2,7 +2,7 @@ import type { LocalMember } from './local-member.ts';
 import { deleteMember, updateMember } from './operations.ts';
 import { createForciblyRemovedError, DaemonApiError, describeThrownValue } from './refusal.ts';
 import type { ClusterContents } from './cluster-contents.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 const LEAVE_TIMEOUT_MS = 60_000;
 const VOTE_TRANSFER_TIMEOUT_MS = 20_000;
@@ -25,7 +25,7 @@ export async function transferVote(member: LocalMember): Promise<void> {
   if (!responses.includes(true)) throw new DaemonApiError(500, NO_VOTERS_MESSAGE);
   let previousHeartbeat = 0;
   await database.change((snapshot) => {
-    previousHeartbeat = member.self(snapshot).lastHeartbeat;
+    previousHeartbeat = member.getOwnRow(snapshot).lastHeartbeat;
     return [updateMember(name, { leaving: true })];
   });
   try {
@@ -37,7 +37,9 @@ export async function transferVote(member: LocalMember): Promise<void> {
   } catch (error) {
     await database
       .change(() => [updateMember(name, { leaving: false })])
-      .catch((failure: unknown) => log(`remove: ${name} is still marked as leaving: ${describeThrownValue(failure)}`));
+      .catch((failure: unknown) =>
+        writeDaemonLog(`remove: ${name} is still marked as leaving: ${describeThrownValue(failure)}`),
+      );
     throw error;
   }
 }
@@ -67,7 +69,7 @@ function isVoteTransferred({ members }: ClusterContents, name: string, previousH
  */
 export async function removeMember(member: LocalMember, name: string, force: boolean): Promise<boolean> {
   const snapshot = await member.database.ready();
-  if (member.isForgotten) {
+  if (member.wasRemovedByForce) {
     if (name !== member.identity.name) throw createForciblyRemovedError(member.identity.name);
     await member.leave();
     return true;
@@ -80,7 +82,7 @@ export async function removeMember(member: LocalMember, name: string, force: boo
   if (name === member.identity.name) {
     await transferVote(member).catch((error: unknown) => {
       if (!force) throw error;
-      log(`remove: ${name} by force: ${describeThrownValue(error)}`);
+      writeDaemonLog(`remove: ${name} by force: ${describeThrownValue(error)}`);
     });
     await member.leave();
     return true;
@@ -95,9 +97,9 @@ export async function removeMember(member: LocalMember, name: string, force: boo
     });
   } catch (error) {
     if (!force) throw new DaemonApiError(500, describeThrownValue(error));
-    log(`remove: ${name} by force: ${describeThrownValue(error)}`);
+    writeDaemonLog(`remove: ${name} by force: ${describeThrownValue(error)}`);
     await member.database.change(() => [deleteMember(name)]);
-    if (target.role === 'voter' && member.server.mode === 'raft') await member.server.kick(target.address);
+    if (target.role === 'voter' && member.server.mode === 'raft') await member.server.kickMember(target.address);
   }
   await member.database.waitFor(
     (current) => (current.members.some((other) => other.name === name) ? null : true),

@@ -1,25 +1,25 @@
-import { newAuthority, expiresWithinDays } from './pki.ts';
+import { createCertificateAuthority, expiresWithinDays } from './pki.ts';
 import type { NodeMember } from './node-member.ts';
 import { replaceAuthority } from './operations.ts';
 import { describeThrownValue } from './refusal.ts';
 import { getClusterAuthority, configKey } from './cluster-contents.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 const RENEW_DAYS = 10;
 
 /** Renews the CA and the certificates that expire within 10 days, in the background. Failures are logged. */
-export function renew(member: NodeMember): void {
+export function renewCertificates(member: NodeMember): void {
   renewAuthority(member)
     .then(() => member.renew(RENEW_DAYS))
-    .catch((error: unknown) => log(`renewal: ${describeThrownValue(error)}`));
+    .catch((error: unknown) => writeDaemonLog(`renewal: ${describeThrownValue(error)}`));
 }
 
 /** Renews certificates every night between 02:00 and 02:30 local time, like MicroOVN. */
-export function renewDaily(member: NodeMember): void {
+export function renewCertificatesDaily(member: NodeMember): void {
   const schedule = () => {
     setTimeout(
       () => {
-        renew(member);
+        renewCertificates(member);
         schedule();
       },
       getMsUntilRenewal(new Date(), Math.random()),
@@ -47,10 +47,10 @@ async function renewAuthority(member: NodeMember): Promise<void> {
   const snapshot = await member.database.ready();
   const isGeneratedCa = snapshot.config.get(configKey.caAutoRenew) === 'yes';
   if (
-    !member.database.leads ||
+    !member.database.isLeader ||
     !isGeneratedCa ||
     !expiresWithinDays(getClusterAuthority(snapshot).certificate, RENEW_DAYS)
   )
     return;
-  await member.database.change(() => replaceAuthority(newAuthority(), /* autoRenew */ true));
+  await member.database.change(() => replaceAuthority(createCertificateAuthority(), /* autoRenew */ true));
 }

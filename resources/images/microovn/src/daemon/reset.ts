@@ -9,7 +9,7 @@ import * as supervisor from './supervisor.ts';
  * the data, like MicroOVN.
  */
 export async function resetNode(paths: MicroOvnPaths, keepsBackup: boolean): Promise<void> {
-  await supervisor.stop(...supervisor.units);
+  await supervisor.stop(...supervisor.allUnits);
   if (keepsBackup) {
     const backup = join(paths.common, `backup_${Math.floor(Date.now() / 1000)}`);
     mkdirSync(backup, { recursive: true, mode: 0o700 });

@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { ApiError } from '../api.ts';
 import { DaemonApiError, describeThrownValue } from './refusal.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 /** The input of a handler. `params` has the decoded values of `:x` in the path. */
 export interface RestInput {
@@ -21,7 +21,7 @@ const MAX_BODY_BYTES = 1024 * 1024;
  * Creates an HTTP request listener that dispatches to JSON handlers.
  * @param routes the handlers by `METHOD /path/:parameter`
  */
-export function restListener(routes: Readonly<Record<string, RestHandler>>): RequestListener {
+export function createRestListener(routes: Readonly<Record<string, RestHandler>>): RequestListener {
   const routeTable = Object.entries(routes).map(([route, handler]) => {
     const [method = '', path = ''] = route.split(' ');
     return { method, segments: path.split('/'), handler };
@@ -68,7 +68,7 @@ async function handleRequest(
     sendJson(response, 200, value ?? null);
   } catch (error) {
     const status = error instanceof DaemonApiError ? error.status : 500;
-    log(`rest: ${request.method ?? ''} ${request.url ?? ''}: ${status} ${describeThrownValue(error)}`);
+    writeDaemonLog(`rest: ${request.method ?? ''} ${request.url ?? ''}: ${status} ${describeThrownValue(error)}`);
     sendJson(response, status, { error: describeThrownValue(error), code: status } satisfies ApiError);
   }
 }

@@ -3,7 +3,7 @@ import { updateMember } from './operations.ts';
 import { describeThrownValue } from './refusal.ts';
 import type { AssignedMemberRole } from './roles.ts';
 import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 
 const RETRY_DELAY_MS = 3000;
 const POLL_INTERVAL_MS = 1000;
@@ -27,7 +27,7 @@ export class RoleKeeper {
     // any event, so poll it and then switch to it.
     this.#pollTimer = setInterval(() => {
       const { database, server } = this.member;
-      if (!database.usesLocal && server.mode === 'raft')
+      if (!database.usesLocalServer && server.mode === 'raft')
         void server.isConnected().then((isConnected) => isConnected && !this.#stopped && database.reselect());
     }, POLL_INTERVAL_MS);
     this.#pollTimer.unref();
@@ -51,7 +51,7 @@ export class RoleKeeper {
       try {
         await this.#applyRole(ownRecord.assignment, ownRecord, snapshot);
       } catch (error) {
-        log(`role: ${ownRecord.assignment}: ${describeThrownValue(error)}`);
+        writeDaemonLog(`role: ${ownRecord.assignment}: ${describeThrownValue(error)}`);
         this.#scheduleRetry();
       }
     }
@@ -68,7 +68,7 @@ export class RoleKeeper {
         if (!isVotingAlready) {
           // Without another voter, this would create a separate database.
           if (voterAddresses.length === 0) return;
-          log(`role: becomes a voter beside ${voterAddresses.join(', ')}`);
+          writeDaemonLog(`role: becomes a voter beside ${voterAddresses.join(', ')}`);
           await server.join(ownRecord.address, voterAddresses);
           database.reselect();
         }
@@ -84,7 +84,7 @@ export class RoleKeeper {
         break;
     }
     if (ownRecord.role !== role) {
-      log(`role: is ${role} now`);
+      writeDaemonLog(`role: is ${role} now`);
       await database.change(() => [updateMember(ownRecord.name, { role })]);
     }
   }
@@ -96,12 +96,12 @@ export class RoleKeeper {
    */
   async #giveUpVote(): Promise<void> {
     const { server, database } = this.member;
-    log('role: gives up its vote');
+    writeDaemonLog('role: gives up its vote');
     try {
       await server.waitUntilConnected(CONTACT_TIMEOUT_MS);
       await server.leave();
     } catch (error) {
-      log(`role: its server was removed already: ${describeThrownValue(error)}`);
+      writeDaemonLog(`role: its server was removed already: ${describeThrownValue(error)}`);
       await server.stop();
     }
     database.reselect();

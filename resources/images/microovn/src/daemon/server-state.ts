@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { JsonRpcSession, type Json } from '../../../../../shared/ovsdb/session.ts';
 import { connectUnix, nodeTimers, toTextStream, unixctl } from './streams.ts';
-import { until } from './until.ts';
-import { log } from './log.ts';
+import { pollUntil } from './until.ts';
+import { writeDaemonLog } from './log.ts';
 import { describeThrownValue } from './refusal.ts';
 
 /**
@@ -16,7 +16,7 @@ export type ServerState = 'connected' | 'disconnected' | 'gone';
  * @param waitMs how long the server may wait for a majority before it responds
  * @throws Error if it does not respond
  */
-export async function serverState(socketPath: string, database: string, waitMs = 0): Promise<ServerState> {
+export async function readServerState(socketPath: string, database: string, waitMs = 0): Promise<ServerState> {
   const session = new JsonRpcSession(database, toTextStream(await connectUnix(socketPath, 1000)), nodeTimers);
   try {
     const databaseRow = { table: 'Database', where: [['name', '==', database]], columns: ['connected'] };
@@ -41,10 +41,10 @@ const MAJORITY_WAIT_MS = 250;
 /** Waits until a server has this state. */
 export async function waitForServerState(socketPath: string, database: string, state: ServerState, timeoutMs: number) {
   const missingSocketError = new Error(`there is no socket ${socketPath}`);
-  await until(`${database} to be ${state}`, timeoutMs, async () => {
+  await pollUntil(`${database} to be ${state}`, timeoutMs, async () => {
     // A failed connection costs far more than this check, and the starting server needs the CPU.
     if (!existsSync(socketPath)) throw missingSocketError;
-    const currentState = await serverState(socketPath, database, state === 'connected' ? MAJORITY_WAIT_MS : 0);
+    const currentState = await readServerState(socketPath, database, state === 'connected' ? MAJORITY_WAIT_MS : 0);
     if (currentState === state) return true;
     throw new Error(`it is ${currentState}`);
   });
@@ -70,7 +70,9 @@ export async function leaveRaft(
   timeoutMs: number,
 ): Promise<void> {
   if (parseLeader(await unixctl(control, 'cluster/status', [database])) === 'self') {
-    await stepDown(control, database).catch((error: unknown) => log(`${database}: ${describeThrownValue(error)}`));
+    await stepDown(control, database).catch((error: unknown) =>
+      writeDaemonLog(`${database}: ${describeThrownValue(error)}`),
+    );
   }
   await unixctl(control, 'cluster/leave', [database]);
   await waitForServerState(socket, database, 'gone', timeoutMs);
@@ -82,7 +84,7 @@ export async function leaveRaft(
  */
 async function stepDown(control: string, database: string): Promise<void> {
   await unixctl(control, 'cluster/failure-test', ['transfer-leadership']);
-  await until('another leader', STEP_DOWN_TIMEOUT_MS, async () => {
+  await pollUntil('another leader', STEP_DOWN_TIMEOUT_MS, async () => {
     const leader = parseLeader(await unixctl(control, 'cluster/status', [database]));
     return leader === 'self' || leader === 'unknown' ? null : true;
   });

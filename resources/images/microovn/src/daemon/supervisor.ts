@@ -1,10 +1,10 @@
 import { closeSync, constants, existsSync, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { runSystemProgram } from './command.ts';
-import { log } from './log.ts';
+import { writeDaemonLog } from './log.ts';
 import { describeThrownValue } from './refusal.ts';
 import { getRestartDelayMs } from './restart-delay.ts';
-import { until } from './until.ts';
+import { pollUntil } from './until.ts';
 
 /**
  * The runit services that the daemon starts and stops. They have the names of MicroOVN's units, if there are
@@ -19,7 +19,7 @@ export type Unit =
   | 'switch-database'
   | 'switch';
 
-export const units: readonly Unit[] = [
+export const allUnits: readonly Unit[] = [
   'ovn-northd',
   'chassis',
   'switch',
@@ -50,12 +50,12 @@ export async function restart(name: Unit): Promise<void> {
   postponedRestarts.add(name);
   setTimeout(() => {
     postponedRestarts.delete(name);
-    restart(name).catch((error: unknown) => log(`restart of ${name}: ${describeThrownValue(error)}`));
+    restart(name).catch((error: unknown) => writeDaemonLog(`restart of ${name}: ${describeThrownValue(error)}`));
   }, delayMs);
 }
 
 /** Tells runit not to restart the unit when it exits. */
-export async function once(name: Unit): Promise<void> {
+export async function disableRestart(name: Unit): Promise<void> {
   await sendControl('once', [name]);
 }
 
@@ -76,7 +76,7 @@ const controlLetters = { up: 'u', term: 't', once: 'o' } as const;
 async function sendControl(verb: keyof typeof controlLetters, names: readonly Unit[]): Promise<void> {
   for (const name of names) {
     // Right after the node has started, the supervisor of a service may not be ready.
-    await until(`runit to supervise ${name}`, 5000, async () => {
+    await pollUntil(`runit to supervise ${name}`, 5000, async () => {
       const control = openSync(
         join(SERVICES_FOLDER, name, 'supervise', 'control'),
         constants.O_WRONLY | constants.O_NONBLOCK,

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { decodeToken, encodeToken, newSecret, secretHash } from './token.ts';
+import { decodeJoinToken, encodeJoinToken, createTokenSecret, secretHash } from './token.ts';
 
 test('encodes a token as base64 of compact JSON, and decodes it', () => {
-  const token = { join_addresses: ['172.28.31.11:6686'], secret: newSecret(), fingerprint: 'ab'.repeat(32) };
-  const text = encodeToken(token);
+  const token = { join_addresses: ['172.28.31.11:6686'], secret: createTokenSecret(), fingerprint: 'ab'.repeat(32) };
+  const text = encodeJoinToken(token);
   expect(text.startsWith('eyJzZWNyZXQiOi')).toBe(true);
   expect(Buffer.from(text, 'base64').toString()).toBe(
     `{"secret":"${token.secret}","fingerprint":"${token.fingerprint}","join_addresses":["172.28.31.11:6686"]}`,
   );
-  expect(decodeToken(text)).toEqual(token);
+  expect(decodeJoinToken(text)).toEqual(token);
   expect(token.secret).toMatch(/^[0-9a-f]{64}$/);
   expect(secretHash(token.secret)).not.toContain(token.secret);
 });
@@ -23,7 +23,7 @@ test.each([
     'The join token lacks a secret, a fingerprint or join addresses',
   ],
 ])('refuses %j', (text, words) => {
-  expect(() => decodeToken(text)).toThrow(words);
+  expect(() => decodeJoinToken(text)).toThrow(words);
 });
 
 /** The errors of Go 1.22's `base64.StdEncoding.DecodeString`, according to its source. */
@@ -40,10 +40,10 @@ test.each([
   ['abcdefg=\nh', 9],
   ['abcdüabc', 4],
 ])('counts the byte of %j as Go does', (text, byte) => {
-  expect(() => decodeToken(text)).toThrow(new RegExp(`^illegal base64 data at input byte ${byte}$`));
+  expect(() => decodeJoinToken(text)).toThrow(new RegExp(`^illegal base64 data at input byte ${byte}$`));
 });
 
 test('accepts a token with line breaks', () => {
-  const token = { secret: newSecret(), fingerprint: 'ab'.repeat(32), join_addresses: ['172.28.31.11:6686'] };
-  expect(decodeToken(encodeToken(token).replace(/.{64}/g, '$&\n'))).toEqual(token);
+  const token = { secret: createTokenSecret(), fingerprint: 'ab'.repeat(32), join_addresses: ['172.28.31.11:6686'] };
+  expect(decodeJoinToken(encodeJoinToken(token).replace(/.{64}/g, '$&\n'))).toEqual(token);
 });

@@ -12,7 +12,7 @@ export interface JoinToken {
 }
 
 /** 32 random bytes as hex. */
-export function newSecret(): string {
+export function createTokenSecret(): string {
   return randomBytes(32).toString('hex');
 }
 
@@ -21,7 +21,7 @@ export function secretHash(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
 }
 
-export function encodeToken(token: JoinToken): string {
+export function encodeJoinToken(token: JoinToken): string {
   const { secret, fingerprint, join_addresses } = token;
   return Buffer.from(JSON.stringify({ secret, fingerprint, join_addresses })).toString('base64');
 }
@@ -31,7 +31,7 @@ export function encodeToken(token: JoinToken): string {
  * @throws DaemonApiError 400 with the message of Go's base64 or JSON decoder, as in MicroOVN. Valid JSON that is not a
  *   token gets Quorate's own message
  */
-export function decodeToken(text: string): JoinToken {
+export function decodeJoinToken(text: string): JoinToken {
   const errorOffset = findBase64ErrorOffset(text);
   if (errorOffset !== null) throw new DaemonApiError(400, `illegal base64 data at input byte ${errorOffset}`);
   const json = Buffer.from(text, 'base64').toString('utf8');

@@ -1,7 +1,7 @@
 import type { Json } from '../../../../../shared/ovsdb/session.ts';
 
 /** One operation of an OVSDB transaction (RFC 7047 section 5.2). */
-export type Operation = { readonly [key: string]: Json };
+export type OvsdbOperation = { readonly [key: string]: Json };
 
 /** Why a transaction failed. `wait`: the contents have changed in the meantime. `unique`: a name is already used. */
 export class TransactionError extends Error {
@@ -16,7 +16,7 @@ export class TransactionError extends Error {
 }
 
 /** Checks the results of an OVSDB transaction. @throws TransactionError for the first operation that failed */
-export function checkResults(results: Json): void {
+export function checkTransactionResults(results: Json): void {
   for (const result of Array.isArray(results) ? (results as readonly Json[]) : []) checkResult(result);
 }
 
@@ -35,7 +35,7 @@ function checkResult(result: Json): void {
  * Builds the operations for optimistic concurrency. The generation is a change counter in table Cluster. The
  * transaction fails with kind `wait` if the counter differs from `generation`, and otherwise increases it.
  */
-export function checkAndBumpGeneration(generation: number): readonly Operation[] {
+export function checkAndBumpGeneration(generation: number): readonly OvsdbOperation[] {
   return [
     {
       op: 'wait',

@@ -1,11 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { dispatch } from '../cli/dispatch.ts';
-import { program } from '../cli/program.ts';
+import { microOvnRootCommand } from '../cli/program.ts';
 import { createProcessEnvironment } from '../cli/process-environment.ts';
 import { describeThrownValue } from './refusal.ts';
 
 /** The path to which `bin/microovn` sends its command line. */
-export const TYPED_COMMAND = '/command';
+export const TYPED_COMMAND_PATH = '/command';
 
 /**
  * Runs a command that was typed on this node, like `src/cli/main.ts`. The request contains its arguments, each
@@ -18,7 +18,7 @@ export async function runTypedCommand(request: IncomingMessage, response: Server
     const argv = (await readText(request)).split('\0').slice(0, -1);
     const out = (text: string) => void (stdout += text);
     const err = (text: string) => void (stderr += text);
-    exitCode = await dispatch(program, argv, { ...createProcessEnvironment(), out, err });
+    exitCode = await dispatch(microOvnRootCommand, argv, { ...createProcessEnvironment(), out, err });
   } catch (error) {
     stderr += `Error: ${describeThrownValue(error)}\n`;
   }

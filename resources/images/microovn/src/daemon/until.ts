@@ -2,7 +2,7 @@
  * Polls `probe` until it returns something other than `null`, with increasing delays of 10 to 60 ms.
  * @throws Error `<what> within <timeout> s: <last error of probe>`
  */
-export async function until<T>(what: string, timeoutMs: number, probe: () => Promise<T | null>): Promise<T> {
+export async function pollUntil<T>(what: string, timeoutMs: number, probe: () => Promise<T | null>): Promise<T> {
   const deadlineAt = Date.now() + timeoutMs;
   let lastError = 'not yet';
   for (let delayMs = 10; ; delayMs = Math.min(delayMs * 1.2, 60)) {
@@ -18,7 +18,7 @@ export async function until<T>(what: string, timeoutMs: number, probe: () => Pro
 }
 
 /** Runs functions one after the other. Continues if one fails. */
-export class Queue {
+export class SerialQueue {
   #tail: Promise<unknown> = Promise.resolve();
 
   run<T>(work: () => Promise<T>): Promise<T> {

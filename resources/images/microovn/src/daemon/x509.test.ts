@@ -4,7 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { afterAll, expect, test } from 'vitest';
-import { findCaProblem, dnsNames, expiry, fingerprint, isIssuedBy, issueCertificate } from './x509.ts';
+import {
+  findCaProblem,
+  listCertificateDnsNames,
+  getCertificateExpiry,
+  fingerprint,
+  isIssuedBy,
+  issueCertificate,
+} from './x509.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'x509-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -43,7 +50,7 @@ test('creates a CA and a signed certificate that openssl accepts', () => {
   expect(text).toContain('NIST CURVE: P-256');
   expect(text).toContain('TLS Web Server Authentication, TLS Web Client Authentication');
   expect(text).not.toContain('Subject Alternative Name');
-  expect(Math.round((expiry(leaf.certificate).getTime() - Date.now()) / 86_400_000)).toBe(730);
+  expect(Math.round((getCertificateExpiry(leaf.certificate).getTime() - Date.now()) / 86_400_000)).toBe(730);
 });
 
 test('reads the same names and fingerprint as openssl', () => {
@@ -54,9 +61,9 @@ test('reads the same names and fingerprint as openssl', () => {
   });
   writeFileSync(join(folder, 'server.pem'), server.certificate);
   const read = new X509Certificate(server.certificate);
-  expect(dnsNames(read)).toEqual(['node-1']);
+  expect(listCertificateDnsNames(read)).toEqual(['node-1']);
   expect(read.subjectAltName).toBe('DNS:node-1, IP Address:172.28.31.11');
-  expect(expiry(server.certificate).getUTCFullYear()).toBeGreaterThan(2100);
+  expect(getCertificateExpiry(server.certificate).getUTCFullYear()).toBeGreaterThan(2100);
   const printed = openssl('x509', '-noout', '-fingerprint', '-sha256', '-in', 'server.pem');
   expect(printed.trim().split('=')[1]?.replaceAll(':', '').toLowerCase()).toBe(fingerprint(server.certificate));
 });

@@ -146,7 +146,7 @@ function readEncodedSubject(certificate: string): Uint8Array {
   // The subject follows the version, serial number, algorithm, issuer and validity.
   const subject = parseDerElements(body?.contents ?? Buffer.alloc(0))[5];
   if (subject === undefined) throw new Error('the certificate has no subject');
-  return subject.whole;
+  return subject.encoded;
 }
 
 function toPem(bytes: Uint8Array): string {
@@ -192,7 +192,7 @@ export function findCaProblem(pair: KeyPair): string | null {
 }
 
 /** When a certificate expires. */
-export function expiry(certificate: string): Date {
+export function getCertificateExpiry(certificate: string): Date {
   return new Date(new X509Certificate(certificate).validTo);
 }
 
@@ -206,7 +206,7 @@ export function isIssuedBy(certificate: string, ca: string): boolean {
 }
 
 /** Whether this is the private key of a certificate. */
-export function hasKey(certificate: string, key: string): boolean {
+export function matchesPrivateKey(certificate: string, key: string): boolean {
   try {
     return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
   } catch {
@@ -215,7 +215,7 @@ export function hasKey(certificate: string, key: string): boolean {
 }
 
 /** DNS names of the subject alternative name. */
-export function dnsNames(certificate: X509Certificate): readonly string[] {
+export function listCertificateDnsNames(certificate: X509Certificate): readonly string[] {
   return (certificate.subjectAltName ?? '')
     .split(', ')
     .filter((name) => name.startsWith('DNS:'))

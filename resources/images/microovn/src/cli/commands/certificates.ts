@@ -22,7 +22,7 @@ export const certificatesCommand: MicroOvnCommand = {
       short: 'List the certificates of this member',
       args: exactArgs(0),
       flags: [
-        { name: 'format', shorthand: 'f', kind: 'text', usage: 'Output `FORMAT`: text or json', fallback: 'text' },
+        { name: 'format', shorthand: 'f', kind: 'text', usage: 'Output `FORMAT`: text or json', defaultValue: 'text' },
       ],
       run: list,
     },

@@ -9,7 +9,7 @@ export const waitreadyCommand: MicroOvnCommand = {
   name: 'waitready',
   short: 'Wait until the daemon responds, with or without a cluster',
   flags: [
-    { name: 'timeout', shorthand: 't', kind: 'integer', usage: 'Give up after `SECONDS`; 0: never', fallback: '0' },
+    { name: 'timeout', shorthand: 't', kind: 'integer', usage: 'Give up after `SECONDS`; 0: never', defaultValue: '0' },
   ],
   run: async ({ daemon, flags }) => {
     const timeoutSeconds = flags.number('timeout');

@@ -13,7 +13,13 @@
 </script>
 
 <!-- Hidden from screen readers, because the tile's accessible name has the same information. -->
-<span class="holds" class:pending={holds.pending} class:failed={holds.failed} class:old={holds.old} aria-hidden="true">
+<span
+  class="holds"
+  class:pending={holds.pending}
+  class:failed={holds.failed}
+  class:old={holds.isStale}
+  aria-hidden="true"
+>
   {#if holds.failed}<Mark kind="warn" size={12} />{/if}{holds.count}
 </span>
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
-  import type { CellTone } from './role.ts';
+  import type { FieldTone } from './role.ts';
 
   /**
    * A field in the middle row of a node's card on the canvas. It shows a role, a route, a member status or a
@@ -12,7 +12,7 @@
     as?: 'button' | 'div';
     /** What the field shows, also used as its CSS class. */
     of: 'role' | 'route' | 'member' | 'history';
-    tone: CellTone;
+    tone: FieldTone;
     /** The small first line. */
     name: string;
     /** The second line, if there is room for it. */

@@ -69,14 +69,14 @@
             {#each row.cells as cell, index (databases[index]?.id)}
               {#if cell === null || cell.state === 'none'}<td class="dim">{words.cell.none}</td>
               {:else if cell.state !== 'answers'}<td class="off">{words.cell[cell.state]}</td>
-              {:else if cell.names === null}<td class="dim">{words.nonVotingCopy}</td>
+              {:else if cell.text === null}<td class="dim">{words.nonVotingCopy}</td>
               {:else}
                 <td class:warn={cell.disagrees}>
-                  <b>{cell.names}</b>
+                  <b>{cell.text}</b>
                   <span class="named-leader">
                     {#if cell.term !== null}<span>{databases[index]?.traits.words.term} {cell.term}</span>{/if}
-                    {#if cell.asks}<span>{words.votesItself}</span>{/if}
-                    <Age at={cell.observedAt} dot={cell.term !== null || cell.asks} />
+                    {#if cell.isCandidate}<span>{words.votesItself}</span>{/if}
+                    <Age at={cell.observedAt} dot={cell.term !== null || cell.isCandidate} />
                   </span>
                 </td>
               {/if}
