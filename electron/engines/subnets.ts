@@ -38,22 +38,23 @@ const addressesPerSubnet = 256;
 const minRangeAddresses = 1024;
 
 /**
- * Chooses the first run of adjacent free /24 subnets, one for each network role.
+ * Chooses the subnets of a new lab. A lab has one network for each role, and gets a block of adjacent /24 subnets for
+ * them. The blocks of each range are tried in order, and the first block that overlaps no taken subnet wins.
  * @param ranges CIDRs to choose from, in this order
- * @throws LabError 'engine/subnet-taken', naming the conflicting subnets, if none is free
+ * @throws LabError 'engine/subnet-taken', naming up to five conflicting subnets, if no block is free
  */
 export function chooseSubnets(
   taken: readonly TakenSubnet[],
   roles: readonly string[],
   ranges: readonly string[] = defaultRanges,
 ): LabSubnets {
-  const used = taken.flatMap((subnet) => ({ ...subnet, range: toRange(subnet.subnet) }));
+  const takenRanges = taken.flatMap((subnet) => ({ ...subnet, range: toRange(subnet.subnet) }));
   const labAddressCount = roles.length * addressesPerSubnet;
   const conflicts = new Set<string>();
   for (const { first, last } of ranges.map(toRange).filter((range) => range !== null)) {
     for (let start = first; start + labAddressCount - 1 <= last; start += labAddressCount) {
       const end = start + labAddressCount - 1;
-      const conflict = used.find(({ range }) => range !== null && range.first <= end && range.last >= start);
+      const conflict = takenRanges.find(({ range }) => range !== null && range.first <= end && range.last >= start);
       if (conflict === undefined)
         return Object.fromEntries(roles.map((role, index) => [role, formatPrefix(start + index * addressesPerSubnet)]));
       conflicts.add(`${conflict.subnet} (${conflict.name})`);
@@ -94,7 +95,8 @@ export function deriveLabSubnets(found: FoundResources, roles: readonly string[]
   for (const [index, role] of roles.entries()) {
     const existingNetwork = found.networks.find((network) => network.labels[labelKeys.role] === role);
     if (existingNetwork === undefined) continue;
-    const first = parseAddress(existingNetwork.subnet.replace(/\/\d+$/, '')) - index * addressesPerSubnet;
+    const networkAddress = parseAddress(existingNetwork.subnet.replace(/\/\d+$/, ''));
+    const first = networkAddress - index * addressesPerSubnet;
     return Object.fromEntries(
       roles.map((eachRole, position) => [eachRole, formatPrefix(first + position * addressesPerSubnet)]),
     );
@@ -146,6 +148,7 @@ function parseLittleEndianHex(hex: string): number {
   return Number.parseInt((hex.match(/../g) ?? []).toReversed().join(''), 16);
 }
 
+/** Converts a CIDR such as `172.28.0.0/16` to its address range. Returns null for IPv6 and malformed values. */
 function toRange(cidr: string): AddressRange | null {
   const match = /^(\d+\.\d+\.\d+\.\d+)\/(\d+)$/.exec(cidr);
   if (match?.[1] === undefined) return null;
@@ -162,6 +165,7 @@ function formatAddress(address: number): string {
   return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 }
 
+/** Formats the first three bytes of an address, e.g. `172.28.31`. */
 function formatPrefix(address: number): string {
   return formatAddress(address).replace(/\.\d+$/, '');
 }

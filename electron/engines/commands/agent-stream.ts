@@ -10,7 +10,10 @@ const maxFrameBytes = 64 * 1024;
 
 /**
  * The stdin and output of one command that runs under a node's agent (`resources/node-programs/agent.pl`), with flow
- * control in both directions. The output is multiplexed like that of an engine's exec; see `commands/demux.ts`.
+ * control in both directions.
+ * Input: writes are sent in frames, and wait while too many bytes are unacknowledged.
+ * Output: the agent is paused while the reader falls behind. Each piece of output gets a header that says whether it is
+ * stdout or stderr, as in an engine's exec; see `commands/demux.ts`.
  */
 export class AgentStream extends Duplex {
   #isPaused = false;
@@ -46,7 +49,8 @@ export class AgentStream extends Duplex {
   /** Handles the agent's acknowledgement that it has consumed `bytes` of input. */
   acknowledge(bytes: number): void {
     this.#unacknowledgedBytes -= bytes;
-    if (this.#unacknowledgedBytes >= inputWindowBytes && !this.#hasEnded) return;
+    const isWindowFull = this.#unacknowledgedBytes >= inputWindowBytes;
+    if (isWindowFull && !this.#hasEnded) return;
     const resumeWrite = this.#resumeWrite;
     this.#resumeWrite = null;
     resumeWrite?.();

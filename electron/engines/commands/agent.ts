@@ -25,7 +25,10 @@ interface RunningCommand {
 
 /**
  * The client of the agent (`resources/node-programs/agent.pl`) on one node. The agent runs many commands over a single
- * exec connection, which avoids an engine exec for each of them.
+ * exec connection, which avoids an engine exec for each command.
+ * Both sides send frames: a one-letter type, the id of a command, and a payload. The agent first sends a hello frame to
+ * show that it has started. After that, `start` sends commands, and `#handleFrame` receives their output and exit
+ * codes.
  */
 export class NodeAgent {
   readonly #running = new Map<number, RunningCommand>();
@@ -43,7 +46,7 @@ export class NodeAgent {
   ) {
     let resolveHello: (hasStarted: boolean) => void = () => {};
     this.#hello = new Promise((resolve) => (resolveHello = resolve));
-    // A frame has a one-letter type, the id of its command, and a payload. `H` is the hello, which is echoed.
+    // `H` is the hello, which is echoed back to the agent.
     const reader = new FrameReader((type, id, bytes) => {
       if (type === 'H') {
         this.#send('H', 0);
@@ -89,7 +92,7 @@ export class NodeAgent {
     else this.#running.set(id, running);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const fields = [readsStdin ? '1' : '0', String(variables.length), ...variables, ...argv];
-    // `R` runs a command.
+    // `R` runs a command. Its payload is the fields, each terminated by a NUL byte.
     this.#send('R', id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
     return {
       stream,
@@ -105,12 +108,12 @@ export class NodeAgent {
   }
 
   #send(type: string, id: number, bytes?: Uint8Array): void {
-    const { connection: carrier } = this;
-    if (!carrier.writable) return;
+    const { connection: connection } = this;
+    if (!connection.writable) return;
     // Each write wakes the engine, its shim and the agent, so frames from the same tick are batched.
-    carrier.cork();
-    carrier.write(encodeFrame(type, id, bytes));
-    process.nextTick(() => carrier.uncork());
+    connection.cork();
+    connection.write(encodeFrame(type, id, bytes));
+    process.nextTick(() => connection.uncork());
   }
 
   /**

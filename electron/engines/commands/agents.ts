@@ -29,6 +29,7 @@ export class NodeAgents {
     const agent = await this.#getAgent(id, options.isPoll === true);
     if (options.signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
     if (agent === null) return this.sessions.start(id, argv, { ...options, tty: false });
+    // The mark in the command's environment identifies its processes, so that they can be killed later.
     const mark = randomUUID();
     const environment = { ...options.environment, [execMarkerVariable]: mark };
     return { mark, ...agent.start({ argv, environment, readsStdin: options.stdin }) };
@@ -39,6 +40,7 @@ export class NodeAgents {
     for (const agent of this.#agents.values()) void agent.then((started) => started?.close()).catch(() => undefined);
   }
 
+  /** Returns the node's cached agent if it is still usable, or else starts a new one. Null if no agent can start. */
   async #getAgent(id: string, isPoll: boolean): Promise<NodeAgent | null> {
     const cached = this.#agents.get(id);
     // Check with the engine that the node is running: on a paused node, the agent would run the command only after the
@@ -49,12 +51,12 @@ export class NodeAgents {
     }
     if (cached !== undefined && this.#agents.get(id) === cached) this.#agents.delete(id);
     // A concurrent call may have opened a new agent in the meantime.
-    const opened = this.#agents.get(id) ?? this.#open(id);
-    this.#agents.set(id, opened);
+    const agentPromise = this.#agents.get(id) ?? this.#open(id);
+    this.#agents.set(id, agentPromise);
     try {
-      return await opened;
+      return await agentPromise;
     } catch (error) {
-      if (this.#agents.get(id) === opened) this.#agents.delete(id);
+      if (this.#agents.get(id) === agentPromise) this.#agents.delete(id);
       throw error;
     }
   }
@@ -63,11 +65,15 @@ export class NodeAgents {
     return (await this.sessions.inspectNode(id))?.state === 'running';
   }
 
+  /**
+   * Starts an agent in a node, with a timer that closes the agent once it is idle. Returns null if the agent does not
+   * start. In that case the cache entry is deleted so that the next command tries again, unless the node has no Perl.
+   */
   async #open(id: string): Promise<NodeAgent | null> {
     const process = await this.sessions.start(id, buildNodeProgramCommand('agent'), { tty: false, stdin: true });
     const getCached = () => this.#agents.get(id);
     // By now, the caller has cached the promise of this call. Only that entry may be deleted here, not a newer one.
-    const thisEntry = getCached();
+    const ownCacheEntry = getCached();
     // Set if the image has no Perl. That is permanent, so the null result stays cached.
     let hasNoPerl = false;
     let stopIdleTimer = () => {};
@@ -75,7 +81,7 @@ export class NodeAgents {
       stopIdleTimer();
       const timer = setTimeout(() => {
         if (!agent.idle || hasNoPerl) return;
-        if (getCached() === thisEntry) this.#agents.delete(id);
+        if (getCached() === ownCacheEntry) this.#agents.delete(id);
         agent.close();
       }, this.idleTimeoutMs);
       timer.unref();
@@ -91,7 +97,7 @@ export class NodeAgents {
     const { code } = await process.exitCode();
     // 126 means "cannot execute", and 127 "command not found".
     hasNoPerl = code === 126 || code === 127;
-    if (!hasNoPerl && getCached() === thisEntry) this.#agents.delete(id);
+    if (!hasNoPerl && getCached() === ownCacheEntry) this.#agents.delete(id);
     return null;
   }
 }

@@ -11,9 +11,12 @@ import {
 } from '../node-sessions.ts';
 
 /**
- * Starts a command in a node and attaches to its streams. Output is buffered until the first listener is added. When 64
- * KiB are buffered, or while the stream is paused, nothing more is read, so the command blocks. The command is killed
- * when the signal aborts or this process exits, even by SIGKILL.
+ * Starts a command in a node and attaches to its streams. A command with a terminal or the option `direct` gets its own
+ * engine exec; any other runs under the node's agent. `process.mark` is an id in the command's environment, by which
+ * its processes are found and killed.
+ * Output is buffered until the first listener is added. When 64 KiB are buffered, or while the stream is paused,
+ * nothing more is read, so the command blocks. The command is killed when the signal aborts or this process exits, even
+ * by SIGKILL.
  * @throws LabError 'node/not-running'
  */
 export async function attachToCommand(
@@ -36,7 +39,7 @@ export async function attachToCommand(
   // The watchdog is a process in the node that kills the terminal session if this process dies. Starting it fails if
   // the node has stopped in the meantime, in which case there is no session to watch.
   const watchdog = options.tty ? startSessionWatchdog(sessions, id, process.mark).catch(() => null) : null;
-  attached.onEnd(() => void watchdog?.then((dismiss) => dismiss?.()));
+  attached.onEnd(() => void watchdog?.then((stopWatchdog) => stopWatchdog?.()));
   const onAbort = () => void attached.kill();
   options.signal?.addEventListener('abort', onAbort, { once: true });
   attached.onEnd(() => options.signal?.removeEventListener('abort', onAbort));
@@ -51,7 +54,8 @@ export async function attachToCommand(
 const codesOfDeadNodes: ReadonlySet<number | null> = new Set([137, 126, null]);
 
 /**
- * Returns the exit code of a command whose stream has closed, or null if its node died or the engine is unreachable.
+ * Returns the exit code of a command whose stream has closed, waiting up to a second for the engine to report it.
+ * Returns null if the node died or the engine is unreachable.
  */
 async function getFinalExitCode(sessions: NodeSessions, id: string, process: NodeProcess): Promise<number | null> {
   try {

@@ -28,7 +28,7 @@ export class AttachedStream implements AttachedProcess {
   private buffer: { readonly stream: 'stdout' | 'stderr'; readonly bytes: Buffer }[] | null = [];
   private bufferedBytes = 0;
   private isPaused = false;
-  private closed = false;
+  private isClosed = false;
   private killing: Promise<void> | null = null;
   private exit: { readonly code: number | null } | null = null;
 
@@ -78,7 +78,7 @@ export class AttachedStream implements AttachedProcess {
   }
 
   async resize(cols: number, rows: number): Promise<void> {
-    if (this.closed) return;
+    if (this.isClosed) return;
     try {
       await this.control.resize?.(cols, rows);
     } catch (error) {
@@ -96,7 +96,7 @@ export class AttachedStream implements AttachedProcess {
     // A paused stream would never reach its end.
     this.socket.resume();
     try {
-      await this.control.kill(() => this.closed);
+      await this.control.kill(() => this.isClosed);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
     } finally {
@@ -130,7 +130,7 @@ export class AttachedStream implements AttachedProcess {
   }
 
   private async finish(): Promise<void> {
-    this.closed = true;
+    this.isClosed = true;
     this.exit = { code: await this.control.exitCode() };
     for (const listener of this.endListeners.splice(0)) listener(this.exit.code);
   }

@@ -19,10 +19,12 @@ const exitAllowanceMs = (killGraceSeconds + 1) * 1000;
 const timeoutExitCode = 124;
 
 /**
- * Runs a command in a node and collects its output.
- * The command is wrapped in `timeout`, which terminates it and its children at the deadline even if this process is
- * gone. If it still runs 3 s later (in a paused node, or because it left the process group of `timeout`), its session
- * is killed. When the signal aborts, the session gets TERM, then KILL after 1 s, and `cancelled` is thrown.
+ * Runs a command in a node and collects its output. The command can be cut short in three ways:
+ * 1. It is wrapped in `timeout`, which terminates the command and its children at the deadline, even if this process is
+ *    gone.
+ * 2. If the command still runs 3 s later (in a paused node, or because it left the process group of `timeout`), its
+ *    session is killed. The session is all processes that carry the command's `mark`, an id in their environment.
+ * 3. When the signal aborts, the session gets TERM, then KILL after 1 s, and `cancelled` is thrown.
  * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
  */
 export async function execInNode(
@@ -70,6 +72,7 @@ interface CollectedOutput {
   readonly text: () => { readonly stdout: string; readonly stderr: string };
 }
 
+/** Decodes stdout and stderr from the stream as they arrive, and retains each up to the output limit. */
 function collectOutput(
   stream: Readable,
   { onOutput, outputLimit = defaultMaxOutputChars }: ExecOptions,
@@ -116,8 +119,8 @@ async function waitForEnd(
 }
 
 /**
- * Polls for the exit code. The engine may learn it only after the output has ended, and a command can close its output
- * and keep running.
+ * Polls for the exit code. The engine may learn the code only after the output has ended, and a command can close its
+ * output and keep running. A command that exits without a code, or still runs at the deadline, is reported as killed.
  */
 async function waitForExitCode(
   process: NodeProcess,

@@ -27,7 +27,8 @@ export class FrameReader {
   ) {}
 
   /**
-   * Consumes a chunk and calls `onFrame` for what it completes.
+   * Consumes a chunk, and calls `onFrame` for each frame that is now complete. Each round of the loop first passes on
+   * any outstanding payload of a streamed frame, and then parses the next header, e.g. `O 3 120`.
    * @returns null, or on a protocol error the text that was received instead of a frame
    */
   feed(chunk: Uint8Array): string | null {

@@ -19,7 +19,8 @@ export function buildNodeProgramCommand(name: NodeProgram): readonly string[] {
     // The `#line` directive makes Perl report errors with this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
-  // Two libraries precede the program: `frames.pl` for the protocol, and `drafts.pl` for file transfers.
+  // The program is preceded by its libraries: `frames.pl` for the protocol and, for the two programs that transfer
+  // files, `drafts.pl`.
   const files = ['frames', ...(name.endsWith('-files') ? ['drafts'] : []), name];
   const command = [
     'perl',

@@ -33,17 +33,18 @@ export async function readDockerContexts(host: HostEnvironment): Promise<readonl
   return contexts.filter((context) => context !== null).toSorted((a, b) => compareNames(a.name, b.name));
 }
 
+/** Reads one context from Docker's configuration folder. Returns null if its metadata has no name. */
 async function readContext(folder: string, id: string): Promise<DockerContext | null> {
   const meta = await readJson(join(folder, 'contexts', 'meta', id, 'meta.json'));
   const name = getString(meta, 'Name');
   if (name === undefined) return null;
   const endpoint = getField(getField(meta, 'Endpoints'), 'docker');
   const certificates = join(folder, 'contexts', 'tls', id, 'docker');
-  const files = await readdir(certificates).catch(() => []);
+  const certificateFiles = await readdir(certificates).catch(() => []);
   return {
     name,
     url: getString(endpoint, 'Host'),
-    ...(files.length === 0 ? {} : { certificates }),
+    ...(certificateFiles.length === 0 ? {} : { certificates }),
     skipVerify: getField(endpoint, 'SkipTLSVerify') === true,
   };
 }
@@ -86,7 +87,8 @@ export async function getDockerCliCommand(host: HostEnvironment, address: string
   const current = await getCurrentDockerContext(host);
   const defaultUrl = host.env['DOCKER_HOST'] || contexts.find(({ name }) => name === current)?.url;
   const url = address.startsWith('/') ? `unix://${address}` : address;
-  if (url === (defaultUrl ?? 'unix:///var/run/docker.sock') || host.platform === 'win32') return 'docker';
+  const isDefaultEngine = url === (defaultUrl ?? 'unix:///var/run/docker.sock');
+  if (isDefaultEngine || host.platform === 'win32') return 'docker';
   return contexts.some(({ name }) => name === targetName) ? `docker --context ${targetName}` : `docker --host ${url}`;
 }
 

@@ -61,8 +61,12 @@ function getTargetTitle(targetName: string): string {
 }
 
 /**
- * Probes all candidates and returns the first engine that responds, with the other distinct engines in `others`.
- * `refused` lists the user's settings that could not be used.
+ * Probes all candidates, and returns the first of these results that applies:
+ * 1. The first engine that responds, with the other distinct engines in `others`. Several candidates can lead to the
+ *    same engine, which its `identity` reveals.
+ * 2. Podman, if its service may be started and then responds.
+ * 3. No engine, with a health that explains the failures.
+ * `refused` has one message for each of the user's settings that could not be used.
  */
 async function probeCandidates(
   host: HostEnvironment,
@@ -105,7 +109,11 @@ export function createNotReadyError(health: EngineHealth): LabError {
   });
 }
 
-/** Creates the engine client for a candidate that responded. */
+/**
+ * Creates the engine client for a candidate that responded. `lacks` lists the engine's unsupported features, and
+ * `candidate.text` is its address as users see it.
+ * @param tried one line for each setting or candidate that failed before this one
+ */
 async function createDetectedEngine(
   host: HostEnvironment,
   candidate: EngineCandidate,
@@ -151,7 +159,8 @@ async function startPodman(
     const service = await startPodmanService(host.env);
     const candidate = { ...ownService, endpoint: { socketPath: service.socketPath } };
     let result = await probeEngine(candidate, host);
-    // On a busy machine, a service that has just started can miss the first deadline.
+    // `silent` means unresponsive. On a busy machine, a service that has just started can miss the first deadline, so
+    // probe once more.
     if (isProbeFailure(result) && result.outcome === 'silent') result = await probeEngine(candidate, host);
     if (isProbeFailure(result)) {
       await service.close();

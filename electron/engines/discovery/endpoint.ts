@@ -62,6 +62,7 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
 /** Removes the password from a URL, so that it can be shown in messages. */
 export const stripUrlPassword = (url: string): string => url.replace(/\/\/([^@/:]*):[^@/]*@/, '//$1@');
 
+/** Loads those of `ca.pem`, `cert.pem` and `key.pem` that exist in the certificate folder. */
 async function readTls({ certificates, skipVerify }: EndpointOptions): Promise<DockerTls> {
   const readPemFile = async (name: keyof DockerTls) => {
     if (certificates === undefined) return {};

@@ -4,11 +4,11 @@ import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
 import type { EngineProbeFailure } from './probe.ts';
 
-const unknownFacts = { engine: null, version: null, apiVersion: null, cores: null, memoryMiB: null };
+const unknownEngineFacts = { engine: null, version: null, apiVersion: null, cores: null, memoryMiB: null };
 
 /** The engine health that is reported until the first discovery has finished. */
 export const discoveryPendingHealth: EngineHealth = {
-  ...unknownFacts,
+  ...unknownEngineFacts,
   state: 'looking',
   tried: [],
   message: 'Looking for a container engine.',
@@ -17,8 +17,9 @@ export const discoveryPendingHealth: EngineHealth = {
 
 /**
  * Builds the engine health for a discovery that found no usable engine: what was tried, the most informative failure,
- * and the command that fixes it on this platform. The order of precedence is: permission denied, unresponsive socket,
- * missing socket.
+ * and the command that fixes that failure on this platform. The cases, in order of precedence: permission denied, an
+ * unresponsive endpoint, only unusable settings, no socket at all.
+ * @param failures one for each address that was probed; `text` is that address as users see it
  * @param refused one message for each of the user's settings that cannot be used, e.g. a malformed DOCKER_HOST
  */
 export async function explainDiscoveryFailure(
@@ -28,13 +29,13 @@ export async function explainDiscoveryFailure(
 ): Promise<EngineHealth> {
   const tried = [...refused, ...failures.map(({ text, reason }) => `${text}: ${reason}`)];
   const denied = failures.find(({ outcome }) => outcome === 'denied');
-  if (denied !== undefined) return { ...unknownFacts, ...(await explainDenied(denied)), state: 'denied', tried };
+  if (denied !== undefined) return { ...unknownEngineFacts, ...(await explainDenied(denied)), state: 'denied', tried };
   const unresponsive = failures.find(({ outcome }) => outcome === 'silent');
   if (unresponsive !== undefined) {
     const title = unresponsive.kind === 'podman' ? 'Podman' : 'Docker';
     const message = `${title} is not responding. ${unresponsive.text}: ${unresponsive.reason}.${describeHostVariable(host)}`;
     return {
-      ...unknownFacts,
+      ...unknownEngineFacts,
       engine: unresponsive.kind,
       state: 'stopped',
       tried,
@@ -45,21 +46,21 @@ export async function explainDiscoveryFailure(
   if (refused.length > 0 && failures.length === 0) {
     const message = `No container engine can be used. ${refused.join('. ')}.`;
     return {
-      ...unknownFacts,
+      ...unknownEngineFacts,
       state: 'missing',
       tried,
       message,
       fix: 'unset DOCKER_HOST CONTAINER_HOST QUORATE_ENGINE',
     };
   }
-  const first = failures[0];
+  const firstFailure = failures[0];
   const message =
-    first === undefined
+    firstFailure === undefined
       ? 'No container engine found.'
-      : `No container engine found. Tried ${first.text} (${first.reason}).${describeHostVariable(host)}`;
+      : `No container engine found. Tried ${firstFailure.text} (${firstFailure.reason}).${describeHostVariable(host)}`;
   const onlyPodman = failures.length > 0 && failures.every(({ kind }) => kind === 'podman');
   return {
-    ...unknownFacts,
+    ...unknownEngineFacts,
     state: 'missing',
     tried,
     message,
@@ -94,6 +95,7 @@ async function explainDenied({ kind, text }: EngineProbeFailure): Promise<{ mess
 async function getSocketGroup(socketPath: string): Promise<string> {
   try {
     const { gid } = await stat(socketPath);
+    // A line of the file looks like `docker:x:999:alice`, with the group id in the third field.
     const line = (await readFile('/etc/group', 'utf8'))
       .split('\n')
       .find((entry) => entry.split(':')[2] === String(gid));
@@ -107,6 +109,10 @@ async function getSocketGroup(socketPath: string): Promise<string> {
 export const hasDockerDaemon = (host: HostEnvironment): Promise<boolean> =>
   hasProgram({ ...host, env: { PATH: [host.env['PATH'] ?? '', '/usr/sbin'].join(delimiter) } }, 'dockerd');
 
+/**
+ * Returns the command that installs the engine on Linux. If it is installed, or on other platforms, the one that starts
+ * it.
+ */
 async function getInstallCommand(host: HostEnvironment, kind: EngineProbeFailure['kind']): Promise<string> {
   if (host.platform !== 'linux') return getStartCommand(host, kind);
   const isInstalled = await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind));

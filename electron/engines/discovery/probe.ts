@@ -25,8 +25,9 @@ export interface EngineProbeFailure extends Pick<EngineCandidate, 'text' | 'kind
 }
 
 /**
- * Queries the engine at a candidate address, and returns its facts or the reason why it cannot be used. Takes at most
- * 12 s, plus 10 s to log in when the engine is behind SSH.
+ * Queries the engine at a candidate address, and returns its facts or the reason why it cannot be used. A socket or TCP
+ * address is queried directly, and an SSH address through a tunnel. Takes at most 12 s, plus 10 s to log in when the
+ * engine is behind SSH.
  */
 export async function probeEngine(
   candidate: EngineCandidate,
@@ -80,20 +81,24 @@ function isMissing(path: string): boolean {
   }
 }
 
+/**
+ * Reads the engine's facts. On failure, closes the tunnel and classifies the error; on success, the caller must close
+ * it.
+ */
 async function queryEngine(
   candidate: EngineCandidate,
   address: DockerAddress,
-  close: () => Promise<void>,
+  closeTunnel: () => Promise<void>,
 ): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const api = new DockerApi(address);
   try {
     return {
       ...(await readEngineFacts(api, { tried: [`${candidate.text}: responds`], isLocal: isLocalCandidate(candidate) })),
       address,
-      close,
+      close: closeTunnel,
     };
   } catch (error) {
-    await close();
+    await closeTunnel();
     if (!(error instanceof LabError)) throw error;
     if (error.code === 'engine/denied') return { ...candidate, outcome: 'denied', reason: 'permission denied' };
     const code = (error.cause as NodeJS.ErrnoException | undefined)?.code;

@@ -15,11 +15,12 @@ export interface SocketService {
 }
 
 /**
- * A shell wrapper that terminates the program when the wrapper's stdin closes, which happens even if this process is
- * killed. Closing the program's own stdin is not enough, because not every program reads it.
- * The wrapper saves its stdin as descriptor 3, and starts the program in the background. A subshell waits for the end
- * of that descriptor, and then runs `kill 0`. That signals the whole process group, because rootless Podman re-executes
- * itself in a child, and does not always forward signals.
+ * A shell wrapper that terminates a program when the wrapper's stdin closes, which happens even if this process is
+ * killed. Closing the program's own stdin is not enough, because not every program reads it. The steps:
+ * 1. Save stdin as descriptor 3, and start the program (`"$@"`) in the background.
+ * 2. Ignore TERM, so that the wrapper outlives the program.
+ * 3. In a subshell, wait until descriptor 3 closes, and then signal the whole process group (`kill 0`). Signalling only
+ *    the program is not enough: rootless Podman re-executes itself in a child, and does not always forward signals.
  */
 const killOnStdinCloseScript =
   'exec 3<&0; "$@" </dev/null 3<&- & child=$!; trap "" TERM; { read -r _ <&3; kill 0; } 2>/dev/null & wait $child';
@@ -39,8 +40,8 @@ export async function serveSocket(options: {
   readonly failure: { readonly message: string; readonly fix: string };
 }): Promise<SocketService> {
   const { name, command, env, timeout, failure } = options;
-  const remove = (folder: string) => rm(folder, { recursive: true, force: true });
-  const folder = await makeProcessFolder(env['XDG_RUNTIME_DIR'] ?? tmpdir(), `quorate-${name}-`, remove);
+  const removeFolder = (folder: string) => rm(folder, { recursive: true, force: true });
+  const folder = await makeProcessFolder(env['XDG_RUNTIME_DIR'] ?? tmpdir(), `quorate-${name}-`, removeFolder);
   const socketPath = join(folder, `${name}.sock`);
   const child = spawn('sh', ['-c', killOnStdinCloseScript, 'sh', ...command(socketPath)], {
     env: { ...env },
@@ -63,13 +64,13 @@ export async function serveSocket(options: {
       resolve();
     });
   });
-  const atExit = () => rmSync(folder, { recursive: true, force: true });
-  process.once('exit', atExit);
+  const removeFolderAtExit = () => rmSync(folder, { recursive: true, force: true });
+  process.once('exit', removeFolderAtExit);
   const close = async () => {
     child.stdin.end();
     await exited;
-    process.removeListener('exit', atExit);
-    await remove(folder);
+    process.removeListener('exit', removeFolderAtExit);
+    await removeFolder(folder);
   };
   if (!(await waitUntilListening(socketPath, exited, timeout))) {
     await close();

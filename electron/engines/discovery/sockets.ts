@@ -35,16 +35,18 @@ export async function findEngineCandidates(host: HostEnvironment): Promise<Engin
     return { candidates: [], refused: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`], isExplicit: true };
   }
   for (const kind of ['docker', 'podman'] as const) {
-    const candidateOrError = requestedKind === '' || kind === requestedKind ? await fromVariable(host, kind) : null;
+    const candidateOrError =
+      requestedKind === '' || kind === requestedKind ? await readCandidateFromVariable(host, kind) : null;
     if (candidateOrError !== null) return toSingleCandidate(candidateOrError);
   }
   const contextName = requestedKind === 'podman' ? null : await getCurrentDockerContext(host);
-  const contextOrError = contextName === null ? null : await fromContext(host, contextName);
-  // A string is the message that says why the context is unusable.
+  const contextOrError = contextName === null ? null : await readCandidateFromContext(host, contextName);
+  // Here, and for the variables above, a string instead of a candidate is the message that says why the setting is
+  // unusable.
   const refused = typeof contextOrError === 'string' ? [contextOrError] : [];
   const withDuplicates = [
     ...(contextOrError === null || typeof contextOrError === 'string' ? [] : [contextOrError]),
-    ...defaultSockets(host),
+    ...listDefaultCandidates(host),
   ];
   const candidates = withDuplicates.filter(({ text, kind }, index) => {
     const isRequestedKind = requestedKind === '' || kind === requestedKind;
@@ -67,10 +69,15 @@ export async function hasChosenEngine(host: HostEnvironment): Promise<boolean> {
  * variable, or else the default sockets of that kind. Any other name is a Docker context.
  */
 export async function findTargetCandidates(host: HostEnvironment, targetName: string): Promise<EngineCandidateList> {
-  if (targetName !== 'docker' && targetName !== 'podman') return toSingleCandidate(await fromContext(host, targetName));
-  const candidateOrError = await fromVariable(host, targetName);
+  if (targetName !== 'docker' && targetName !== 'podman')
+    return toSingleCandidate(await readCandidateFromContext(host, targetName));
+  const candidateOrError = await readCandidateFromVariable(host, targetName);
   if (candidateOrError !== null) return toSingleCandidate(candidateOrError);
-  return { candidates: defaultSockets(host).filter(({ kind }) => kind === targetName), refused: [], isExplicit: true };
+  return {
+    candidates: listDefaultCandidates(host).filter(({ kind }) => kind === targetName),
+    refused: [],
+    isExplicit: true,
+  };
 }
 
 /**
@@ -83,7 +90,7 @@ function toSingleCandidate(candidateOrError: EngineCandidate | string): EngineCa
 }
 
 /** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if it is unset, and a message if it is invalid. */
-async function fromVariable(
+async function readCandidateFromVariable(
   host: HostEnvironment,
   kind: EngineCandidate['kind'],
 ): Promise<EngineCandidate | string | null> {
@@ -96,16 +103,21 @@ async function fromVariable(
   const certificates = usesTls ? (env['DOCKER_CERT_PATH'] ?? join(host.home, '.docker')) : undefined;
   const skipVerify = usesTls && (env['DOCKER_TLS_VERIFY'] ?? '') === '';
   const sshKey = kind === 'podman' ? env['CONTAINER_SSHKEY'] : undefined;
-  return fromUrl(url, name, { kind, targetName: kind }, { certificates, skipVerify, sshKey });
+  return readCandidateFromUrl(url, name, { kind, targetName: kind }, { certificates, skipVerify, sshKey });
 }
 
-async function fromContext(host: HostEnvironment, name: string): Promise<EngineCandidate | string> {
+/** Reads the address of a Docker context. Returns a message if the context has no usable address. */
+async function readCandidateFromContext(host: HostEnvironment, name: string): Promise<EngineCandidate | string> {
   const context = (await readDockerContexts(host)).find((other) => other.name === name);
   if (context?.url === undefined) return `Docker context ${name}: has no endpoint`;
-  return fromUrl(context.url, `Docker context ${name}`, { kind: 'docker', targetName: name }, context);
+  return readCandidateFromUrl(context.url, `Docker context ${name}`, { kind: 'docker', targetName: name }, context);
 }
 
-async function fromUrl(
+/**
+ * Converts a URL into a candidate. If the URL is invalid, returns a message that names `source`, the setting it came
+ * from.
+ */
+async function readCandidateFromUrl(
   url: string,
   source: string,
   target: Pick<EngineCandidate, 'kind' | 'targetName'>,
@@ -117,7 +129,7 @@ async function fromUrl(
   return { endpoint, text, ...target };
 }
 
-const defaultSockets = (host: HostEnvironment): readonly EngineCandidate[] =>
+const listDefaultCandidates = (host: HostEnvironment): readonly EngineCandidate[] =>
   listKnownSockets(host).map(({ kind, targetName, path }) => ({
     endpoint: { socketPath: path },
     text: path,

@@ -20,9 +20,9 @@ export function openSshTunnel(target: SshTarget, env: Environment): Promise<Sock
   const { host, socketPath = dockerSocket } = target;
   return serveSocket({
     name: 'ssh',
-    command: (local) => [
+    command: (localSocketPath) => [
       ...['ssh', '-N', '-T', ...buildSshOptions(target)],
-      ...['-o', 'ExitOnForwardFailure=yes', '-o', 'ServerAliveInterval=15', '-L', `${local}:${socketPath}`],
+      ...['-o', 'ExitOnForwardFailure=yes', '-o', 'ServerAliveInterval=15', '-L', `${localSocketPath}:${socketPath}`],
       ...['--', host],
     ],
     env,

@@ -60,6 +60,8 @@ interface CallKind {
 /**
  * A client of the Docker Engine HTTP API, built on dockerode. Every request has a deadline and takes a signal, and
  * every failure is a LabError.
+ * Callers use dockerode's methods through `withClient`, or send a raw request with `json`, `stream` or `hijack`. All of
+ * these end in `#call`, which retries once if it can restart the engine. `#attempt` sends one request with a timeout.
  */
 export class DockerApi {
   readonly #agent: Agent;
@@ -78,8 +80,8 @@ export class DockerApi {
   }
 
   /**
-   * Runs a dockerode call with `options` applied. Some dockerode calls take no signal, and each accepts only Docker's
-   * own status codes. `use` therefore gets a client that routes its requests through this class.
+   * Calls `use` with a dockerode client whose requests all go through this class, with `options` applied. This is
+   * needed because some dockerode calls take no signal, and each accepts only Docker's own status codes.
    * Do not fully trust dockerode's result types: an empty list or map can be null, and a response with a status in
    * `accept` has none of the fields.
    */
@@ -131,7 +133,8 @@ export class DockerApi {
 
   async #call(call: DockerRequest, kind: CallKind): Promise<unknown> {
     const { revive } = this.service;
-    // The engine would redirect such a path, and dockerode then throws outside the call, which crashes the process.
+    // A double slash comes from an empty id. The engine would redirect such a path, and dockerode then throws outside
+    // the call, which crashes the process.
     if (call.path.includes('//')) throw new LabError('engine/not-found', `Cannot ${call.what}: its id is empty.`);
     try {
       return await this.#attempt(call, kind);
@@ -177,11 +180,11 @@ export class DockerApi {
   #toDialOptions({ method, path, query, body, file, accept = [] }: DockerRequest): DialOptions {
     // Some calls have a version in their path, e.g. those of Podman's own API.
     const { version } = this.service;
-    const versioned = version === undefined || /^\/v\d/.test(path) ? path : `/v${version}${path}`;
+    const versionedPath = version === undefined || /^\/v\d/.test(path) ? path : `/v${version}${path}`;
     return {
       method,
       // dockerode appends the query to a path that ends with a question mark.
-      path: query === undefined ? versioned : `${versioned}?`,
+      path: query === undefined ? versionedPath : `${versionedPath}?`,
       options: { _query: query ?? {}, _body: body ?? {} },
       // Without this flag, dockerode omits an empty body.
       allowEmpty: body !== undefined,
@@ -199,21 +202,23 @@ function canRetry({ method }: DockerRequest, error: unknown): boolean {
 
 /**
  * Converts a dockerode request so that its options go either in the query or in the body. dockerode would send the
- * options of a POST in both, and a URL is limited in length. It ends a path with `?` if the call has a query. The
- * `create` calls take only `name` in the query.
+ * options of a POST in both, and a URL is limited in length.
+ * If the path ends with `?`, which is dockerode's sign of a query, the options go in the query.
+ * Otherwise, and always for the `create` calls, the options go in the body, except for `name`.
  */
 function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<DockerRequest, 'what'> {
   const call = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
   if (Object.keys(options).length === 0) return call;
-  if (path.endsWith('?') && !/^\/(containers|networks|volumes)\/create/.test(path)) return { ...call, query: options };
+  const isCreateCall = /^\/(containers|networks|volumes)\/create/.test(path);
+  if (path.endsWith('?') && !isCreateCall) return { ...call, query: options };
   const { name, ...body } = options;
   return { ...call, body, ...(name === undefined ? {} : { query: { name } }) };
 }
 
-let loading: Promise<typeof Docker> | undefined;
+let dockerodePromise: Promise<typeof Docker> | undefined;
 
 /** Loads dockerode on first use, because importing it is slow. */
-const loadDockerode = () => (loading ??= import('dockerode').then((loaded) => loaded.default));
+const loadDockerode = () => (dockerodePromise ??= import('dockerode').then((loaded) => loaded.default));
 
 async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
   const Client = await loadDockerode();

@@ -73,8 +73,9 @@ function networkLine(cli: string, network: NetworkSpec): string {
 }
 
 /**
- * Formats the commands that create a node and its volumes. Docker before 25 accepts only one network at creation, so
- * each further network needs its own command.
+ * Formats the commands that create a node. In order, they create its volumes, fill the volumes from a snapshot (for a
+ * restored node), create the container, and connect its other networks. Docker before 25 accepts only one network at
+ * creation, so each further network needs its own command.
  */
 function createNodeLines(
   cli: string,

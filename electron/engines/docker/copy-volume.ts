@@ -42,7 +42,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'],
         SecurityOpt: ['no-new-privileges'],
         Ulimits: [buildUlimit('nofile'), buildUlimit('nproc')],
-        Mounts: [mount(copy.from, '/from', true), mount(copy.to, '/to', false)],
+        Mounts: [mount(copy.from, '/from', /* isReadOnly */ true), mount(copy.to, '/to', /* isReadOnly */ false)],
       },
     }),
   );

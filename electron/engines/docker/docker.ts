@@ -75,6 +75,9 @@ const startGapMs = 50;
 /**
  * Creates the `Engine` for Docker, or for Podman, whose service has the same API (v1.41). Does not connect until the
  * first call.
+ * The engine mostly delegates to the other modules of this folder. It adds three things: checks that a call needs no
+ * unsupported feature (`lacks`), throttling of node starts and removals, and `links`, which applies link faults and so
+ * takes part in starting and removing nodes.
  */
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
@@ -158,7 +161,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     exec: (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
-    // For a remote engine the network is the bottleneck, so this method would be no faster than a command in the node.
+    // Returning false declines the upload. A remote engine declines because there the network is the bottleneck, so
+    // this method would be no faster than a command in the node.
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
     copyFrom: async (id, path) => requireWholeFile(await copyEndFrom(api, id, path, maxWholeFileBytes), path),
     copyEndFrom: (id, path, maxBytes) => copyEndFrom(api, id, path, maxBytes),
@@ -187,10 +191,14 @@ function buildTraits(
   const lines = createDockerCommandLines(cli, lacks);
   const traits = { kind, cli, lines, script: lines, hasSidecars: true as const };
   if (lacks.length === 0) return traits;
-  const isUnlimited = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
-  return { ...traits, lacks, ...(isUnlimited ? { note: 'no memory limit' } : {}) };
+  const hasNoMemoryLimit = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
+  return { ...traits, lacks, ...(hasNoMemoryLimit ? { note: 'no memory limit' } : {}) };
 }
 
+/**
+ * Queries the engine's health and unsupported features. An engine that cannot be used is reported as `denied` or
+ * `stopped`.
+ */
 async function checkHealth(
   api: DockerApi,
   { kind, text = kind, isLocal = true }: DockerEngineOptions,

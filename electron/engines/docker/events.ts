@@ -42,7 +42,7 @@ interface Subscriber {
 
 /**
  * The event stream of a Docker-compatible engine. All subscribers share one connection, which stays open while there
- * are any.
+ * are any. `followEvents` reads the connection line by line, and `readEvent` converts each line into an event of a lab.
  */
 export class DockerEvents {
   readonly #subscribers = new Set<Subscriber>();
@@ -70,16 +70,16 @@ export class DockerEvents {
   #open(): Promise<void> {
     if (this.#stream !== null) return this.#stream.accepted;
     const abort = new AbortController();
-    const send = (event: EngineEvent) => {
+    const broadcast = (event: EngineEvent) => {
       for (const subscriber of [...this.#subscribers]) subscriber.onEvent(event);
     };
-    const end = () => {
+    const endSubscriptions = () => {
       this.#stream = null;
       const subscribers = [...this.#subscribers];
       this.#subscribers.clear();
       for (const subscriber of subscribers) subscriber.onEnd();
     };
-    this.#stream = { accepted: followEvents(this.api, send, end, abort.signal), abort };
+    this.#stream = { accepted: followEvents(this.api, broadcast, endSubscriptions, abort.signal), abort };
     return this.#stream.accepted;
   }
 
@@ -111,8 +111,8 @@ async function followEvents(
     what: 'follow events',
     signal,
   });
-  const lookup = new LabLookupCache(api);
-  await lookup.loadNetworks();
+  const labCache = new LabLookupCache(api);
+  await labCache.loadNetworks();
   const stop = () => stream.destroy();
   signal.addEventListener('abort', stop, { once: true });
   // Events are processed sequentially, so that they stay in order although some need a lookup.
@@ -125,7 +125,7 @@ async function followEvents(
     for (const line of lines) {
       if (line.trim() === '') continue;
       queue = queue.then(async () => {
-        const event = await readEvent(JSON.parse(line) as EventLine, lookup);
+        const event = await readEvent(JSON.parse(line) as EventLine, labCache);
         if (event !== null && !signal.aborted) onEvent(event);
       });
     }
@@ -137,7 +137,11 @@ async function followEvents(
   });
 }
 
-async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<EngineEvent | null> {
+/**
+ * Converts an engine event into an event of a lab, or returns null if it concerns no lab. The cases, in order: a node
+ * joins or leaves a network, a network changes, a link fault sidecar changes, a node changes.
+ */
+async function readEvent(line: EventLine, labCache: LabLookupCache): Promise<EngineEvent | null> {
   const id = line.Actor?.ID ?? '';
   const attributes = line.Actor?.Attributes ?? {};
   const action = actionsByEngineAction[line.Action ?? ''];
@@ -146,22 +150,22 @@ async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<Engin
   if (line.Type === 'network') {
     if (action === 'connect' || action === 'disconnect') {
       // Docker reports the node's id in an attribute, and Podman as the id of the event.
-      const node = await lookup.findNode(attributes['container'] ?? id);
+      const node = await labCache.findNode(attributes['container'] ?? id);
       return node && { at, kind: 'node', action, ...node, exitCode: null };
     }
     const name = attributes['name'] ?? '';
-    const lab = await lookup.findLabOfNetwork(name, action === 'destroy');
+    const lab = await labCache.findLabOfNetwork(name, action === 'destroy');
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
-  // An event of a sidecar that applies link faults means that the faults of its lab may have changed. `kill` and `stop`
-  // are skipped, because the sidecar's exit has its own event.
+  // The `links` label marks a sidecar that applies link faults. An event of such a sidecar means that the faults of its
+  // lab may have changed. `kill` and `stop` are skipped, because the sidecar's exit has its own event.
   const faultLab = attributes[labelKeys.links] === undefined ? undefined : attributes[labelKeys.sidecarOf];
   if (faultLab !== undefined && action !== 'kill' && action !== 'stop')
     return { at, kind: 'network', action: 'links', lab: faultLab, name: attributes['name'] ?? '', id, exitCode: null };
   const lab = attributes[labelKeys.lab];
   if (lab === undefined || lab === '') return null;
   const name = attributes[labelKeys.node] ?? attributes['name'] ?? '';
-  lookup.updateNode(id, lab, name, action === 'destroy');
+  labCache.updateNode(id, lab, name, action === 'destroy');
   const code = action === 'die' ? (attributes['exitCode'] ?? attributes['containerExitCode']) : undefined;
   return { at, kind: 'node', action, lab, name, id, exitCode: code === undefined ? null : Number(code) };
 }

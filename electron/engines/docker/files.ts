@@ -53,6 +53,7 @@ export const copyFolderFrom = (
 export const listContainerFolder = (api: DockerApi, id: string, path: string): Promise<readonly string[] | null> =>
   readFolder(api, id, path, listTarFolder);
 
+/** Downloads a folder and parses its tar with `read`, which returns null if the path is not a folder. */
 async function readFolder<T>(
   api: DockerApi,
   id: string,
@@ -73,13 +74,10 @@ async function downloadArchive(api: DockerApi, id: string, path: string): Promis
       docker.getContainer(id).getArchive({ path }),
     );
   } catch (error) {
-    if (
-      error instanceof LabError &&
-      error.code === 'engine/not-found' &&
-      !/no such container/i.test(error.detail ?? '')
-    ) {
-      return null;
-    }
+    // The engine reports a missing container with the same status as a missing path.
+    const isPathMissing =
+      error instanceof LabError && error.code === 'engine/not-found' && !/no such container/i.test(error.detail ?? '');
+    if (isPathMissing) return null;
     throw error;
   }
 }

@@ -32,23 +32,26 @@ const thisMachine: PacketFilter = {
   usesNftables: async () => (await run('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
 };
 
-/** Match the rules that accept traffic between all Podman bridges, and traffic that leaves them. */
-const acceptsBetween = /^(-i podman\+ )?(-o podman\+ )?-j ACCEPT$/m;
-const acceptsOut = /^(-i podman\+ )?-j ACCEPT$/m;
+/**
+ * Match rules as `collectChainRules` formats them. The first accepts traffic between all Podman bridges, e.g.
+ * `-i podman+ -o podman+ -j ACCEPT`. The second accepts all traffic from these bridges, e.g. `-i podman+ -j ACCEPT`.
+ */
+const acceptBetweenBridgesPattern = /^(-i podman\+ )?(-o podman\+ )?-j ACCEPT$/m;
+const acceptOutgoingPattern = /^(-i podman\+ )?-j ACCEPT$/m;
 
 /**
  * Collects the rules of a chain and of the chains that it jumps to unconditionally, such as DOCKER-USER. Chain names
  * and comments are stripped, so `-A FORWARD -i podman+ -j ACCEPT` becomes `-i podman+ -j ACCEPT`.
  */
 function collectChainRules(allRules: string, chain: string): string {
-  const start = `-A ${chain} `;
-  const chainLines = allRules.split('\n').filter((line) => line.startsWith(start));
+  const rulePrefix = `-A ${chain} `;
+  const chainLines = allRules.split('\n').filter((line) => line.startsWith(rulePrefix));
   const rules = chainLines.map((line) =>
-    line.slice(start.length).replace(/-m comment --comment ("(\\.|[^"\\])*"|\S+) /, ''),
+    line.slice(rulePrefix.length).replace(/-m comment --comment ("(\\.|[^"\\])*"|\S+) /, ''),
   );
   // The recursion terminates because iptables rejects loops of jumps.
-  const jumpedTo = rules.flatMap((rule) => /^-j (\S+)$/.exec(rule)?.[1] ?? []);
-  return [...rules, ...jumpedTo.map((targetChain) => collectChainRules(allRules, targetChain))].join('\n');
+  const targetChains = rules.flatMap((rule) => /^-j (\S+)$/.exec(rule)?.[1] ?? []);
+  return [...rules, ...targetChains.map((targetChain) => collectChainRules(allRules, targetChain))].join('\n');
 }
 
 /**
@@ -64,8 +67,11 @@ function collectChainRules(allRules: string, chain: string): string {
 export async function detectForwardingProblems(
   filter: PacketFilter = thisMachine,
 ): Promise<readonly UnsupportedFeature[]> {
-  const [bridged, usesNftables] = await Promise.all([filter.readBridgeFilterSetting(), filter.usesNftables()]);
-  const filtersBridges = bridged?.trim() === '1';
+  const [bridgeFilterSetting, usesNftables] = await Promise.all([
+    filter.readBridgeFilterSetting(),
+    filter.usesNftables(),
+  ]);
+  const filtersBridges = bridgeFilterSetting?.trim() === '1';
   if (!filtersBridges && !usesNftables) return [];
   const allRules = await filter.rules();
   if (allRules === null) {
@@ -74,10 +80,10 @@ export async function detectForwardingProblems(
   }
   if (!/^-P FORWARD DROP$/m.test(allRules)) return [];
   const forwardRules = collectChainRules(allRules, 'FORWARD');
-  const dropsOutgoing = usesNftables && !acceptsOut.test(forwardRules);
-  const dropsBetweenNodes = filtersBridges && !acceptsBetween.test(forwardRules);
+  const dropsOutgoing = usesNftables && !acceptOutgoingPattern.test(forwardRules);
+  const dropsBetweenNodes = filtersBridges && !acceptBetweenBridgesPattern.test(forwardRules);
   if (!dropsOutgoing && !dropsBetweenNodes) return [];
-  const policy = 'Docker sets the policy of the FORWARD chain to DROP, which also affects Podman.';
+  const policyExplanation = 'Docker sets the policy of the FORWARD chain to DROP, which also affects Podman.';
   const sudo = userInfo().uid === 0 ? '' : 'sudo ';
   const formatAcceptCommand = (rule: string) => `${sudo}iptables -I FORWARD ${rule} -j ACCEPT`;
   if (dropsOutgoing)
@@ -85,7 +91,7 @@ export async function detectForwardingProblems(
       {
         abilities: dropsBetweenNodes ? ['downloads', 'traffic', 'internal-traffic'] : ['downloads'],
         message: 'The packet filter of this machine drops traffic of Podman nodes.',
-        why: `${policy} Nodes cannot reach ${dropsBetweenNodes ? 'each other, or ' : ''}other networks, e.g. to download packages or images.`,
+        why: `${policyExplanation} Nodes cannot reach ${dropsBetweenNodes ? 'each other, or ' : ''}other networks, e.g. to download packages or images.`,
         fix: `${formatAcceptCommand('-i podman+')} && ${formatAcceptCommand('-o podman+ -m conntrack --ctstate RELATED,ESTABLISHED')}`,
       },
     ];
@@ -93,7 +99,7 @@ export async function detectForwardingProblems(
     {
       abilities: ['internal-traffic'],
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
-      why: `${policy} Tunnels between nodes carry no traffic, and in some clusters no second node can join.`,
+      why: `${policyExplanation} Tunnels between nodes carry no traffic, and in some clusters no second node can join.`,
       fix: formatAcceptCommand('-i podman+ -o podman+'),
     },
   ];

@@ -64,8 +64,11 @@ const newestKnownApiVersion = '1.44';
 const selinuxSetting = 'container_use_devices';
 
 /**
- * Queries an engine for its version, kind (Docker or Podman), resources and unsupported features.
- * @param options `isLocal`: whether it runs on this machine, so that problems of this machine affect its nodes
+ * Queries an engine for its version, kind (Docker or Podman), resources and unsupported features. It reads the version
+ * first, then the engine's properties. For an engine on this machine, it also checks what could hinder nodes there: the
+ * tun device, the firewall, SELinux and IPv6.
+ * @param options `tried`: the lines for `health.tried`, which say which addresses were probed. `isLocal`: whether the
+ *   engine runs on this machine
  * @throws LabError 'engine/unreachable' | 'engine/denied', within 12 s
  */
 export async function readEngineFacts(
@@ -80,11 +83,11 @@ export async function readEngineFacts(
     timeout: 6000,
   });
   const apiVersion = chooseVersion(version);
-  const path = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
+  const infoPath = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
   const isPodman = (version.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
   const call = { method: 'GET', what: 'read its properties', timeout: 6000 } as const;
   const [info, podmanInfo] = await Promise.all([
-    api.json<InfoResponse>({ ...call, path }),
+    api.json<InfoResponse>({ ...call, path: infoPath }),
     isPodman ? api.json<PodmanInfoResponse>({ ...call, path: '/v4.0.0/libpod/info', accept: [404] }) : null,
   ]);
   const hasSecurityOption = (name: string) =>
@@ -133,6 +136,9 @@ const readDockerSetup = (info: InfoResponse): EngineSpecificSetup => ({
   runtime: '',
 });
 
+/**
+ * Rootless Podman gets no cgroups under cgroup v1. If Podman does not list its controllers, limits are assumed to work.
+ */
 const readPodmanSetup = ({ host }: PodmanInfoResponse, rootless: boolean): EngineSpecificSetup => ({
   hasCgroups: !rootless || host?.cgroupVersion !== 'v1',
   limitsMemory: host?.cgroupControllers?.includes('memory') ?? true,
@@ -148,6 +154,7 @@ function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionRes
   const parseMinor = (version: string | undefined) => Number(/^1\.(\d+)$/.exec(version ?? '')?.[1]);
   if (Number.isNaN(parseMinor(newest))) return undefined;
   if (parseMinor(newest) <= parseMinor(newestKnownApiVersion)) return newest;
+  // The engine is newer than Quorate knows. If it has dropped the known version, its oldest one comes closest.
   return parseMinor(oldest) > parseMinor(newestKnownApiVersion) ? oldest : newestKnownApiVersion;
 }
 
@@ -160,10 +167,10 @@ export async function detectSelinuxProblems(
   read: (file: string) => Promise<string | null> = (file) =>
     readFile(`/sys/fs/selinux/${file}`, 'utf8').catch(() => null),
 ): Promise<readonly UnsupportedFeature[]> {
-  const [enforce, allowed] = await Promise.all([read('enforce'), read(`booleans/${selinuxSetting}`)]);
+  const [enforce, deviceSetting] = await Promise.all([read('enforce'), read(`booleans/${selinuxSetting}`)]);
   const onlyLogsDenials = enforce?.startsWith('0') === true;
   // The file of a boolean has the format `CURRENT PENDING`, e.g. `0 0`.
-  const forbidsDevices = allowed?.startsWith('0') === true;
+  const forbidsDevices = deviceSetting?.startsWith('0') === true;
   if (onlyLogsDenials || !forbidsDevices) return [];
   return [
     {

@@ -134,7 +134,8 @@ export async function listImagesWithRetry(
 
 /**
  * Lists all images named `quorate/…`, with the containers and snapshots based on them. The registry that Podman
- * prefixes to image names is stripped.
+ * prefixes to image names is stripped. A snapshot stores the disk of each node as an image (a saved disk), whose label
+ * `labelKeys.image` names the node image that it builds on.
  */
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
   const [images, containers] = await Promise.all([
@@ -156,11 +157,11 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
       const quorateTags = (tags ?? []).map(toQuorateTag).filter((tag) => tag !== '');
       return quorateTags.map((tag) => {
         // A restored node runs on its saved disk, whose layers build on the original node image.
-        const users = containers.filter(
+        const containersUsingImage = containers.filter(
           ({ ImageID: imageId, Labels: labels }) =>
             stripDigestPrefix(imageId) === stripDigestPrefix(id) || toQuorateTag(labels?.[labelKeys.image]) === tag,
         );
-        const containerNames = users.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
+        const containerNames = containersUsingImage.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
         const snapshotNames = snapshots.filter(({ baseTag }) => baseTag === tag).map(({ name }) => name);
         return { tag, usedBy: [...new Set([...containerNames, ...snapshotNames])].toSorted() };
       });

@@ -7,8 +7,9 @@ import type { DockerApi } from './api.ts';
 const blockBytes = 512;
 
 /**
- * Uploads a large file into a container as a streamed tar, through the engine's archive API. Piping it into a command
- * would pass it through containerd's shim, which doubles the CPU time.
+ * Uploads a large file into a container as a streamed tar, through the engine's archive API. Piping the file into a
+ * command would pass it through containerd's shim, which doubles the CPU time. Returns true, which tells the caller of
+ * `Engine.copyLargeInto` that the file was copied.
  */
 export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile, signal: AbortSignal): Promise<true> {
   const { Header } = await import('tar/header');

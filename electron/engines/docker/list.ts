@@ -33,6 +33,7 @@ export async function listDockerResources(api: DockerApi, engine: string, lab?: 
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);
+    // Link faults are stored in the sidecars that apply them, and are reported as part of the networks.
     const storedFaults = (await readSidecarFaults(api, sidecars, nodes)).map(({ sidecar, links }) => ({
       lab: sidecar.lab,
       links,
@@ -97,7 +98,7 @@ function readNode(container: InspectedContainer): FoundNode | null {
   // container has never run.
   const state = containerState === 'created' && labels[labelKeys.idle] !== undefined ? 'stopped' : containerState;
   const name = container.Name.replace(/^\//, '');
-  const addresses = parseAddressLabel(labels);
+  const labelledAddresses = parseAddressLabel(labels);
   const networks = Object.entries(container.NetworkSettings.Networks ?? {});
   const macs = networks.flatMap(([network, endpoint]) =>
     endpoint?.MacAddress ? [[network, endpoint.MacAddress] as const] : [],
@@ -125,9 +126,9 @@ function readNode(container: InspectedContainer): FoundNode | null {
       .filter(([network]) => network !== 'none')
       .map(([network, endpoint]) => ({
         network,
-        // A stopped node has no current address. Docker still reports the static address. Podman does not, so then the
-        // node's label is used.
-        address: endpoint?.IPAMConfig?.IPv4Address || endpoint?.IPAddress || addresses[network] || '',
+        // Prefer the static address, then the current one, then the one in the node's label. The label is needed for a
+        // stopped node on Podman, which reports neither of the others.
+        address: endpoint?.IPAMConfig?.IPv4Address || endpoint?.IPAddress || labelledAddresses[network] || '',
       }))
       .sort((a, b) => compareNames(a.network, b.network)),
     ...(macs.length === 0 ? {} : { macs: Object.fromEntries(macs) }),

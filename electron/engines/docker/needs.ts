@@ -58,14 +58,15 @@ const protectedPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sysrq-trigg
  * root on the host without any capability (/proc/sys/kernel/core_pattern names a program that the host runs). So they
  * stay read-only when `net` is writable.
  */
-const hostFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 'user', 'vm', 'xen'].map(
+const hostSysctlFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 'user', 'vm', 'xen'].map(
   (folder) => `/proc/sys/${folder}`,
 );
 
 /**
- * Builds the part of a container's `HostConfig` that grants the capabilities a node needs. Podman 4.3 ignores
- * `ReadonlyPaths` and has its own options. It cannot make /proc/sys writable and a part of it read-only, so on Podman
- * the host's folders are masked instead.
+ * Builds the part of a container's `HostConfig` that grants what a node needs. A need (`NodeCapability`) is Quorate's
+ * name for a permission, which `grants` translates into container settings. Everything else is dropped.
+ * The engines differ in how they protect /proc. Docker takes `ReadonlyPaths`. Podman 4.3 ignores that field and cannot
+ * make only a part of /proc/sys read-only, so there the host's folders are masked instead.
  */
 export function buildCapabilityConfig(needs: readonly NodeCapability[], kind: 'docker' | 'podman'): HostConfig {
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
@@ -76,7 +77,7 @@ export function buildCapabilityConfig(needs: readonly NodeCapability[], kind: 'd
     Devices: devices.map((path) => ({ PathOnHost: path, PathInContainer: path, CgroupPermissions: 'rwm' })),
     ...(rules.length === 0 ? {} : { DeviceCgroupRules: rules }),
     SecurityOpt: kind === 'podman' ? [...security, ...buildPodmanMaskOptions(proc)] : security,
-    ...(kind === 'docker' && proc === 'network' ? { ReadonlyPaths: [...protectedPaths, ...hostFolders] } : {}),
+    ...(kind === 'docker' && proc === 'network' ? { ReadonlyPaths: [...protectedPaths, ...hostSysctlFolders] } : {}),
     ...(kind === 'docker' && proc === 'all' ? { ReadonlyPaths: [], MaskedPaths: [] } : {}),
     // A private cgroup namespace nests the cgroups of containers in the node below the node's own. Without it, LXD
     // finds no cgroup v1 controllers.
@@ -86,9 +87,9 @@ export function buildCapabilityConfig(needs: readonly NodeCapability[], kind: 'd
 }
 
 /**
- * Builds the arguments of `docker create` or `podman create` that correspond to `buildCapabilityConfig`. The Docker CLI
- * has no option for single paths, so it makes all of /proc writable where the API call does so only for the network
- * settings.
+ * Builds the arguments of `docker create` or `podman create` that correspond to `buildCapabilityConfig`. There is one
+ * difference: the Docker CLI has no option for single paths, so a node that only needs its network settings gets all of
+ * /proc writable.
  */
 export function buildCapabilityArgs(needs: readonly NodeCapability[], cli: string): readonly string[] {
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
@@ -135,9 +136,12 @@ export const buildNetworkSysctls = ({ ipv6 }: Pick<NodeSpec, 'ipv6'>, cli: strin
 
 function buildPodmanMaskOptions(proc: Grant['proc']): readonly string[] {
   if (proc === undefined) return [];
-  return proc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostFolders.join(':')}`];
+  return proc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostSysctlFolders.join(':')}`];
 }
 
+/**
+ * Combines the grants of all needs. In the result, `unconfined` lists the options that switch off seccomp or AppArmor.
+ */
 function mergeGrants(needs: readonly NodeCapability[]) {
   const selected = needs.map((need) => grants[need]);
   const withoutFilter = selected.some((grant) => grant.withoutFilter);

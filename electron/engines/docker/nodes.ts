@@ -72,9 +72,11 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
 }
 
 /**
- * Creates a node with all its networks, without starting it. Podman names the interfaces in the given order. Docker
- * ignores that order and names them at each start: external networks before internal ones, then by name (libnetwork
- * sandbox.go `epHeap.Less`). So programs in a node find their interfaces by subnet.
+ * Creates a node without starting it: first its volumes (filled from the snapshot, if any), then its container, then
+ * its other networks. On failure, the container and the newly created volumes are removed.
+ * Programs in a node must find their interfaces by subnet, because the names differ. Podman names interfaces in the
+ * given order. Docker names them at each start: external networks before internal ones, then by name (libnetwork
+ * sandbox.go `epHeap.Less`).
  * @throws LabError 'engine/conflict' | 'image/unavailable'
  */
 export async function createNode(
@@ -134,7 +136,7 @@ export async function killDockerNode(api: DockerApi, id: string): Promise<void> 
  * The errors with which runc fails to freeze a container, for cgroup v1 (libcontainer/cgroups/fs/freezer.go) and v2
  * (fs2/freezer.go).
  */
-const cannotFreeze = /unable to freeze|waiting for the cgroup to freeze/i;
+const freezeFailurePattern = /unable to freeze|waiting for the cgroup to freeze/i;
 const maxPauseAttempts = 10;
 
 /**
@@ -149,7 +151,8 @@ export async function pauseDockerNode(api: DockerApi, id: string): Promise<void>
     try {
       return await request();
     } catch (error) {
-      const isFreezeFailure = error instanceof LabError && cannotFreeze.test(`${error.message} ${error.detail ?? ''}`);
+      const isFreezeFailure =
+        error instanceof LabError && freezeFailurePattern.test(`${error.message} ${error.detail ?? ''}`);
       if (retriesLeft === 0 || !isFreezeFailure) throw error;
       return attempt(retriesLeft - 1);
     }
@@ -210,7 +213,10 @@ async function getContainerStatus(api: DockerApi, id: string): Promise<string> {
   return container.State.Status;
 }
 
-/** Runs `act`, and ignores its failure if the node is in the desired state anyway. */
+/**
+ * Runs `act`, and ignores its failure if the node is in the desired state anyway. A failure on a node that is neither
+ * running nor paused becomes 'node/not-running'.
+ */
 async function ensureState(
   api: DockerApi,
   id: string,

@@ -3,9 +3,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
 /**
- * The default durations in milliseconds. `startTimeout`: how long a pause waits for execs to start. `abandonedAfter`:
- * after this long, an exec that was created but not started is assumed to be abandoned by its client. `poll`: the
- * polling interval.
+ * The default durations in milliseconds. `all`: how long a pause waits for all execs to start. `unstarted`: after this
+ * long, an exec that was created but not started is assumed to be abandoned by its client. `poll`: the polling
+ * interval.
  */
 const defaultDurationsMs = { all: 30_000, unstarted: 500, poll: 10 };
 
@@ -50,6 +50,7 @@ export class PauseCoordinator {
     return paused;
   }
 
+  /** Waits for the starts of this process, and then until the engine lists no exec that might still be starting. */
   async #waitForPendingExecs(id: string): Promise<void> {
     await Promise.allSettled([...this.#pendingStarts].filter((start) => start.id === id).map(({ done }) => done));
     const deadlineAt = Date.now() + this.limits.all;
@@ -59,21 +60,22 @@ export class PauseCoordinator {
       const { ExecIDs: execIds } = await this.api.withClient(inspectOptions, (docker) =>
         docker.getContainer(id).inspect(),
       );
-      const newExecIds = (execIds ?? []).filter((exec) => !startedExecIds.has(exec));
+      const newExecIds = (execIds ?? []).filter((execId) => !startedExecIds.has(execId));
       if (newExecIds.length === 0) return;
-      await Promise.all(newExecIds.map((exec) => this.#waitForExecStart(exec, deadlineAt)));
-      for (const exec of newExecIds) startedExecIds.add(exec);
+      await Promise.all(newExecIds.map((execId) => this.#waitForExecStart(execId, deadlineAt)));
+      for (const execId of newExecIds) startedExecIds.add(execId);
     }
   }
 
-  async #waitForExecStart(exec: string, deadlineAt: number): Promise<void> {
+  /** Polls until one exec has started, exited or been abandoned. Throws at the deadline. */
+  async #waitForExecStart(execId: string, deadlineAt: number): Promise<void> {
     const abandonedAt = Date.now() + this.limits.unstarted;
     while (Date.now() < deadlineAt) {
       const {
         Running: isRunning,
         ExitCode: code,
         Pid: pid,
-      } = await this.api.withClient(inspectOptions, (docker) => docker.getExec(exec).inspect());
+      } = await this.api.withClient(inspectOptions, (docker) => docker.getExec(execId).inspect());
       // An exec is still starting in two cases: it counts as running but has the process id 0, or it was just created
       // and has neither started nor exited.
       const isStarting = isRunning === true ? pid === 0 : code === null && Date.now() < abandonedAt;

@@ -22,7 +22,11 @@ const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 /** The part of the API that sessions need. */
 type SessionApi = Pick<DockerApi, 'withClient' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
 
-/** Starts a command through the engine. @throws LabError 'node/not-running' when the node is stopped or paused */
+/**
+ * Starts a command in a node: creates an exec, and then takes over the connection that starts it. The returned `mark`
+ * is an id in the command's environment, by which its processes can be found and killed.
+ * @throws LabError 'node/not-running' when the node is stopped or paused
+ */
 export async function startSession(
   api: SessionApi,
   id: string,
@@ -75,9 +79,9 @@ export async function closeStreamOnExit(stream: Socket, getStatus: ExecSession['
   for (let delayMs = pipePollMs.first; !stream.destroyed; delayMs = Math.min(delayMs * 2, pipePollMs.most)) {
     await setTimeout(delayMs);
     const { running } = await getStatus().catch(() => ({ running: false }));
-    const isComplete = stream.bytesRead === previousBytesRead && stream.readableLength === 0;
+    const isOutputDrained = stream.bytesRead === previousBytesRead && stream.readableLength === 0;
     previousBytesRead = stream.bytesRead;
-    if (!running && isComplete) stream.destroy();
+    if (!running && isOutputDrained) stream.destroy();
   }
 }
 

@@ -11,9 +11,12 @@ import { labelKeys } from '../labels.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
 
 /**
- * Snapshots on Docker and Podman. A snapshot consists of an empty volume whose label holds the record (Quorate's
- * description of the snapshot, opaque here) and, for each node, an image committed from its container and a copy of
- * each of its volumes. The image is created last, so a node is completely saved if its image exists.
+ * Snapshots on Docker and Podman. A snapshot consists of these parts, which are found by their labels:
+ * - An empty volume whose label holds the record, which is Quorate's description of the snapshot and opaque here.
+ * - For each node, a copy of each of its volumes.
+ * - For each node, a saved disk: an image committed from its container. The image is created last, so a node is
+ *   completely saved if its image exists.
+ * While a snapshot is being taken or restored, the lab also has an empty marker volume that names this operation.
  */
 
 /** How long committing a node's disk may take. Most nodes have changed about 0.3 MB. */
@@ -97,41 +100,45 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
 }
 
 /**
- * Lists the snapshots of one lab or all labs by grouping their labelled volumes and images. See `EngineSnapshots.list`
- * for the options.
+ * Lists the snapshots of one lab or all labs by grouping their labelled volumes and images. Each snapshot is described
+ * by its record, its saved nodes with their sizes, and the operation in progress (`underWay`).
+ * With `measure`, the sizes include the copied volumes, which is slow. With `onlyRecords`, the saved nodes are not
+ * listed.
  */
 export async function listSnapshots(
   api: DockerApi,
   lab?: string,
   { measure = false, onlyRecords = false }: { readonly measure?: boolean; readonly onlyRecords?: boolean } = {},
 ): Promise<readonly FoundSnapshot[]> {
-  const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, !onlyRecords);
-  const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.copyOf] !== undefined;
-  const sizes = measure && allVolumes.some(isCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
+  const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, /* withImages */ !onlyRecords);
+  const isVolumeCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.copyOf] !== undefined;
+  const sizes = measure && allVolumes.some(isVolumeCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
   // The distinct snapshots. The key only serves to remove duplicates.
   const snapshots = new Map(
     [...allVolumes, ...images].map((part) => [JSON.stringify(readSnapshotId(part)), readSnapshotId(part)]),
   );
-  const described = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
-    const partVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
+  const descriptions = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
+    const snapshotVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
     const saved = images
       .filter((image) => belongsToSnapshot(image, snapshot))
       .map(async (image) => {
         const node = getSavedNodeName(image) ?? '';
-        const nodeVolumeCopies = partVolumes.filter(
-          (volume) => isCopy(volume) && volume.Labels?.[labelKeys.node] === node,
+        const nodeVolumeCopies = snapshotVolumes.filter(
+          (volume) => isVolumeCopy(volume) && volume.Labels?.[labelKeys.node] === node,
         );
         const bytes = nodeVolumeCopies.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
         const unmeasured = nodeVolumeCopies.some(({ Name: name }) => !sizes.has(name));
         return { node, bytes: bytes + (await getTopLayerBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
       });
-    const record = partVolumes.map(({ Labels: labels }) => labels?.[labelKeys.record]).find((one) => one !== undefined);
-    const markerVolume = partVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
+    const record = snapshotVolumes
+      .map(({ Labels: labels }) => labels?.[labelKeys.record])
+      .find((label) => label !== undefined);
+    const markerVolume = snapshotVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
     const operationLabel = markerVolume?.Labels?.[labelKeys.underWay];
     const underWay = operationLabel === 'take' || operationLabel === 'restore' ? operationLabel : null;
     return { ...snapshot, record: record ?? null, saved: await Promise.all(saved), underWay };
   });
-  return Promise.all(described);
+  return Promise.all(descriptions);
 }
 
 /**
@@ -140,7 +147,7 @@ export async function listSnapshots(
  */
 export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
   const { volumes: allVolumes, images } = await listSnapshotParts(api, snapshot.lab);
-  for (const image of images.filter((one) => belongsToSnapshot(one, snapshot))) {
+  for (const image of images.filter((candidate) => belongsToSnapshot(candidate, snapshot))) {
     await untagImage(api, kind, getSavedImageTag(snapshot, getSavedNodeName(image) ?? ''), image.Id);
     await removeUnusedDisk(api, image.Id);
     // The parent may be the disk of an already removed snapshot, which existed only because this image depended on it.
@@ -148,8 +155,8 @@ export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', 
   }
   const names = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot)).map(({ Name: name }) => name);
   const recordVolumeName = getRecordVolumeName(snapshot);
-  for (const name of [...names.filter((one) => one !== recordVolumeName), recordVolumeName])
-    await removeVolume(api, name);
+  const otherVolumeNames = names.filter((name) => name !== recordVolumeName);
+  for (const name of [...otherVolumeNames, recordVolumeName]) await removeVolume(api, name);
 }
 
 /**
@@ -232,6 +239,7 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
   const isGone = image.Id === undefined;
   const hasOtherTag = tags.some((tag) => !tag.startsWith(`${inUseRepository}:`));
   if (isGone || hasOtherTag) return;
+  // An image without a tag is removed by its id.
   const [name = imageId] = tags;
   // 409: another node runs on it, or a later snapshot is based on it.
   await api.withClient({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(name).remove());
@@ -268,8 +276,8 @@ async function untagImage(api: DockerApi, kind: 'docker' | 'podman', tag: string
  * Podman prefixes with a registry. Returns null if the image has no such tag.
  */
 function getSavedNodeName({ RepoTags: tags }: ImageInfo): string | null {
-  const named = (tags ?? []).map((tag) => /(?:^|\/)quorate-snapshot\/[^/]+\/([^/:]+):/.exec(tag)?.[1]);
-  return named.find((node) => node !== undefined) ?? null;
+  const nodeNames = (tags ?? []).map((tag) => /(?:^|\/)quorate-snapshot\/[^/]+\/([^/:]+):/.exec(tag)?.[1]);
+  return nodeNames.find((node) => node !== undefined) ?? null;
 }
 
 /** Returns the size of an image's top layer, which holds what the node changed on its disk. */

@@ -41,6 +41,7 @@ export class ContainerStatsReader {
     this.lastSamples.set(id, current);
     const elapsedNanos = (current.at - previous.at) * 1e6;
     const memory = response.memory_stats;
+    // The first key is that of cgroup v1, the second that of cgroup v2.
     const cacheBytes = memory?.stats?.['total_inactive_file'] ?? memory?.stats?.['inactive_file'] ?? 0;
     return {
       cpuPercent: elapsedNanos <= 0 ? 0 : (Math.max(0, current.cpuNanos - previous.cpuNanos) / elapsedNanos) * 100,
@@ -57,6 +58,9 @@ export class ContainerStatsReader {
 
 function toSample(response: StatsResponse): CpuSample {
   const at = Date.parse(response.read ?? '');
-  if (response.cpu_stats === undefined || !(at > 0)) throw new LabError('node/not-running', 'The node is not running.');
+  // False for the year 1, and for NaN if the time is missing.
+  const hasSampleTime = at > 0;
+  if (response.cpu_stats === undefined || !hasSampleTime)
+    throw new LabError('node/not-running', 'The node is not running.');
   return { at, cpuNanos: response.cpu_stats.cpu_usage.total_usage };
 }

@@ -17,7 +17,7 @@ export interface ContainerEngineSetup {
 
 /**
  * Lists the features that a Docker or Podman engine with this configuration does not support, each with a reason and a
- * fix.
+ * fix. In each entry, `abilities` names what the engine cannot do, e.g. `pause`.
  */
 export function listUnsupportedFeatures(setup: ContainerEngineSetup): readonly UnsupportedFeature[] {
   return [...checkTun(setup), ...checkCgroups(setup), ...checkRuncVersion(setup), ...checkRootless(setup)];
@@ -60,6 +60,9 @@ function checkTun({ title, tun }: ContainerEngineSetup): readonly UnsupportedFea
   ];
 }
 
+/**
+ * Reports an engine whose containers get no cgroups at all, or else the resource limits whose controller is missing.
+ */
 function checkCgroups({
   title,
   rootless,
@@ -76,16 +79,16 @@ function checkCgroups({
         fix: '',
       },
     ];
-  const missing = [
+  const missingLimits = [
     ...(limitsMemory ? [] : [{ ability: 'memory-limit' as EngineAbility, noun: 'memory', controller: 'memory' }]),
     ...(limitsProcesses ? [] : [{ ability: 'process-limit' as EngineAbility, noun: 'processes', controller: 'pids' }]),
   ];
-  if (missing.length === 0) return [];
-  const controllers = missing.map(({ controller }) => controller).join(' and ');
+  if (missingLimits.length === 0) return [];
+  const controllers = missingLimits.map(({ controller }) => controller).join(' and ');
   return [
     {
-      abilities: missing.map(({ ability }) => ability),
-      message: `${title} runs nodes without limits on ${missing.map(({ noun }) => noun).join(' and ')}.`,
+      abilities: missingLimits.map(({ ability }) => ability),
+      message: `${title} runs nodes without limits on ${missingLimits.map(({ noun }) => noun).join(' and ')}.`,
       why: rootless
         ? `Your user has no cgroup controller for ${controllers}. systemd passes them on with \`Delegate=\` in user@.service.`
         : `The kernel has no cgroup controller for ${controllers}.`,
@@ -95,12 +98,15 @@ function checkCgroups({
 }
 
 /**
- * Reports runc 1.3 and later as incompatible with `net-settings`. Podman can protect the host's kernel settings only by
- * masking them (`docker/needs.ts`), and these versions read /proc/sys/kernel/cap_last_cap after the masking.
+ * Reports runc 1.3 and later as incompatible with nodes that change their network settings (the ability
+ * `net-settings`). For such nodes, Podman masks the host's kernel settings (`docker/needs.ts`), but these versions of
+ * runc need to read /proc/sys/kernel/cap_last_cap after the masking.
  */
 function checkRuncVersion({ runtime }: ContainerEngineSetup): readonly UnsupportedFeature[] {
   const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtime) ?? [];
-  if (Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3)) return [];
+  // Any other runtime counts as version 0.0.
+  const isUnaffected = Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3);
+  if (isUnaffected) return [];
   return [
     {
       abilities: ['net-settings'],

@@ -22,7 +22,10 @@ export async function createVolume(
   );
 }
 
-/** Removes a volume. Succeeds if there is no such volume. */
+/**
+ * Removes a volume. Succeeds if there is no such volume. If the volume is in use, removes leftover copy containers and
+ * tries once more.
+ */
 export async function removeVolume(api: DockerApi, name: string): Promise<void> {
   // The data of a node can have hundreds of thousands of files.
   const options = { what: `remove the volume ${name}`, timeout: 300_000, accept: [404] };
@@ -43,10 +46,11 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
  * @returns how many there were
  */
 async function removeLeftovers(api: DockerApi, volume: string): Promise<number> {
-  const users = await api.withClient({ what: `list users of the volume ${volume}` }, (docker) =>
+  const containers = await api.withClient({ what: `list users of the volume ${volume}` }, (docker) =>
     docker.listContainers({ all: true, filters: { volume: [volume] } }),
   );
-  const leftovers = users.filter(
+  // A container that copies a volume has the label of a snapshot but, unlike a restored node, belongs to no lab.
+  const leftovers = containers.filter(
     ({ Labels: labels }) => labels?.[labelKeys.snapshotOf] !== undefined && !labels[labelKeys.lab],
   );
   const removals = leftovers.map(({ Id: id }) =>
@@ -59,8 +63,10 @@ async function removeLeftovers(api: DockerApi, volume: string): Promise<number> 
 }
 
 /**
- * Creates the volumes of a node. Existing ones are reused if `spec.takesOver` is set, and recreated otherwise.
- * @returns the names of the created volumes, and the labels that the new container inherits from reused ones
+ * Creates the volumes of a node. A volume that already exists is reused if the node replaces its previous container
+ * (`spec.takesOver`), and recreated otherwise.
+ * @returns `made`: the names of the created volumes. `labels`: the labels that the new container inherits from reused
+ *   volumes
  * @throws LabError 'engine/conflict' if a volume with that name belongs to another node
  */
 export async function createNodeVolumes(

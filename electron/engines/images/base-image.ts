@@ -23,8 +23,8 @@ export async function findBaseImage(engine: Engine, suite: DebianSuite): Promise
 
 /**
  * Makes sure that the engine has a Debian base image, and returns its tag. Uses an existing image, else pulls one, else
- * bootstraps one. Another suite is never substituted, because the suite determines which version of a product a lab
- * runs.
+ * bootstraps one (builds it from Debian's packages on this machine). Another suite (Debian release) is never
+ * substituted, because the suite determines which version of a product a lab runs.
  * @throws LabError 'image/unavailable' with what was tried
  */
 export async function ensureBaseImage(
@@ -35,10 +35,11 @@ export async function ensureBaseImage(
   const { engine, suite, canBootstrap, isRoot = process.getuid?.() === 0 } = options;
   const existingTag = await findBaseImage(engine, suite);
   if (existingTag !== null) return existingTag;
-  const tried: string[] = [];
+  const failedAttempts: string[] = [];
   let fix = `Save the image on a machine that has it, then load it here: \`${engine.traits.cli} load < quorate-base.tar\``;
-  const [program, bootstrap] = (canBootstrap ? await findBootstrap(isRoot) : null) ?? [];
+  const [bootstrapName, bootstrap] = (canBootstrap ? await findBootstrap(isRoot) : null) ?? [];
   if (bootstrap === undefined && canBootstrap) fix = describeInstallFix(isRoot);
+  // Runs one method of getting the image, and returns whether it worked. A failure is recorded for the final error.
   const attempt = async (what: string, work: () => Promise<void>): Promise<boolean> => {
     onLine(what);
     try {
@@ -47,7 +48,7 @@ export async function ensureBaseImage(
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
       const reason = [error.message, error.detail].filter(Boolean).join('\n');
-      tried.push(`${what}\n${reason}`);
+      failedAttempts.push(`${what}\n${reason}`);
       fix = error.fix ?? fix;
       onLine(reason);
       return false;
@@ -58,17 +59,17 @@ export async function ensureBaseImage(
   if (bootstrap !== undefined) {
     const tag = `quorate/base:${suite}`;
     const build = () => bootstrap(suite, (tar) => engine.images.import({ tag, tar }, signal), onLine, signal);
-    if (await attempt(`Bootstrap Debian (${suite}) with ${program}`, build)) return tag;
+    if (await attempt(`Bootstrap Debian (${suite}) with ${bootstrapName}`, build)) return tag;
   }
   throw new LabError('image/unavailable', 'The base image is missing, and could be neither pulled nor built.', {
     fix,
-    detail: tried.join('\n\n'),
+    detail: failedAttempts.join('\n\n'),
   });
 }
 
 /**
- * Finds an installed bootstrap program that this user can run. mmdebstrap is preferred, since it is faster and does not
- * need root.
+ * Finds an installed bootstrap program that this user can run, and returns its name and the function that runs it.
+ * mmdebstrap is preferred, since it is faster and does not need root.
  */
 async function findBootstrap(isRoot: boolean) {
   if (await hasProgram(thisHost(), 'mmdebstrap')) return ['mmdebstrap', mmdebstrap] as const;

@@ -17,8 +17,10 @@ export class BuildScheduler {
     // A copy, so that each call has its own entry in the set.
     const entry = [...names];
     this.foregroundImages.add(entry);
-    for (const { name, abort } of this.backgroundJobs)
-      if (![...this.foregroundImages].flat().includes(name)) abort.abort();
+    for (const { name, abort } of this.backgroundJobs) {
+      const isNeededInForeground = [...this.foregroundImages].flat().includes(name);
+      if (!isNeededInForeground) abort.abort();
+    }
     try {
       return await work();
     } finally {

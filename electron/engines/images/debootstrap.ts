@@ -9,7 +9,7 @@ import { bootstrapFolder, slimConfigFiles, waitForBootstrapProcess } from './boo
 const folderPrefix = 'quorate-base-';
 
 /** Paths that are left out of the image: caches, documentation, translations, and files that the engine provides. */
-const excluded = [
+const excludedPaths = [
   './dev/*',
   './proc/*',
   './sys/*',
@@ -22,6 +22,7 @@ const excluded = [
   './usr/share/man/*',
   './usr/share/info/*',
   './usr/share/locale/*',
+  // Together, these two patterns retain the `copyright` files.
   './usr/share/doc/*/[!c]*',
   './usr/share/doc/*/changelog*',
 ];
@@ -39,8 +40,8 @@ export async function debootstrap(
   signal: AbortSignal,
 ): Promise<void> {
   const tree = await makeProcessFolder(bootstrapFolder, folderPrefix, removeTree);
-  const atExit = () => rmSync(tree, { recursive: true, force: true });
-  process.once('exit', atExit);
+  const removeTreeAtExit = () => rmSync(tree, { recursive: true, force: true });
+  process.once('exit', removeTreeAtExit);
   try {
     // With `--pdeathsig`, debootstrap gets SIGTERM if this process is killed, and unmounts what it has mounted.
     const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', suite, tree];
@@ -50,12 +51,19 @@ export async function debootstrap(
       await mkdir(join(tree, path, '..'), { recursive: true });
       await writeFile(join(tree, path), text, { mode });
     }
-    const tarArgs = ['-C', tree, '--numeric-owner', ...excluded.map((pattern) => `--exclude=${pattern}`), '-c', '.'];
+    const tarArgs = [
+      '-C',
+      tree,
+      '--numeric-owner',
+      ...excludedPaths.map((pattern) => `--exclude=${pattern}`),
+      '-c',
+      '.',
+    ];
     const tar = spawn('tar', tarArgs, { stdio: ['ignore', 'pipe', 'pipe'] });
     await Promise.all([use(tar.stdout), waitForBootstrapProcess(tar, { name: 'tar', output: [tar.stderr], signal })]);
   } finally {
     await removeTree(tree);
-    process.removeListener('exit', atExit);
+    process.removeListener('exit', removeTreeAtExit);
   }
 }
 

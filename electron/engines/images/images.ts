@@ -29,8 +29,12 @@ export interface ImagesOptions {
 
 /**
  * Builds node images on demand and tracks their state. Tags contain a hash of the content, so an image that exists is
- * up to date. The name `base:<suite>` stands for Debian; every other image is built from a folder in `resources/images`
- * or from a recipe folder.
+ * up to date.
+ * Images are named, e.g. `net`. The name `base:<suite>` stands for a Debian release. Every other image is built on a
+ * parent image, from a folder in `resources/images` or from a recipe folder.
+ * `ensure` builds an image that a user waits for, and `prebuild` builds one in the background. Both go through
+ * `joinBuild`, so that concurrent callers share one build. State and failures are tracked only for the default engine,
+ * the one passed to the constructor.
  */
 export class Images {
   private readonly engine: Engine;
@@ -99,6 +103,7 @@ export class Images {
    */
   async failure(name: string): Promise<WireError | null> {
     if (this.failures.size === 0) return null;
+    // Walk from the image towards the base. Failures above an image that exists or is being built no longer matter.
     for (const ancestor of (await this.lineage(name)).toReversed()) {
       if ((await this.state(ancestor)) !== 'to-build') return null;
       const failure = this.failures.get(ancestor);
@@ -148,14 +153,14 @@ export class Images {
    * build. The listener is called immediately and on each change. Returns a function that unsubscribes.
    */
   watchLine(name: string, onLine: (line: string | null) => void): () => void {
-    let last = this.latestLines.get(name) ?? null;
+    let previousLine = this.latestLines.get(name) ?? null;
     const listener = () => {
       const line = this.latestLines.get(name) ?? null;
-      if (line !== last) onLine(line);
-      last = line;
+      if (line !== previousLine) onLine(line);
+      previousLine = line;
     };
     this.lineListeners.add(listener);
-    onLine(last);
+    onLine(previousLine);
     return () => this.lineListeners.delete(listener);
   }
 
@@ -169,8 +174,8 @@ export class Images {
     for (const ancestor of await this.lineage(name)) {
       const failure = await this.failure(ancestor);
       if (failure !== null) throw fromWireError(failure);
-      const build = (abort: AbortSignal) =>
-        this.whileBuilding(name, () => this.joinBuild(ancestor, this.engine, onLine, abort));
+      const build = (buildSignal: AbortSignal) =>
+        this.whileBuilding(name, () => this.joinBuild(ancestor, this.engine, onLine, buildSignal));
       await this.scheduler.runInBackground(ancestor, build, signal);
     }
   }
@@ -229,7 +234,7 @@ export class Images {
     try {
       return await sharedBuilds.join(
         name,
-        (line, abort) => this.buildIfMissing(name, engine, line, abort),
+        (onSharedLine, sharedSignal) => this.buildIfMissing(name, engine, onSharedLine, sharedSignal),
         onLine,
         signal,
       );
@@ -275,7 +280,10 @@ export class Images {
     build: () => Promise<T>,
   ): Promise<T> {
     const isDefaultEngine = engine === this.engine;
-    if (isDefaultEngine && this.failures.delete(name)) this.notifyListeners();
+    if (isDefaultEngine) {
+      const hadFailed = this.failures.delete(name);
+      if (hadFailed) this.notifyListeners();
+    }
     try {
       return await build();
     } catch (thrown) {
@@ -285,6 +293,7 @@ export class Images {
     }
   }
 
+  /** Runs `build`, during which the image has the state `building`. */
   private async whileBuilding<T>(name: string, build: () => Promise<T>): Promise<T> {
     this.building.push(name);
     this.notifyListeners();
@@ -296,6 +305,7 @@ export class Images {
     }
   }
 
+  /** Publishes the latest log line of an image to the subscribers of `watchLine`. Null means that the build is over. */
   private showLine(name: string, line: string | null): void {
     if (line === null) this.latestLines.delete(name);
     else this.latestLines.set(name, line);

@@ -59,6 +59,7 @@ export async function mmdebstrap(
   try {
     await waitForBootstrapProcess(child, { name: 'mmdebstrap', output: [child.stderr], onLine, signal, stop });
   } catch (error) {
+    // Only an error about user namespaces gets a fix.
     if (!(error instanceof LabError) || !/unshare|newuidmap|sub[ug]id/.test(extractErrorLines(error))) throw error;
     const fix =
       'It needs user namespaces: `sudo apt-get install uidmap`, and a range for your user in /etc/subuid and /etc/subgid';
@@ -75,8 +76,8 @@ const extractErrorLines = ({ detail = '' }: LabError) => (detail.match(/^[EW]: .
  * hooks for this differ between its versions.
  */
 export async function slimBaseTar(tar: Readable): Promise<Readable> {
-  const image = pack();
-  const result = buffer(image);
+  const slimTar = pack();
+  const packedTar = buffer(slimTar);
   for await (const entry of tar.pipe(extract())) {
     const { name, type } = entry.header;
     const content = await buffer(entry);
@@ -84,9 +85,10 @@ export async function slimBaseTar(tar: Readable): Promise<Readable> {
     // Everything in /usr/share/doc except the copyright files.
     const isDocumentation =
       /^\.\/usr\/share\/doc\/(?!.*\/copyright$)/.test(name) && (type === 'file' || type === 'link');
-    if (!isReplaced && !isDocumentation && !excludedPattern.test(name)) image.entry(entry.header, content);
+    if (!isReplaced && !isDocumentation && !excludedPattern.test(name)) slimTar.entry(entry.header, content);
   }
-  for (const [path, { text, mode }] of Object.entries(slimConfigFiles)) image.entry({ name: `./${path}`, mode }, text);
-  image.finalize();
-  return Readable.from([await result]);
+  for (const [path, { text, mode }] of Object.entries(slimConfigFiles))
+    slimTar.entry({ name: `./${path}`, mode }, text);
+  slimTar.finalize();
+  return Readable.from([await packedTar]);
 }

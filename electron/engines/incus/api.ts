@@ -50,9 +50,12 @@ const defaultTimeoutMs = 30_000;
 const pingTimeoutMs = 2000;
 
 /**
- * A client of the REST API of an Incus cluster, scoped to one project. Any cluster member can serve a request,
- * forwarding it if it concerns another member, so the client fails over to the next address when one is unresponsive.
- * Every request has a deadline and takes a signal, and every failure is a LabError.
+ * A client of the REST API of an Incus cluster, scoped to one project. Every request has a deadline and takes a signal,
+ * and every failure is a LabError.
+ * Any cluster member can serve a request, forwarding it if it concerns another member. So `#withFailover` tries the
+ * next address when a member is unresponsive, while `#send` makes one attempt. Incus runs slow calls asynchronously, as
+ * an "operation" that the client then waits for. A `PinnedAgent` accepts only the server certificate with the cluster's
+ * fingerprint.
  */
 export class IncusApi {
   readonly project: string;
@@ -145,6 +148,7 @@ export class IncusApi {
       });
       await new Promise<void>((resolve, reject) => {
         socket.once('open', resolve).once('error', reject);
+        // The server refused the upgrade. `readResponse` throws the server's own error if the response has one.
         socket.once('unexpected-response', (_request, response: IncomingMessage) => {
           readResponse(response, { what }, this.project).then(() => reject(new Error('no websocket')), reject);
         });
@@ -199,7 +203,8 @@ export class IncusApi {
         const isServerDown = isConnectFailure(error) || (isResponseLost(error) && !(await this.#isResponsive(address)));
         if (!isServerDown) throw error;
         this.#addresses = [...this.#addresses.filter((other) => other !== address), address];
-        if (method !== 'GET' && !isConnectFailure(error)) throw error;
+        const isSafeToRepeat = method === 'GET' || isConnectFailure(error);
+        if (!isSafeToRepeat) throw error;
       }
     }
     throw lastError;
@@ -213,6 +218,7 @@ export class IncusApi {
     );
   }
 
+  /** Sends one request to one address, and passes the response to `read`. The timeout covers the reading too. */
   async #send<T>(address: string, call: IncusApiRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
     const { signal, upload } = call;
     const timeoutMs = (call.timeout ?? defaultTimeoutMs) * this.timeoutFactor;
@@ -238,6 +244,7 @@ export class IncusApi {
       const response = new Promise<IncomingMessage>((resolve, reject) => {
         httpRequest.once('response', resolve).on('error', reject);
       });
+      // A buffer or JSON is sent at once. A stream is piped, and its failure (earlier or later) fails the request.
       if (upload === undefined || Buffer.isBuffer(upload.content))
         httpRequest.end(upload?.content ?? json ?? undefined);
       else if (upload.content.errored) httpRequest.destroy(upload.content.errored);

@@ -12,7 +12,8 @@ const validityYears = 10;
 
 /**
  * Generates a private key and a self-signed X.509 certificate (RFC 5280, 4.1) that identify a client to Incus, which
- * knows its clients by the hash of their certificate.
+ * knows its clients by the hash of their certificate. The certificate's fields are encoded in DER, the binary format of
+ * X.509, and then signed and wrapped as PEM.
  * @param name the common name of the subject, e.g. `quorate`
  */
 export function createClientCertificate(name: string, now = new Date()): ClientCertificate {
@@ -33,7 +34,9 @@ export function createClientCertificate(name: string, now = new Date()): ClientC
     publicKey.export({ type: 'spki', format: 'der' }),
     der(derTag.explicit(3), derSequence(derSequence(derOid('2.5.29.37'), clientAuthUsage))), // extKeyUsage
   );
-  const lines = Buffer.from(derSequence(body, algorithm, derBitString(sign('sha256', body, privateKey))))
+  const signature = derBitString(sign('sha256', body, privateKey));
+  // PEM has 64 characters of base64 per line.
+  const lines = Buffer.from(derSequence(body, algorithm, signature))
     .toString('base64')
     .replaceAll(/(.{64})(?=.)/g, '$1\n');
   return {

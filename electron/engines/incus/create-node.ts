@@ -25,8 +25,9 @@ import type { ClusterVolumes } from './volumes.ts';
 const createTimeoutMs = 300_000;
 
 /**
- * Creates nodes as Incus instances, spread across the cluster's hosts. Each node also gets a record (an Incus profile,
- * see `records.ts`) that holds its labels.
+ * Creates nodes as Incus instances, spread across the cluster's hosts. Each node also gets a record: an Incus profile
+ * that holds the node's `labels`, and `facts` such as its id and host (see `records.ts`). A placement says which host
+ * runs a node of which lab and role.
  */
 export class IncusNodeCreator {
   /** The placements of nodes that are being created and may not have a record yet. */
@@ -39,7 +40,9 @@ export class IncusNodeCreator {
   ) {}
 
   /**
-   * Creates a node without starting it, and returns its id.
+   * Creates a node without starting it, and returns its id. The steps: choose a host, prepare the volumes there, create
+   * the record, and create the instance from its image or from the disk saved in a snapshot. On failure, whatever was
+   * created is removed.
    * @throws LabError 'engine/conflict' | 'image/unavailable' | 'engine/not-found'
    */
   async create(spec: NodeSpec, signal: AbortSignal): Promise<string> {
@@ -74,11 +77,11 @@ export class IncusNodeCreator {
     let createdVolumes: readonly string[] = [];
     let hasRecord = false;
     try {
-      const prepared = await volumes.prepare(spec, host);
-      createdVolumes = prepared.made;
+      const preparedVolumes = await volumes.prepare(spec, host);
+      createdVolumes = preparedVolumes.made;
       if (spec.snapshot !== undefined) await this.#restoreVolumes(spec, spec.snapshot, host, signal);
       const id = generateNodeId(spec);
-      await this.#createNodeRecord(spec, { id, host }, prepared.labels, records);
+      await this.#createNodeRecord(spec, { id, host }, preparedVolumes.labels, records);
       hasRecord = true;
       await api.operation({
         method: 'POST',
@@ -105,6 +108,7 @@ export class IncusNodeCreator {
     }
   }
 
+  /** Describes how the node attaches to each of its networks. A virtual machine also needs the MTU of the bridge. */
   #buildAttachments(
     { networks, vm }: NodeSpec,
     records: readonly IncusRecord[],
@@ -130,6 +134,7 @@ export class IncusNodeCreator {
     return existingVolumes.find(({ name }) => volumes.some((volume) => volume.name === name))?.location ?? null;
   }
 
+  /** Copies the node's volumes from a snapshot, on the given host. */
   async #restoreVolumes(spec: NodeSpec, snapshotName: string, host: string, signal: AbortSignal): Promise<void> {
     const labels = { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node };
     for (const volume of spec.volumes ?? []) {
@@ -138,6 +143,9 @@ export class IncusNodeCreator {
     }
   }
 
+  /**
+   * Creates the node's record, replacing a leftover one. A record's `isUsed` says whether an instance uses its profile.
+   */
   async #createNodeRecord(
     spec: NodeSpec,
     { id, host }: { readonly id: string; readonly host: string },

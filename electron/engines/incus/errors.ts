@@ -5,7 +5,7 @@ import { LabError, type ErrorCode } from '../../../shared/errors.ts';
  * Maps patterns in Incus error messages to error codes, since most of its errors have the uninformative HTTP status 400
  * or 500. The first match wins.
  */
-const codes: readonly (readonly [RegExp, ErrorCode])[] = [
+const codesByPattern: readonly (readonly [RegExp, ErrorCode])[] = [
   [/is not running|is frozen|not running|qemu\.monitor/i, 'node/not-running'],
   [/already exists|already in use|UNIQUE constraint/i, 'engine/conflict'],
   [/not found|doesn't exist/i, 'engine/not-found'],
@@ -17,7 +17,7 @@ const codes: readonly (readonly [RegExp, ErrorCode])[] = [
 ];
 
 /** The commands that fix errors caused by a project's restrictions or by a missing tool. */
-const fixes: readonly (readonly [RegExp, string])[] = [
+const fixesByPattern: readonly (readonly [RegExp, string])[] = [
   [/doesn't allow cluster member targeting/i, 'incus project set PROJECT restricted.cluster.target=allow'],
   [/nesting is forbidden/i, 'incus project set PROJECT restricted.containers.nesting=allow'],
   [/number of instances of type "virtual-machine"/i, 'incus project set PROJECT limits.virtual-machines=NUMBER'],
@@ -31,9 +31,10 @@ const fixes: readonly (readonly [RegExp, string])[] = [
  * @param what what the request does, e.g. `start the node`
  */
 export function toIncusError(status: number, message: string, what: string, project: string): LabError {
-  const byStatus: Readonly<Record<number, ErrorCode>> = { 404: 'engine/not-found', 409: 'engine/conflict' };
-  const code = byStatus[status] ?? codes.find(([pattern]) => pattern.test(message))?.[1] ?? 'engine/refused';
-  const fix = fixes.find(([pattern]) => pattern.test(message))?.[1].replace('PROJECT', project);
+  const codesByStatus: Readonly<Record<number, ErrorCode>> = { 404: 'engine/not-found', 409: 'engine/conflict' };
+  const code =
+    codesByStatus[status] ?? codesByPattern.find(([pattern]) => pattern.test(message))?.[1] ?? 'engine/refused';
+  const fix = fixesByPattern.find(([pattern]) => pattern.test(message))?.[1].replace('PROJECT', project);
   return new LabError(code, `Incus could not ${what}: ${message}`, {
     detail: message,
     ...(fix === undefined ? {} : { fix: `An administrator of the cluster can change this: \`${fix}\`` }),

@@ -47,6 +47,8 @@ export interface IncusEventSources {
 /**
  * Follows the lifecycle events of the whole Incus cluster through one member, together with host outages, until the
  * signal aborts or the connection closes. Resolves when the cluster has accepted the request.
+ * An Incus event names only an instance or a profile. Its lab is looked up in the record of that name, which is an
+ * Incus profile in which Quorate stores labels.
  */
 export async function followIncusEvents(
   { api, hosts, inspectNode }: IncusEventSources,
@@ -107,6 +109,7 @@ export class IncusEventTranslator {
     private readonly inspectNode: (id: string) => Promise<FoundNode | null>,
   ) {}
 
+  /** Translates one event of an instance or a profile. Returns nothing for objects that are not Quorate's. */
   async read({ type, timestamp, metadata }: LifecycleEvent): Promise<readonly EngineEvent[]> {
     const [, kind, name = ''] = /^\/1\.0\/(instances|profiles)\/([^/?]+)/.exec(metadata?.source ?? '') ?? [];
     if (type !== 'lifecycle' || kind === undefined) return [];
@@ -121,13 +124,13 @@ export class IncusEventTranslator {
     const engineActions = engineActionsByIncusAction[action] ?? [];
     // Omit `stop` for a node that exited by itself.
     const wasRequested = requestor !== undefined && requestor !== null;
-    const reported = engineActions.filter((engineAction) => engineAction !== 'stop' || wasRequested);
+    const reportedActions = engineActions.filter((engineAction) => engineAction !== 'stop' || wasRequested);
     if (isCreated) this.#attached.delete(name);
     if (action === 'instance-deleted') {
       this.records.delete(name);
       this.#attached.delete(name);
     }
-    return reported.map((engineAction) => nodeEvent(record, engineAction, at));
+    return reportedActions.map((engineAction) => nodeEvent(record, engineAction, at));
   }
 
   /** Returns the events for the nodes of a host that was lost or is back. */
@@ -160,11 +163,13 @@ export class IncusEventTranslator {
   async #readProfileEvent(name: string, action: string, at: number): Promise<readonly EngineEvent[]> {
     const isGone = action === 'profile-deleted';
     const record = this.records.get(name) ?? (isGone ? null : await this.#fetchRecord(name));
+    // A node's record stays cached until the event for the deletion of its instance.
     if (isGone && record?.kind !== 'node') this.records.delete(name);
     const lab = record?.labels[labelKeys.lab] ?? '';
     if (record?.kind === 'links')
       return [{ at, kind: 'network', action: 'links', lab, name, id: name, exitCode: null }];
-    if (record?.kind !== 'network' || !(isGone || action === 'profile-created')) return [];
+    const isCreatedOrGone = isGone || action === 'profile-created';
+    if (record?.kind !== 'network' || !isCreatedOrGone) return [];
     return [{ at, kind: 'network', action: isGone ? 'destroy' : 'create', lab, name, id: name, exitCode: null }];
   }
 

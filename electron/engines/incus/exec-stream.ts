@@ -65,7 +65,7 @@ export class ExecStream extends Duplex {
   /** Forwards the messages of an output socket to the reader, with backpressure. @param stream 1: stdout, 2: stderr */
   #forwardOutput(socket: WebSocket, stream: number): void {
     let hasEnded = false;
-    const end = () => {
+    const endOutput = () => {
       if (hasEnded) return;
       hasEnded = true;
       this.#openOutputCount--;
@@ -74,12 +74,12 @@ export class ExecStream extends Duplex {
     };
     socket.on('message', (data: Buffer) => {
       // Incus marks the end of the output with an empty message, and then waits until the client closes the socket.
-      if (data.length === 0) return end();
+      if (data.length === 0) return endOutput();
       if (this.destroyed) return;
       const readerWantsMore = this.push(this.#hasTerminal ? data : encodeFrame(stream, data));
       if (!readerWantsMore) for (const output of this.#outputs) output.pause();
     });
-    socket.on('close', end);
+    socket.on('close', endOutput);
   }
 
   #destroyIfDone(): void {
@@ -95,6 +95,7 @@ function closeSocket(socket: WebSocket): void {
   socket.close();
 }
 
+/** Prefixes output with the multiplexing header: the stream number, three zero bytes, and the length. */
 function encodeFrame(stream: number, bytes: Buffer): Buffer {
   const header = Buffer.alloc(8);
   header[0] = stream;

@@ -15,7 +15,8 @@ const checkTimeoutMs = 30_000;
  * @throws LabError 'engine/*'
  */
 export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', image: string): Promise<KernelCheck[]> {
-  const run = async (needs: SidecarSpec['needs']) => {
+  const runCheck = async (needs: SidecarSpec['needs']) => {
+    // The container is isolated, so it has no node whose fields could be filled in.
     const { attached } = await startSidecar(api, kind, {
       name: `quorate-check-${randomUUID().slice(0, 6)}`,
       node: { id: '', name: '', lab: '', node: '' },
@@ -32,10 +33,10 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
     await attached.kill();
     return output;
   };
-  const output = await run(['net-admin', 'net-raw', 'tun']).catch((error: unknown) => {
+  const output = await runCheck(['net-admin', 'net-raw', 'tun']).catch((error: unknown) => {
     // An engine without the tun device refuses to start a container that requests it, so retry without.
     if (error instanceof LabError && error.detail?.includes('/dev/net/tun') === true)
-      return run(['net-admin', 'net-raw']);
+      return runCheck(['net-admin', 'net-raw']);
     throw error;
   });
   return parseKernelCheck(output);

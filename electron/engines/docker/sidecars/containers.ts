@@ -79,6 +79,9 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
   return container.id;
 }
 
+/**
+ * Returns the sidecar's network mode: no network, the node's container, or the path of the node's network namespace.
+ */
 async function getNetworkMode(api: DockerApi, { node, isIsolated, joinsByPath }: NamedSidecar): Promise<string> {
   if (isIsolated === true) return 'none';
   if (joinsByPath !== true) return `container:${node.id}`;
@@ -118,6 +121,7 @@ export async function removeSidecar(api: DockerApi, id: string): Promise<void> {
   try {
     await api.withClient(options, (docker) => docker.getContainer(id).remove({ force: true }));
   } catch (error) {
+    // These two errors mean that the sidecar is already exiting or being removed, so wait until it is gone.
     if (!(error instanceof LabError) || (error.code !== 'engine/conflict' && error.code !== 'node/not-running'))
       throw error;
     await api.withClient(options, (docker) => docker.getContainer(id).wait({ condition: 'removed' }));

@@ -37,9 +37,11 @@ import { startSidecar } from './run.ts';
 const maxConcurrentNodes = 10;
 
 /**
- * Implements link faults for Docker and Podman. A node with faults has one sidecar container, which applies them and
- * records them in its labels. Labels are immutable, so changing the faults replaces the sidecar. A stopped node gets an
- * isolated sidecar, which is never started and only stores the faults.
+ * Implements link faults for Docker and Podman. A node with faults has one sidecar container, which applies the faults
+ * and records them in its labels. Labels are immutable, so changing the faults replaces the sidecar. A stopped node
+ * gets an isolated sidecar, which is never started and only stores the faults.
+ * Every change takes the lab's lock, reads the current faults, plans which sidecars to replace, and replaces them. The
+ * caller describes the change as `edit`, a function from the lab's current list of faults to the desired list.
  */
 export class SidecarLinks implements EngineLinks {
   constructor(
@@ -49,22 +51,22 @@ export class SidecarLinks implements EngineLinks {
   ) {}
 
   readonly change: EngineLinks['change'] = async (lab, edit, options) => {
-    // Fast path without the lock, since most labs never have a fault. An edit adds faults if its result for an empty
-    // list is not empty.
+    // An edit adds faults if it returns some for an empty list. If it adds none and the lab has none, skip the lock,
+    // since most labs never have a fault.
     if (edit([]).length === 0 && !(await listSidecars(this.api, lab)).some(isLinkSidecar)) return [];
     // Get the image before taking the lock, since a build can take minutes.
     const image = edit([]).length === 0 ? undefined : await options.image?.();
     return withLinksLock(lab, options.signal, async () => {
-      const before = await this.#readLabFaults(lab);
-      const desired = normaliseLinks(edit(listLabFaults(before)));
+      const faultsBefore = await this.#readLabFaults(lab);
+      const desired = normaliseLinks(edit(listLabFaults(faultsBefore)));
       try {
-        await this.#replaceAll(planSidecarReplacements(before, desired, image), options.onCommand);
+        await this.#replaceAll(planSidecarReplacements(faultsBefore, desired, image), options.onCommand);
       } catch (error) {
-        // Roll back, because a half-applied partition is a different fault from the requested one. If that fails too,
-        // the listing shows what is in effect.
+        // Roll back, because a half-applied partition is a different fault from the requested one. A change that heals
+        // everything is not rolled back. If the rollback fails too, the listing shows what is in effect.
         const rollBack = async () =>
           this.#replaceAll(
-            planSidecarReplacements(await this.#readLabFaults(lab), listLabFaults(before), image),
+            planSidecarReplacements(await this.#readLabFaults(lab), listLabFaults(faultsBefore), image),
             options.onCommand,
           );
         if (desired.length > 0) await rollBack().catch(() => undefined);
@@ -75,9 +77,9 @@ export class SidecarLinks implements EngineLinks {
   };
 
   readonly previewCommands: EngineLinks['previewCommands'] = async (lab, edit, image) => {
-    const before = await this.#readLabFaults(lab);
+    const faultsBefore = await this.#readLabFaults(lab);
     const { cli } = this.traits();
-    return planSidecarReplacements(before, normaliseLinks(edit(listLabFaults(before))), image).flatMap(
+    return planSidecarReplacements(faultsBefore, normaliseLinks(edit(listLabFaults(faultsBefore))), image).flatMap(
       ({ newSidecar, obsoleteSidecars }) => [
         ...(newSidecar === null ? [] : [formatSidecarCommand(cli, newSidecar)]),
         ...obsoleteSidecars.map(({ name }) => formatStopCommand(cli, name)),
@@ -91,7 +93,8 @@ export class SidecarLinks implements EngineLinks {
   async startNode(id: string, start: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
     const node = await this.#findNodeWithSidecar(id, isLinkSidecar);
     if (node === null) return start();
-    await withLinksLock(node.lab, null, async () => {
+    await withLinksLock(node.lab, /* signal */ null, async () => {
+      // Read the faults first, because the start makes the sidecar that stores them stale.
       const nodeFaults = findNodeFaults(await this.#readLabFaults(node.lab), node.node);
       await start();
       const afterStart = await this.#readLabFaults(node.lab);
@@ -107,13 +110,13 @@ export class SidecarLinks implements EngineLinks {
 
   /**
    * Removes a node's sidecars, which must happen before the node is removed: Podman would refuse to remove the node,
-   * and Docker would leave them running.
-   * @param keepsFaults whether to preserve the faults for the node's next container
+   * and Docker would leave the sidecars running.
+   * @param keepsFaults whether to store the faults in an isolated sidecar, for the node's next container
    */
   async releaseNode(id: string, keepsFaults: boolean): Promise<void> {
     const node = await this.#findNodeWithSidecar(id, () => true);
     if (node === null) return;
-    await withLinksLock(node.lab, null, async () => {
+    await withLinksLock(node.lab, /* signal */ null, async () => {
       const nodeSidecars = (await listSidecars(this.api, node.lab)).filter((sidecar) => sidecar.node === node.node);
       const labFaults = keepsFaults ? await this.#readLabFaults(node.lab) : null;
       const nodeFaults = labFaults === null ? undefined : findNodeFaults(labFaults, node.node);
@@ -155,6 +158,9 @@ export class SidecarLinks implements EngineLinks {
     };
   }
 
+  /**
+   * Carries out the replacements, several nodes at a time, and reports each equivalent shell command to `onCommand`.
+   */
   async #replaceAll(
     replacements: readonly SidecarReplacement[],
     onCommand?: LinkChangeOptions['onCommand'],
@@ -182,6 +188,7 @@ export class SidecarLinks implements EngineLinks {
     await waitForAll(replacements.map((replacement) => limit(() => replace(replacement))));
   }
 
+  /** Starts a sidecar and waits until it has applied its faults. An isolated sidecar is only created. */
   async #launchSidecar(spec: NamedSidecar, links: readonly LabLink[]): Promise<void> {
     if (spec.isIsolated === true) {
       await createSidecar(this.api, this.kind, spec);

@@ -33,7 +33,11 @@ export const listLabFaults = ({ faultsByNode }: LabFaults) =>
 
 /**
  * Plans which sidecars to start and remove so that exactly the desired faults are in effect. Each fault is applied by
- * the sidecar of one of its two nodes, the "holder". Faults that involve a node without a container are dropped.
+ * the sidecar of one of its two nodes, the "holder". Faults that involve a node without a container are dropped. For
+ * each node there are three cases:
+ * - It needs no sidecar: all its sidecars are removed.
+ * - Its faults are unchanged: the current sidecar stays, and stale ones are removed.
+ * - Its faults have changed: a new sidecar replaces all existing ones.
  * @param image the sidecar image. If undefined, no new faults are being added, and the image of an existing sidecar is
  *   used
  * @param onlyNode restricts the plan to this node
@@ -44,27 +48,33 @@ export function planSidecarReplacements(
   image: string | undefined,
   onlyNode?: string,
 ): SidecarReplacement[] {
-  const exists = (name: string) => lab.nodes.some(({ node }) => node === name);
-  const names =
+  const hasContainer = (name: string) => lab.nodes.some(({ node }) => node === name);
+  const nodeNames =
     onlyNode === undefined
       ? new Set([...desired.map(getFaultHolder), ...lab.sidecars.map(({ node }) => node)])
       : [onlyNode];
-  return [...names].flatMap((name): SidecarReplacement[] => {
-    const links = desired.filter((link) => getFaultHolder(link) === name && exists(link.from) && exists(link.to));
+  return [...nodeNames].flatMap((name): SidecarReplacement[] => {
+    const links = desired.filter(
+      (link) => getFaultHolder(link) === name && hasContainer(link.from) && hasContainer(link.to),
+    );
     const currentFaults = findNodeFaults(lab, name);
-    const existing = lab.sidecars.filter(({ node }) => node === name);
+    const existingSidecars = lab.sidecars.filter(({ node }) => node === name);
     const node = lab.nodes.find((candidate) => candidate.node === name);
-    const tag = image ?? currentFaults?.image ?? lab.faultsByNode[0]?.image;
-    if (node === undefined || links.length === 0 || tag === undefined)
-      return [{ newSidecar: null, links, obsoleteSidecars: existing }];
+    const imageTag = image ?? currentFaults?.image ?? lab.faultsByNode[0]?.image;
+    if (node === undefined || links.length === 0 || imageTag === undefined)
+      return [{ newSidecar: null, links, obsoleteSidecars: existingSidecars }];
     const isUnchanged =
       JSON.stringify(normaliseLinks(links)) ===
       JSON.stringify(normaliseLinks(filterUnexpiredLinks(currentFaults?.links ?? [])));
     if (isUnchanged)
       return [
-        { newSidecar: null, links, obsoleteSidecars: existing.filter(({ id }) => id !== currentFaults?.sidecar.id) },
+        {
+          newSidecar: null,
+          links,
+          obsoleteSidecars: existingSidecars.filter(({ id }) => id !== currentFaults?.sidecar.id),
+        },
       ];
-    return [{ newSidecar: buildLinkSidecar(lab, node, links, tag), links, obsoleteSidecars: existing }];
+    return [{ newSidecar: buildLinkSidecar(lab, node, links, imageTag), links, obsoleteSidecars: existingSidecars }];
   });
 }
 
@@ -79,11 +89,11 @@ export function buildLinkSidecar(
   image: string,
 ): NamedSidecar {
   // The names end in a number, e.g. `a-node-1-links-2`.
-  const numbers = lab.sidecars
+  const sidecarNumbers = lab.sidecars
     .filter((candidate) => candidate.node === node.node)
     .map(({ name }) => Number(/\d+$/.exec(name) ?? 0));
   return {
-    name: `${node.name}-${linksPurpose}-${Math.max(0, ...numbers) + 1}`,
+    name: `${node.name}-${linksPurpose}-${Math.max(0, ...sidecarNumbers) + 1}`,
     node,
     purpose: linksPurpose,
     image,

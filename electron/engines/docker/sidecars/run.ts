@@ -27,18 +27,24 @@ export async function startSidecar(
 ): Promise<StartedSidecar> {
   const id = await createSidecar(api, kind, spec);
   const what = `start ${spec.name}`;
-  const path = `/containers/${id}`;
+  const containerPath = `/containers/${id}`;
   const openStreams: (Socket | IncomingMessage)[] = [];
   const detach = () => openStreams.forEach((stream) => stream.destroy());
   try {
     const query = { stream: true, stdin: true, stdout: true, stderr: true };
     // Without a body the request would be chunked, and Podman would pass its last chunk to the command as input.
-    const socket = await api.hijack({ method: 'POST', path: `${path}/attach`, query, file: Buffer.alloc(0), what });
+    const socket = await api.hijack({
+      method: 'POST',
+      path: `${containerPath}/attach`,
+      query,
+      file: Buffer.alloc(0),
+      what,
+    });
     openStreams.push(socket);
     // The sidecar removes itself on exit, so its exit code has to be requested before it starts.
     const waitResponse = await api.stream({
       method: 'POST',
-      path: `${path}/wait`,
+      path: `${containerPath}/wait`,
       query: { condition: 'next-exit' },
       what,
     });
@@ -56,7 +62,8 @@ export async function startSidecar(
   } catch (error) {
     detach();
     await removeSidecar(api, id);
-    if (!(error instanceof LabError && /non[- ]running container|is restarting/i.test(error.detail ?? ''))) throw error;
+    const isNodeDown = error instanceof LabError && /non[- ]running container|is restarting/i.test(error.detail ?? '');
+    if (!isNodeDown) throw error;
     throw new LabError('node/not-running', `${spec.node.node} is not running.`, { cause: error });
   }
 }

@@ -33,9 +33,11 @@ export const isLinkSidecar = ({ labels }: ListedSidecar): boolean => labels[labe
 const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
 
 /**
- * Checks whether a sidecar's faults are current. A node gets a new network namespace at each start. A sidecar that is
- * older than that start keeps running in the old namespace, and has no effect. A node that is not running can instead
- * have a placeholder sidecar, which is never started and only stores the faults.
+ * Checks whether a sidecar's faults are current. A node gets a new network namespace at each start, so a sidecar from
+ * before that start has no effect.
+ * A placeholder sidecar is never started, and only stores the faults of a node that is not running. It is current if
+ * the node is down and has not started since the placeholder was created.
+ * Any other sidecar is current if it is up and was started after the node.
  * @param node null while the node has no container, i.e. while it is being recreated
  */
 export function isSidecarCurrent(sidecar: ContainerFacts, node: NodeFacts | null): boolean {
@@ -72,15 +74,15 @@ export async function readSidecarFaults(
   sidecars: readonly ListedSidecar[],
   nodes: FoundResources['nodes'],
 ): Promise<readonly SidecarFaults[]> {
-  const read = async (sidecar: ListedSidecar) => {
+  const readFaultsIfCurrent = async (sidecar: ListedSidecar) => {
     const listedNode = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
     const [container, node] = await Promise.all([inspectContainer(api, sidecar.id), getNodeFacts(api, listedNode)]);
     const links = parseStoredLinks(sidecar.labels[labelKeys.links]);
     if (container === null || links === null || !isSidecarCurrent(container, node)) return [];
     return [{ sidecar, image: container.Config.Image, links, createdAt: Date.parse(container.Created) }];
   };
-  const current = (await Promise.all(sidecars.filter(isLinkSidecar).map(read))).flat();
-  const oldestFirst = current.toSorted((a, b) => a.createdAt - b.createdAt);
+  const currentFaults = (await Promise.all(sidecars.filter(isLinkSidecar).map(readFaultsIfCurrent))).flat();
+  const oldestFirst = currentFaults.toSorted((a, b) => a.createdAt - b.createdAt);
   // For each node, later entries overwrite earlier ones, so the newest remains.
   return [...new Map(oldestFirst.map((faults) => [`${faults.sidecar.lab} ${faults.sidecar.node}`, faults])).values()];
 }
