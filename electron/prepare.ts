@@ -26,6 +26,7 @@ const engine = new ConnectedEngine(engineWatch).engine;
 const recipes = createRecipeStore();
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images'), others: recipes.images });
 
+/** Makes sure that the Debian base image exists, and returns its tag. With `isOnStdin`, imports it from stdin first. */
 async function ensureBaseImage(isOnStdin: boolean): Promise<string> {
   if (isOnStdin)
     await engine.images.import(
@@ -35,6 +36,7 @@ async function ensureBaseImage(isOnStdin: boolean): Promise<string> {
   return images.ensure('base:trixie', () => undefined, abortController.signal);
 }
 
+/** Handles `--base`: gets the base image, and prints `{ tag }` or `{ error }` as JSON. */
 async function prepareBase(isOnStdin: boolean): Promise<void> {
   const result = await ensureBaseImage(isOnStdin).then(
     (tag) => ({ tag }),
@@ -44,6 +46,10 @@ async function prepareBase(isOnStdin: boolean): Promise<void> {
   if ('error' in result) process.exitCode = getExitCodeForError(result.error.code);
 }
 
+/**
+ * Builds the named images, and prints the tag and the build time of each. Then prints the failures, and sets the exit
+ * code.
+ */
 async function prepareNodeImages(names: readonly string[]): Promise<void> {
   const build = async (name: string) => {
     const startedAt = performance.now();

@@ -12,11 +12,14 @@ import { checkLabFile, readLabFile } from '../core/requests/lab-file.ts';
 import { readRequest, type RequestContext } from '../core/requests/request.ts';
 
 /**
- * Validates a lab file, preseed (a product's own set-up file, as LXD has), walkthrough or experiment without an engine,
- * and reports all its errors. The kind of file is detected from its name and contents.
+ * Validates a user's file without an engine, and reports all its validation errors as `problems`. The kind of file is
+ * detected from its name and contents, in this order: walkthrough, experiment, preseed (a product's own set-up file, as
+ * LXD has), lab file.
+ * @param plainText the decoded text, and a note for the user about the decoding, or null
  */
 export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
   const notes = note === null ? [] : [note];
+  // `taken` lists the lab names that are in use. Without an engine, none are known.
   const context = { recipes, taken: [] };
   if (isWalkthrough(text, name)) {
     const { walkthrough, problems, warnings } = readWalkthrough(text, recipes);
@@ -34,21 +37,22 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
   const preseed = detectPreseed(text, recipes);
   if (preseed !== null) {
     const errors = new ErrorCollector();
+    // Collects the errors that `readRequest` throws. The request itself, or the fallback null, is not needed.
     errors.of(() => readRequest(preseed, context), null);
     // Report only errors located in this text. The others depend on the preseeds of the other nodes.
     const problems = toSortedProblems(errors.all.filter(({ at }) => at !== undefined));
     return { kind: 'preseed', problems, notes, lab: toLabSummary(preseed) };
   }
   const file = readLabFile(text);
-  const mistakes = checkLabFile(file, context);
-  const problems = toSortedProblems(mistakes);
-  // The file belongs to another program. `nearest` is the lab that comes closest to what it describes.
+  const validationErrors = checkLabFile(file, context);
+  const problems = toSortedProblems(validationErrors);
+  // A file that belongs to another program has a `nearest`: the lab that comes closest to what the file describes.
   if (file.nearest !== null) return { kind: null, problems, notes, lab: toLabSummary(file.nearest) };
   return {
     kind: 'lab file',
     problems,
     notes,
-    lab: file.input && toLabSummary(file.input, mistakes.length === 0 ? context : null),
+    lab: file.input && toLabSummary(file.input, validationErrors.length === 0 ? context : null),
   };
 }
 
@@ -61,6 +65,9 @@ function isWalkthrough(text: string, name: string): boolean {
   return /^title:/m.test(frontMatter);
 }
 
+/**
+ * Validates an experiment file. For a valid file, `size` describes its schedule, e.g. `3 steps` or `5 random faults`.
+ */
 function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit<CheckedFile, 'notes'> {
   const { experiment, mistakes } = readExperiment(text);
   const { schedule } = experiment;
@@ -88,8 +95,10 @@ function detectPreseed(text: string, recipes: RequestContext['recipes']): Reques
 }
 
 /**
- * Converts an input to the form of a request, keeping only values that have the right type.
- * @param context pass it if the input is valid, to fill in the defaults
+ * Summarises the lab that a file describes, in the form of a deploy request. With `context`, the summary is the
+ * complete request, with its defaults filled in. Without `context`, the summary has only the given values that have the
+ * right type.
+ * @param context pass it only if the input is valid
  */
 function toLabSummary(input: RequestInput, context: RequestContext | null = null): NonNullable<CheckedFile['lab']> {
   const { recipe, name = '', settings = {}, on, vm, then = [] } = input;

@@ -55,6 +55,7 @@ export interface HandlerDependencies {
   readonly labs: Labs;
   readonly runs: Runs;
   readonly transfers: DataTransfers;
+  /** The changes that apply at once, without a run, such as stopping a node or cutting a link. */
   readonly actions: DirectChanges;
   readonly terminals: Terminals;
   readonly captures: Captures;
@@ -62,15 +63,23 @@ export interface HandlerDependencies {
   /** Records the incidents of watched labs. Present only in the app, not on the command line. */
   readonly incidents?: IncidentRecorder;
   readonly trials: Trials;
+  /** Runs the test clients of the Keep writing switch. */
   readonly writings: KeepWritingService;
   readonly results: Results;
   readonly history: Pick<CommandHistory, 'watch'>;
+  /** Quorate's own stored files that cannot be read. */
   readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
   readonly challenges: Challenges;
 }
 
-/** Maps each call and topic (subscription) of the RPC contract to the backend service that implements it. */
+/**
+ * Maps the RPC contract to the backend services that implement it. The result has three parts:
+ * - `calls`: each handler takes an input and an abort signal, and returns one response.
+ * - `topics`: each handler takes an input, `push` to send a value, and `end` to end the subscription. It returns a
+ *   function that unsubscribes.
+ * - `attach`: connects a client to the byte stream of a terminal.
+ */
 export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = deps;
   const { challenges, actions, transfers } = deps;
@@ -85,6 +94,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
     readRequest(input, { recipes, taken: [] });
     return input;
   };
+  /** Calls `listener` when the engine's health or a recipe changes. Returns a function that unsubscribes. */
   const onEngineOrRecipeChange = (listener: () => void) => {
     const stops = [health.watch(listener), recipes.onChange(listener)];
     return () => stops.forEach((stop) => stop());
@@ -233,10 +243,11 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly, usage }, push, end) => {
+        // `boundPortsOnly` shrinks each view to the OVN ports that are bound to a chassis.
         const stop = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end, usage);
-        const stopFollowing = deps.incidents?.follow(lab);
+        const stopRecordingIncidents = deps.incidents?.follow(lab);
         return () => {
-          stopFollowing?.();
+          stopRecordingIncidents?.();
           stop();
         };
       },

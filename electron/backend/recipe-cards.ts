@@ -34,16 +34,19 @@ export class RecipeCards {
    */
   async getLabRecipe(lab: string): Promise<LabRecipe> {
     const { labs, recipes } = this.deps;
-    const found = await labs.find(lab);
+    const labListing = await labs.find(lab);
     let recipe: Recipe;
     try {
-      recipe = getLabRecipe(recipes, readRequestOrGuess(lab, found), found);
+      recipe = getLabRecipe(recipes, readRequestOrGuess(lab, labListing), labListing);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return { card: null, problem: [error.message, error.fix ?? []].flat().join(' ') };
     }
-    const changed = recipes.describeChangeSinceDeploy(recipe);
-    return { card: await this.#card(recipe), ...(changed === undefined ? {} : { changed }) };
+    const changeSinceDeploy = recipes.describeChangeSinceDeploy(recipe);
+    return {
+      card: await this.#card(recipe),
+      ...(changeSinceDeploy === undefined ? {} : { changed: changeSinceDeploy }),
+    };
   }
 
   /** Pushes the result of {@link list} now and after each change. @returns a function that unsubscribes */
@@ -56,7 +59,12 @@ export class RecipeCards {
     };
   }
 
-  /** Pushes the result of {@link getLabRecipe} now and after each change. @returns a function that unsubscribes */
+  /**
+   * Pushes the result of {@link getLabRecipe} now and after each change. It is read again when the recipe store
+   * changes, when a new lab takes the name, and every few seconds if the recipe comes from a folder, whose files the
+   * user can edit.
+   * @returns a function that unsubscribes
+   */
   watchLab(lab: string, push: (recipe: LabRecipe) => void, end: (error: WireError) => void): () => void {
     let timer: NodeJS.Timeout | undefined;
     const pushAndPollFolder = (value: LabRecipe) => {
@@ -90,18 +98,21 @@ export class RecipeCards {
   }
 }
 
-/** Builds the card of a recipe. The state of its image is `unknown` while there is no engine. */
+/**
+ * Builds the card of a recipe: its description, whether it supports drills (it has a canary) and loading data, and the
+ * state of its image. That state is `unknown` while there is no engine.
+ */
 export async function buildRecipeCard(
   { info, canary, data }: Recipe,
   state: ReturnType<Images['state']>,
 ): Promise<RecipeCard> {
-  const drills = canary === undefined ? {} : { drills: { database: canary.database } };
-  const loads = data === undefined ? {} : ({ loadsData: true, addsData: data.accepts.includes('add') } as const);
+  const drillFields = canary === undefined ? {} : { drills: { database: canary.database } };
+  const dataFields = data === undefined ? {} : ({ loadsData: true, addsData: data.accepts.includes('add') } as const);
   return {
     ...info,
     ...getRecipeListing(info.kind),
-    ...drills,
-    ...loads,
+    ...drillFields,
+    ...dataFields,
     image: await state.catch(() => 'unknown' as const),
   };
 }

@@ -65,7 +65,10 @@ export interface WorkbenchOptions {
   readonly makesImages?: boolean;
   /** Whether to store the incidents of the labs that are being watched. */
   readonly keepsIncidents?: boolean;
-  /** Which labs to list. With `asked`, a command about one lab does not list the others. */
+  /**
+   * Which labs to list. The scope `asked` lists only the labs that the caller requests by name, which makes a command
+   * about one lab faster.
+   */
   readonly scope?: InventoryScope;
   /** Whether labs retain their earlier views, for the flight recorder. */
   readonly keepsPast?: boolean;
@@ -97,6 +100,11 @@ export interface Workbench {
 /**
  * Creates the backend and wires its services together, without waiting for an engine. Calls that need an engine fail
  * with `engine/unreachable` until one responds. Topics then update automatically.
+ * The steps are:
+ * 1. Create the engines, the images and the stores on disk.
+ * 2. Create the services that observe and change labs.
+ * 3. Start engine discovery and, if requested, the image builds.
+ * 4. Create the walkthroughs, challenges and background jobs, and then the RPC handlers over all services.
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const recipes = createRecipeStore(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
@@ -115,9 +123,11 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // Coordinates the clients of Keep writing with runs, across processes.
   const writingCoordinator = createWritingCoordinator(getStateFolder(thisHost()));
   const history = new CommandHistory(join(getStateFolder(thisHost()), 'history'));
+  // The records of changes that have started and not finished, e.g. because their process was killed.
   const openChanges = new OpenChanges(getStateFolder(thisHost()));
   // The services below refer to each other in cycles, so some callbacks use a service that is declared later.
   const findChangeWarning = async (lab: string): Promise<Warning | null> => {
+    // Warn if another process is changing the lab, or if an earlier change was interrupted.
     if (await runs.isChangedElsewhere(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
     const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
     if (openChange === null) return null;
@@ -176,7 +186,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const writings = new KeepWritingService(runs, writingCoordinator, results);
   const health = {
-    // The caller has just checked any engines that it passes in, so check again only those that were not ready.
+    // A caller that passes in `targets` has just checked them, so only the engines that were not ready are checked
+    // again.
     look: () => (options.targets === undefined ? targets.checkAll() : targets.checkUnready()),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
       onHealth(targets.current());
@@ -199,11 +210,15 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       closing.signal,
     );
   };
-  // `images` stores the error of a failed build for the recipe's card. This promise rejects only on close.
+  // A failed build does not reject this promise: `images` stores the error for the recipe's card. Only closing the
+  // workbench rejects it.
   const prebuilding = options.makesImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
+  // Walkthroughs and challenges call the backend through this client. They see what a challenge conceals from the user.
   const client = createDirectClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const challengeRecords = openChallengeRecords(getStateFolder(thisHost()));
+  // The job `notice-challenge` waits until the fault of a challenge has been noticed. The job `guard-timed-links`
+  // ends the link faults that have a duration.
   const runJob: Workbench['runJob'] = async (job, lab) => {
     if (job === 'notice-challenge')
       return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, closing.signal));

@@ -149,10 +149,10 @@ export async function askYesOrNo(cli: CliContext, question: string): Promise<boo
   // The terminal does the line editing itself. With `terminal: true`, readline would send it control characters.
   const readline = createInterface({ input: cli.stdin, output: cli.stderr, terminal: false });
   try {
-    const ended = new Promise<string>((resolve) => readline.once('close', () => resolve('')));
+    const emptyAnswerOnClose = new Promise<string>((resolve) => readline.once('close', () => resolve('')));
     // Ctrl-C and Ctrl-D mean no.
     const answer = readline.question(`${question} [y/N] `, { signal: cli.signal }).catch(() => '');
-    return isYes(await Promise.race([answer, ended]));
+    return isYes(await Promise.race([answer, emptyAnswerOnClose]));
   } finally {
     readline.close();
   }

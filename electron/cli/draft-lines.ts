@@ -57,9 +57,10 @@ function onSuspend(): void {
 }
 
 /**
- * Creates a writer for a draft: provisional lines that a terminal shows until a command's result is complete.
- * @returns a function that replaces the draft, or erases it if given no lines. It does nothing if stdout is not a
- *   terminal, or if the shell has taken the terminal back
+ * Creates a writer for a draft: provisional lines that a terminal shows until a command's result is complete. Each
+ * write erases the previous draft, reserves rows for the new draft, saves the cursor at its start, and prints it.
+ * @returns a function that replaces the draft, or erases it if given no lines. The function does nothing if stdout is
+ *   not a terminal, or if the shell has taken the terminal back
  */
 export function createDraftWriter(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
   return (lines) => {
@@ -70,16 +71,17 @@ export function createDraftWriter(stdout: NodeJS.WriteStream): (lines: readonly 
     if (!canShowDrafts(stdout)) return;
     // Splits a line into rows as wide as the terminal.
     const rowPattern = new RegExp(`.{1,${width}}`, 'gu');
-    // Rows that scroll away could not be replaced.
+    // Keep only the rows that fit on the screen, since rows that scroll away could not be replaced. An empty line is
+    // one empty row.
     const rows = lines.flatMap((line) => escapeControlCharacters(line).match(rowPattern) ?? ['']).slice(0, height - 1);
     const reservedRows = Math.min(rows.length + spareRows, height - 1);
     const hadDraft = draftWidths.delete(stdout);
-    const erase = hadDraft ? `${restoreCursor}${eraseBelow}` : '';
+    const eraseSequence = hadDraft ? `${restoreCursor}${eraseBelow}` : '';
     if (rows.length > 0) draftWidths.set(stdout, Math.max(...rows.map(({ length }) => length)));
     if (!process.listeners('SIGTSTP').includes(onSuspend)) process.on('SIGTSTP', onSuspend);
     // Scroll to make space, move back up (`ESC [ n A`), save the cursor, and print the rows.
-    const draw =
+    const drawSequence =
       rows.length > 0 ? `${'\n'.repeat(reservedRows)}\x1b[${reservedRows}A${saveCursor}${rows.join('\n')}\n` : '';
-    stdout.write(Buffer.from(`${erase}${draw}`));
+    stdout.write(Buffer.from(`${eraseSequence}${drawSequence}`));
   };
 }

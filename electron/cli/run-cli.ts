@@ -27,6 +27,7 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
     hasPrinted = true;
     process.stdout.write(text);
   };
+  // `createProgram` declares the commands for the Commander library. Each command runs through one of these callbacks.
   const program = createProgram(
     {
       // Runs a command (`verb`) with the whole backend. The optional `before` runs first, with only the engine.

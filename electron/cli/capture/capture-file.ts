@@ -8,9 +8,11 @@ import { FileDrafts } from '../../lib/files/drafts.ts';
 import { openPipe, describeFsError, type ByteOutput } from '../special-files.ts';
 
 /**
- * Checks that the output file of a capture can be written, and returns a function that opens it. An existing file is
- * replaced only if the capture succeeds; until then the packets go to a `.part` file beside it. A new file is readable
- * only by the user, since packets can contain passwords.
+ * Checks that the output file of a capture can be written, and returns a function that opens it. The cases are:
+ * - A named pipe is opened at once, when it has a reader.
+ * - A device or a new file is written directly. A new file is readable only by the user, since packets can contain
+ *   passwords.
+ * - An existing file is replaced only if the capture succeeds. Until then the packets go to a `.part` file beside it.
  * @param onWait called if the path is a named pipe that has no reader yet
  * @throws LabError 'input/invalid'
  */
@@ -66,8 +68,8 @@ async function openFile(writePath: string, targetPath: string): Promise<ByteOutp
 }
 
 /**
- * Moves the finished file at `writePath` over the file at `path`. `FileDrafts` does the move, and cleans up when it is
- * closed.
+ * Moves the finished file at `writePath` over the file at `path`. `FileDrafts` manages such temporary files: `adopt`
+ * registers one, `commit` moves it into place, and `close` cleans up.
  */
 function replaceFile(path: string, writePath: string): Promise<void> {
   const drafts = new FileDrafts();

@@ -26,7 +26,8 @@ export interface CaptureArguments {
 }
 
 /**
- * Runs `quorate capture`: writes the packets as pcap to a file or a pipe, or lists them.
+ * Runs `quorate capture`: opens the outputs, starts the capture, writes its packets until it ends, and prints a
+ * summary. The packets go as pcap to a file or a pipe, or as a list to stdout, or both.
  * @returns the exit code: 1 if the capture failed or ended because the nodes are gone
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*' | 'image/*' | 'command/*'
  */
@@ -54,14 +55,14 @@ export async function runCaptureCommand(
     file = (await openFile?.()) ?? (pcapTarget === '-' ? stdout : null);
     say(`Capturing ${describeCaptureScope(request)}. Ctrl-C ends it.`);
     const conversations = await writePackets(session, { file, list: shouldList ? stdout : null, isJson: cli.json });
-    const end = await session.stop();
+    const ending = await session.stop();
     // The reason `gone` means that the nodes have disappeared. If that happens before the first packet, the empty
     // capture must not replace an existing file.
-    succeeded = end.reason !== 'failed' && (end.reason !== 'gone' || session.packets > 0);
+    succeeded = ending.reason !== 'failed' && (ending.reason !== 'gone' || session.packets > 0);
     if (!cli.json && conversations.length > 0) say(['', ...formatConversations(conversations), ''].join('\n'));
     const summary = `Captured ${formatPacketCount(session.packets)} (${formatByteSize(session.bytes)}).`;
-    say([end.text, summary, describeDroppedPackets(end) ?? 'None were dropped.'].join(' '));
-    return end.reason === 'failed' || end.reason === 'gone' ? 1 : 0;
+    say([ending.text, summary, describeDroppedPackets(ending) ?? 'None were dropped.'].join(' '));
+    return ending.reason === 'failed' || ending.reason === 'gone' ? 1 : 0;
   } finally {
     await session.stop();
     const savedPath = (await file?.close(succeeded)) ?? null;
@@ -95,8 +96,9 @@ function chooseOutputs(
 }
 
 /**
- * Writes the packets to the pcap file and the list until the capture ends or a reader is gone. Returns the traffic
- * totals per conversation, which are only counted if there is a list.
+ * Writes the packets to the pcap `file` and to the `list` until the capture ends, or until a write returns false
+ * because its reader is gone. Returns the traffic totals per conversation (sender, receiver and service), which are
+ * only counted if there is a list.
  */
 async function writePackets(
   session: Capture,

@@ -8,6 +8,11 @@ import { fromModelKey, type JsonKeys } from '../../core/public-json/keys.ts';
 import { recipeVersionKeys } from './labs.ts';
 import { failureKeys } from './runs.ts';
 
+/**
+ * The keys that `--json` prints for a setting. Each table in this file maps a public key to its type: `[…]` is a list,
+ * `flag` is a key that is either true or absent, and `fromModelKey` reads the value from a key with another name in the
+ * internal model.
+ */
 const parameterKeys: JsonKeys<Parameter, Json.Parameter> = {
   key: 'text',
   title: 'text',
@@ -23,7 +28,7 @@ const parameterKeys: JsonKeys<Parameter, Json.Parameter> = {
   rare: 'flag',
 };
 
-const whereKeys: JsonKeys<SettingCondition, Json.Where> = { setting: 'text', is: 'value' };
+const settingConditionKeys: JsonKeys<SettingCondition, Json.Where> = { setting: 'text', is: 'value' };
 
 /**
  * The keys that `--json` prints for an action of a recipe, with the type of each. Other keys of the model are left out.
@@ -40,7 +45,7 @@ export const actionKeys: JsonKeys<ActionInfo, Json.Action> = {
   splits: 'flag',
   parameters: [parameterKeys],
   loses: 'text',
-  where: whereKeys,
+  where: settingConditionKeys,
 };
 
 /** The public JSON keys of a recipe, with its settings and actions. */
@@ -60,13 +65,13 @@ export const recipeKeys: JsonKeys<RecipeCard, Json.Recipe> = {
   parameters: [parameterKeys],
   console: ['text'],
   asideConsole: fromModelKey('auxiliaryConsole', 'any'),
-  connections: [{ title: 'text', port: 'value', commands: ['text'], where: whereKeys }],
+  connections: [{ title: 'text', port: 'value', commands: ['text'], where: settingConditionKeys }],
   entryRole: 'text',
   privileges: [{ text: 'text', overHost: 'flag', with: 'text' }],
   canResize: 'boolean',
   hasNetwork: 'flag',
   flows: fromModelKey('actions', [actionKeys]),
-  documents: { title: 'text', help: 'text', none: 'text', where: whereKeys },
+  documents: { title: 'text', help: 'text', none: 'text', where: settingConditionKeys },
   image: 'text',
   imageError: failureKeys,
   drills: { database: 'text' },

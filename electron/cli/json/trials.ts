@@ -16,7 +16,7 @@ import { problemKeys } from './files.ts';
 /** The report of `quorate recipe test`, with the name and version hash of the tested recipe. */
 export type TestedRecipe = TestReport & { readonly recipe: string; readonly hash: string };
 
-const tickKeys: JsonKeys<DrillSample, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
+const drillSampleKeys: JsonKeys<DrillSample, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
 
 /** The keys that `quorate drill --json` prints, with the type of each. Other keys of the model are left out. */
 export const drillKeys: JsonKeys<DrillView, Json.Drill> = {
@@ -42,8 +42,8 @@ export const drillKeys: JsonKeys<DrillView, Json.Drill> = {
   },
   clients: [{ node: 'text', acknowledged: 'number', refused: 'number', unknown: 'number', lost: 'number' }],
   reads: [{ node: 'text', state: 'text' }],
-  canary: { from: 'text', every: 'number', ticks: [tickKeys] },
-  path: { from: 'text', to: 'text', sent: 'number', answered: 'number', gap: 'number', ticks: [tickKeys] },
+  canary: { from: 'text', every: 'number', ticks: [drillSampleKeys] },
+  path: { from: 'text', to: 'text', sent: 'number', answered: 'number', gap: 'number', ticks: [drillSampleKeys] },
   left: 'text',
   restored: 'boolean',
   restoredAt: 'number',

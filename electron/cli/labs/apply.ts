@@ -27,12 +27,17 @@ import { withBaseDirectory, getLabRecipe } from '../../core/recipes/catalogue.ts
 export interface ApplyOptions extends ApprovalOptions {
   readonly name?: string;
   readonly dryRun?: true;
+  /** What to do with an action that an earlier apply started and did not finish. */
   readonly interrupted?: 'repeat' | 'skip';
 }
 
 /**
- * Runs `quorate apply`: shows how a lab file differs from its lab, then adds or removes nodes and runs the actions that
- * are new in the file.
+ * Runs `quorate apply`, which changes an existing lab to match its lab file. The steps are:
+ * 1. Read the file, with the recipe version that the lab uses.
+ * 2. Compare the lab with the file, and print the differences.
+ * 3. Refuse if a difference needs a new lab, or if an earlier deploy or apply is unfinished.
+ * 4. Ask for confirmation if data would be lost.
+ * 5. Add or remove nodes, and run the actions that are new in the file.
  * @throws LabError 'input/*' before anything is changed, including when the changes need a new lab; the error of a run;
  *   'cancelled'
  */
@@ -42,8 +47,8 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
     `\`${formatShellLine(['quorate', verb, path, ...nameArgs, ...more])}\``;
   // The hash of the recipe version that the file names now, if the lab uses a different version.
   let otherVersion: string | undefined;
-  const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (given) => {
-    const pinned = await pinLabRecipeVersion(cli, given, path);
+  const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (unpinnedInput) => {
+    const pinned = await pinLabRecipeVersion(cli, unpinnedInput, path);
     otherVersion = pinned.otherVersion;
     return pinned.input;
   });
@@ -57,8 +62,8 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   const currentLab = await readPresentLab(cli, lab);
   if (currentLab === null)
     throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: formatCommand('deploy') });
-  // If the file gives no node count, keep the lab's count, without the nodes that its actions have added. The recipe's
-  // default could remove nodes that nobody asked to remove.
+  // If the file gives no node count, use the lab's count, without the nodes that its actions have added. Using the
+  // recipe's default could remove nodes that nobody asked to remove.
   const nodes = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
   const desiredRequest = readRequest({ ...input, nodes }, { recipes, taken: [] });
   const { info } = getRequestedRecipe(desiredRequest, { recipes });
@@ -102,6 +107,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   printNote(cli, `${lab} is as ${path} describes it${versionCaveat}.`);
 }
 
+/** Formats one line per difference: `!` for a setting that needs a new lab, `+` and `-` for the changes to apply. */
 function formatChanges(
   lab: string,
   { needsReplace, add, remove, actions }: LabFileDiff,
@@ -120,6 +126,7 @@ function formatChanges(
   return lines.length === 0 ? [`${lab} does not differ from the file${versionCaveat}.`] : lines;
 }
 
+/** Returns one sentence for each change that loses data. */
 const listDataLosses = ({ remove, actions }: LabFileDiff, info: RecipeInfo): readonly string[] => [
   ...remove.map((node) => `${node} is deleted with its data.`),
   ...actions.flatMap((action) => {
@@ -138,7 +145,8 @@ async function assertDeployFinished(cli: CliContext, lab: string): Promise<void>
 }
 
 /**
- * Adds and removes nodes, then runs the new actions. Progress is stored in the lab, so that a later apply can resume.
+ * Adds and removes nodes, then runs the new actions. Before and after each action, the list of completed actions is
+ * stored in the lab, so that a later apply can resume.
  */
 async function applyChanges(
   cli: CliContext,
@@ -146,7 +154,7 @@ async function applyChanges(
   changes: LabFileDiff,
   options: ApplyOptions,
 ): Promise<void> {
-  const skipsFirst = applied.interrupted === true && options.interrupted === 'skip';
+  const skipsInterruptedAction = applied.interrupted === true && options.interrupted === 'skip';
   const lab = request.name;
   let { seq } = applied;
   // Each stored record of the progress gets the next sequence number.
@@ -158,26 +166,27 @@ async function applyChanges(
     await followQuietly(cli, await startAction(cli, lab, { do: memberActions.add.id, with: {} }, options));
   for (const on of changes.remove)
     await followQuietly(cli, await startAction(cli, lab, { do: memberActions.remove.id, on, with: {} }, options));
-  let { actions } = applied;
+  let completedActions = applied.actions;
   for (const [index, action] of changes.actions.entries()) {
-    const isSkipped = index === 0 && skipsFirst;
+    const isSkipped = index === 0 && skipsInterruptedAction;
     if (!isSkipped) {
       // Stored in advance, so that the mark remains if this process dies during the action.
-      await storeProgress({ actions, interrupted: true });
+      await storeProgress({ actions: completedActions, interrupted: true });
       const run = await startAction(cli, lab, action, options).catch(async (error: unknown) => {
         // The action was refused before its first command ran, so it does not count as interrupted.
-        await storeProgress({ actions });
+        await storeProgress({ actions: completedActions });
         throw error;
       });
       await followQuietly(cli, run);
     }
-    actions = [...actions, action];
-    await storeProgress({ actions });
+    completedActions = [...completedActions, action];
+    await storeProgress({ actions: completedActions });
   }
 }
 
 type StartedRun = { readonly runId: string };
 
+/** Starts the run of one action. Adding and removing a member have RPC calls of their own. */
 async function startAction(
   cli: CliContext,
   lab: string,
@@ -197,6 +206,7 @@ const followQuietly = (cli: CliContext, { runId }: StartedRun) => followRun(cli,
 
 /**
  * Pins the input to the recipe version that the existing lab uses, even if the recipe folder has changed or is gone.
+ * The input is unchanged if its recipe is built in, if there is no such lab, or if the lab uses another recipe.
  * @param path the path of the lab file
  * @returns the input, and in `otherVersion` the hash of the version that a new lab would get, if that differs
  */

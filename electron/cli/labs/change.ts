@@ -32,7 +32,7 @@ const hasManualPromotion = ({ actions }: RecipeInfo) => actions.some(({ promotes
 
 /**
  * Runs a node command (`quorate stop`, `kill`, `pause`, `start` and so on) on one node, or on all nodes of the lab at
- * once if none is named.
+ * once if none is named. Warns first if the command would cause a split brain, and then prints one result per node.
  */
 export async function runNodeActionCommand(
   cli: CliContext,
@@ -63,6 +63,7 @@ export async function runNodeActionCommand(
       action,
       nodesBefore.find((labNode) => labNode.node === name),
     ) ?? actionResults[action];
+  // `toReleasedVerb` returns the action's name in the JSON output, which calls `reconnect` `restore`.
   printResult(cli, 'node-change', { lab, nodes, action: toReleasedVerb(action) }, () =>
     nodes.map((name) => `${lab} ${name}: ${describeResult(name)}`),
   );
@@ -177,8 +178,8 @@ export async function listLabNodeNames(cli: CliContext, lab: string): Promise<st
 }
 
 /**
- * Prints a warning if the action would bring back an old primary beside the current one. It neither prompts nor
- * refuses, because scripts cause split brain on purpose.
+ * Prints a warning if the action would bring back an old primary beside the current primary. The command neither
+ * prompts nor refuses, because scripts cause split brain on purpose.
  */
 export async function warnOfSecondPrimary(
   cli: CliContext,
@@ -186,11 +187,13 @@ export async function warnOfSecondPrimary(
   lab: string,
   nodes: readonly string[],
 ): Promise<void> {
+  // Only an action that brings a node back, such as `start`, can cause a second primary.
   if (!isReturnAction(action)) return;
   const labObjects = await cli.engine.list(lab);
   const isDownOrDisconnected = labObjects.nodes.some(
     (labNode) => nodes.includes(labNode.node) && (labNode.state !== 'running' || isNodeDisconnected(labNode)),
   );
+  // For nodes that are already up and connected, only a restart changes anything.
   if (!isDownOrDisconnected && action !== 'restart') return;
   const info = findLabRecipe(cli.recipes, readRequestOrGuess(lab, labObjects), labObjects)?.info;
   // Inspecting a lab takes longer than starting a node, so skip it for recipes that have no manual promotion.
@@ -202,8 +205,8 @@ export async function warnOfSecondPrimary(
     printNote(cli, `warning: ${risk.caution}`);
     const repairAction = info.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     // The repair is only suggested if there is exactly one old primary.
-    const [node, another] = risk.nodes;
-    if (repairAction !== undefined && node !== undefined && another === undefined)
+    const [node, secondOldPrimary] = risk.nodes;
+    if (repairAction !== undefined && node !== undefined && secondOldPrimary === undefined)
       printNote(cli, `To end the split: ${quoteRemedy(lab, { do: 'action', action: repairAction, node })}`);
   } catch (thrown) {
     const { code, message } = toWireError(thrown);

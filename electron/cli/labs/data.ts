@@ -13,7 +13,8 @@ import { followRun } from './follow-run.ts';
 
 /**
  * Runs `quorate data load`: shows what the files contain and what they would replace, asks for confirmation, and loads
- * them into the lab.
+ * them into the lab. `withCheckedFiles` transfers and checks the files, and passes a preview and the transfer's ID to
+ * its callback.
  */
 export async function loadData(
   cli: CliContext,
@@ -29,7 +30,7 @@ export async function loadData(
   const result = await withCheckedFiles(
     createTransferContext(cli, progress),
     { lab, add, sources },
-    async (preview, id) => {
+    async (preview, transferId) => {
       progress.clear();
       // If the preview has errors that lose data, `data.load` refuses the files and lists those errors itself, unless
       // `--ignore-errors` is given. So those errors are not shown here, and the user is not prompted.
@@ -38,7 +39,7 @@ export async function loadData(
       const question = add ? `Add this data to ${lab}?` : `Replace this data of ${lab}?`;
       const willBeRefused = errors.length !== preview.errors.length;
       if (!willBeRefused) await requireConsent(cli, options, question, 'Nothing was changed.');
-      const { runId } = await cli.client.call('data.load', { id, ignoreErrors });
+      const { runId } = await cli.client.call('data.load', { id: transferId, ignoreErrors });
       const { loaded } = await followRun(cli, runId, {
         keep: true,
         lines: false,

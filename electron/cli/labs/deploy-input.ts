@@ -29,7 +29,10 @@ export interface DeployInputOptions {
 export interface DeployInput {
   /** The request for the backend. A recipe folder is identified by the hash that it had when it was read. */
   readonly input: RequestInput;
-  /** The review of the recipe folder, or null if the recipe was not given as a folder. */
+  /**
+   * The review of the recipe folder (its name, hash, files and privileges), or null if the recipe was not given as a
+   * folder.
+   */
   readonly review: RecipeReview | null;
   /** Adds the file and line to an error of the backend, if the cause of the error is in a file. */
   addErrorLocation(error: unknown): unknown;
@@ -37,14 +40,17 @@ export interface DeployInput {
 
 /**
  * Builds a deploy request from a recipe name, recipe folder or lab file, and from the options, which override the file.
- * @param pin may choose a version of the recipe before the input is validated
+ * The steps are: read the lab file if there is one, apply the options, validate the result, and replace the path of a
+ * recipe folder with its name and hash.
+ * @param target the recipe name, or the path of the recipe folder or lab file
+ * @param pinRecipeVersion may choose a version of the recipe before the input is validated
  * @throws LabError 'input/*' with all validation errors of the lab file or recipe folder
  */
 export async function readDeployInput(
   cli: CliContext,
   target: string,
   options: DeployInputOptions,
-  pin = (input: RequestInput) => Promise.resolve(input),
+  pinRecipeVersion = (input: RequestInput) => Promise.resolve(input),
 ): Promise<DeployInput> {
   const labFilePath = isPathArgument(target) && !isRecipeFolder(target) ? target : null;
   // A folder must be written as a path: `./my-recipe` rather than `my-recipe`.
@@ -56,7 +62,7 @@ export async function readDeployInput(
     });
   const labFile = labFilePath === null ? null : readLabFile(await readFile(cli, labFilePath, 'the lab file'));
   const fileSettings = await readSettingFiles(cli, options.setFile);
-  const mergedInput = await pin(withOptions(labFile?.input ?? { recipe: target }, options, fileSettings));
+  const mergedInput = await pinRecipeVersion(withOptions(labFile?.input ?? { recipe: target }, options, fileSettings));
   const baseFolder = resolve(labFilePath === null ? '' : dirname(labFilePath));
   // Applying the options to an empty input shows which fields they set.
   const { settings = {}, ...optionFields } = withOptions({ recipe: '' }, options, fileSettings);
@@ -65,7 +71,7 @@ export async function readDeployInput(
     ...Object.keys(optionFields).filter((field) => field !== 'recipe'),
     ...Object.keys(settings).map((key) => `settings.${key}`),
   ];
-  const toValidationError = (validationErrors: readonly ValidationError[]) =>
+  const toCombinedError = (validationErrors: readonly ValidationError[]) =>
     combineValidationErrors(attachSettingFiles(validationErrors, options.setFile), labFilePath);
   if (labFile !== null) {
     const validationErrors = checkLabFile(
@@ -74,14 +80,14 @@ export async function readDeployInput(
       // `labFile.input` is null if the file names no readable recipe.
       { input: labFile.input && mergedInput, elsewhere: fieldsFromOptions },
     );
-    if (validationErrors.length > 0) throw toValidationError(validationErrors);
+    if (validationErrors.length > 0) throw toCombinedError(validationErrors);
   }
   const usesRecipeFolder = labFile === null ? isPathArgument(target) : isRecipePath(mergedInput.recipe);
   const review = usesRecipeFolder ? await reviewRecipeFolder(cli, resolve(baseFolder, mergedInput.recipe)) : null;
   const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
   const addErrorLocation = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
-    return toValidationError(labFile?.locate(flattenErrors(error), fieldsFromOptions) ?? flattenErrors(error));
+    return toCombinedError(labFile?.locate(flattenErrors(error), fieldsFromOptions) ?? flattenErrors(error));
   };
   return { input, review, addErrorLocation };
 }
@@ -113,11 +119,11 @@ function attachSettingFiles(
   validationErrors: readonly ValidationError[],
   setFile: readonly string[],
 ): readonly ValidationError[] {
-  const files = new Map(
+  const pathsByField = new Map(
     setFile.map((text) => parseSettingOption(text, 'set-file')).map(([key, path]) => [`settings.${key}`, path]),
   );
   return validationErrors.map((error) => {
-    const file = files.get(error.field ?? '');
+    const file = pathsByField.get(error.field ?? '');
     return file === undefined ? error : { ...error, file };
   });
 }
@@ -126,11 +132,11 @@ function attachSettingFiles(
 function withOptions(
   input: RequestInput,
   options: DeployInputOptions,
-  files: NonNullable<RequestInput['settings']>,
+  fileSettings: NonNullable<RequestInput['settings']>,
 ): RequestInput {
   const settings = {
     ...input.settings,
-    ...files,
+    ...fileSettings,
     ...Object.fromEntries(options.set.map((text) => parseSettingOption(text))),
   };
   return {

@@ -35,22 +35,26 @@ export async function runDestroyCommand(
     ]);
   const keepSnapshots = options.keepSnapshots === true;
   const snapshotCount = keepSnapshots ? 0 : await countSnapshots(cli, selectedLabs);
-  const withSnapshots =
+  const snapshotsSuffix =
     snapshotCount === 0 ? '' : ` and ${snapshotCount} ${snapshotCount === 1 ? 'snapshot' : 'snapshots'}`;
-  const question = `Destroy ${selectedLabs.map(describeLab).join(', ')}${withSnapshots}? All data in them is deleted.`;
+  const question = `Destroy ${selectedLabs.map(describeLab).join(', ')}${snapshotsSuffix}? All data in them is deleted.`;
   await requireConsent(cli, options, question, 'Nothing was destroyed.');
   const results = await Promise.allSettled(selectedLabs.map((lab) => destroyOne(cli, lab.name, keepSnapshots)));
   const receipts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   printResult(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => formatReceipt(lab, receipt)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
-  const remained = receipts.flatMap(({ receipt }) => receipt?.remained ?? []);
-  if (remained.length > 0)
+  const remainingObjects = receipts.flatMap(({ receipt }) => receipt?.remained ?? []);
+  if (remainingObjects.length > 0)
     throw new LabError(
       'engine/refused',
-      `${remained.length} ${remained.length === 1 ? 'object' : 'objects'} could not be removed.`,
+      `${remainingObjects.length} ${remainingObjects.length === 1 ? 'object' : 'objects'} could not be removed.`,
     );
 }
 
+/**
+ * Returns the labs that the arguments select: all labs, the user's own labs, or the named labs.
+ * @throws LabError 'input/*'
+ */
 function selectLabs(
   labs: readonly LabSummary[],
   names: readonly string[],
@@ -90,9 +94,11 @@ async function destroyOne(
 
 function describeLab(lab: LabSummary): string {
   const owner = getForeignOwner(lab);
-  return `${lab.name} (${lab.nodes.length} ${plural(lab.nodes.length, 'node', 'nodes')}${owner === null ? '' : `, deployed by ${owner}`})`;
+  const ownerSuffix = owner === null ? '' : `, deployed by ${owner}`;
+  return `${lab.name} (${lab.nodes.length} ${plural(lab.nodes.length, 'node', 'nodes')}${ownerSuffix})`;
 }
 
+/** Formats the receipt of a destroy, which lists the objects that were removed and those that remained. */
 function formatReceipt(lab: string, receipt: RemovalReceipt | null): string[] {
   if (!receipt) return [`${lab}: destroyed`];
   const seconds = (receipt.ms / 1000).toFixed(1);

@@ -43,11 +43,13 @@ export async function doAction(
   const request = { lab, action, ...(node === undefined ? {} : { node }), settings };
   // An action with `forAll` runs on each node in turn if no node is named.
   const runsOnAllNodes = actionInfo.forAll !== undefined && node === undefined;
+  // For an action with `warns`, the backend checks whether running it now is risky.
   const caution =
     actionInfo.warns && !runsOnAllNodes ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
   if (caution !== null) printNote(cli, `warning: ${caution}`);
-  const question =
-    `${actionTitle(actionInfo, runsOnAllNodes ? 'all nodes' : (node ?? null))}? ${actionInfo.loses ?? ''}`.trimEnd();
+  const targetText = runsOnAllNodes ? 'all nodes' : (node ?? null);
+  // `loses` is a sentence about the data that the action loses. It is absent if the action loses none.
+  const question = `${actionTitle(actionInfo, targetText)}? ${actionInfo.loses ?? ''}`.trimEnd();
   if (actionInfo.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   // Repairing a server starts it, so it can bring back an old primary just as a restart can.
   if (actionInfo.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);

@@ -35,10 +35,10 @@ export async function runDrillCommand(cli: CliContext, lab: string, options: Dri
   const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit: timeoutSeconds, restore, force });
   const printDrill = (measured: DrillView) => printResult(cli, 'drill', measured, () => formatDrillResult(measured));
   // The measurements are valid even if the node could not be restored afterwards.
-  const failed = ({ drill: measured }: RunView) => {
+  const printIfMeasured = ({ drill: measured }: RunView) => {
     if (measured !== undefined && measured.outcome !== null) printDrill(measured);
   };
-  const { drill: measured } = await followRun(cli, runId, { keep: false, lines: false, failed });
+  const { drill: measured } = await followRun(cli, runId, { keep: false, lines: false, failed: printIfMeasured });
   if (measured === undefined) throw new LabError('internal', 'The run has no drill result.');
   printDrill(measured);
   await offerDrillRepair(cli, measured, runId);
@@ -52,6 +52,7 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
   const undoCommand = undoCommands[fault];
   // If the repair has only engine commands, and none inside a node, one `quorate` command does it all.
   const hasSingleUndoCommand = undoCommand !== null && remedy.every(({ on }) => on === 'engine');
+  // `willReturnActive` is true if the node would come back as a second primary when it is only started.
   const instructions = hasSingleUndoCommand
     ? `${problem}: \`quorate ${undoCommand} ${lab} ${target.node}\` brings it back.`
     : [
@@ -67,13 +68,29 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
 
 /** Formats the result of a drill. Times are in seconds after the fault. */
 export function formatDrillResult(drill: DrillView): readonly string[] {
-  // `way` is the route of the canary's writes, `laps` are the milestones of the recovery, `left` describes the
-  // canary's rows that could not be removed, and `path` is the result of pings between two workloads.
+  // `way` is the route of the canary's writes.
+  // `laps` are the milestones of the recovery.
+  // `left` describes the canary's rows that could not be removed.
+  // `path` is the result of pings between two workloads.
   const { fault, target, way, database, at: faultAt, laps, writes, canary, outcome, left, path } = drill;
+  const unacknowledgedLines =
+    writes.unacknowledged === null || writes.unacknowledged === 0
+      ? []
+      : [
+          `${writes.unacknowledged} ${writes.unacknowledged === 1 ? 'write exists that was' : 'writes exist that were'} never acknowledged.`,
+        ];
+  const pingLines =
+    path === null || faultAt === null
+      ? []
+      : [
+          `Data path during the drill: ${path.answered} of ${path.sent} pings from ${path.from} to ${path.to} were answered.`,
+          ...(path.gap === undefined ? [] : [`Longest time without an answer: ${(path.gap / 1000).toFixed(1)} s.`]),
+        ];
+  const hasTimedOut = outcome === 'limit';
   const role = target.led ? `leads ${database}` : `does not lead ${database}`;
   const when = faultAt === null ? '' : `, ${new Date(faultAt).toISOString()}`;
   const routeText = way === undefined ? '' : ` over ${way}`;
-  const longestGap =
+  const longestGapText =
     writes.longestGap === null
       ? ''
       : `; longest time without an acknowledged write: ${formatAsSeconds(writes.longestGap)}`;
@@ -81,20 +98,11 @@ export function formatDrillResult(drill: DrillView): readonly string[] {
     `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${routeText}`,
     ...laps.map(({ ms, title }) => `${formatAsSeconds(ms).padStart(9)}  ${title}`),
     formatOutcome(drill),
-    `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${longestGap}`,
+    `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${longestGapText}`,
     ...formatLostWrites(drill),
-    ...(writes.unacknowledged === null || writes.unacknowledged === 0
-      ? []
-      : [
-          `${writes.unacknowledged} ${writes.unacknowledged === 1 ? 'write exists that was' : 'writes exist that were'} never acknowledged.`,
-        ]),
-    ...(path === null || faultAt === null
-      ? []
-      : [
-          `Data path during the drill: ${path.answered} of ${path.sent} pings from ${path.from} to ${path.to} were answered.`,
-          ...(path.gap === undefined ? [] : [`Longest time without an answer: ${(path.gap / 1000).toFixed(1)} s.`]),
-        ]),
-    ...(outcome === 'limit' && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
+    ...unacknowledgedLines,
+    ...pingLines,
+    ...(hasTimedOut && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
     ...(left === null ? [] : [`${left} The next drill removes them.`]),
   ];
 }

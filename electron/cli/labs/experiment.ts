@@ -41,6 +41,7 @@ export async function runExperimentCommand(
   const preview = await cli.client.call('experiment.preview', { lab, source });
   const { problems, title } = preview;
   if (problems.length > 0) {
+    // The validation errors of an experiment are printed in the same format as those of a walkthrough.
     for (const line of formatWalkthroughProblems(basename(name ?? preview.name), problems, [])) printNote(cli, line);
     if (cli.json) printResult(cli, 'experiment-preview', preview, () => []);
     return 2;
@@ -67,6 +68,7 @@ export async function followExperiment(cli: CliContext, runId: string, options: 
   try {
     finishedRun = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (finishedRun = run) });
   } finally {
+    // This block also runs after a failure, for which the `failed` callback has set `finishedRun`.
     const view = finishedRun?.experiment;
     // Prefer the stored report, because only that report has every read and write. If storing it failed, the run's view
     // is shown, which reports the failure.

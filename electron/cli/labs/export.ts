@@ -16,16 +16,18 @@ export async function exportLab(cli: CliContext, lab: string): Promise<void> {
   if (currentLab === null) throw createUnknownLabError(lab);
   const { recipes } = cli;
   const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.found).info);
-  const { card, changed } = await cli.client.call('lab.recipe', { lab });
-  // A recipe folder is exported as its path, because a deploy only knows it by name once it has been added.
+  const { card, changed: changeSinceDeploy } = await cli.client.call('lab.recipe', { lab });
+  // A recipe folder is exported as its path, because a deploy finds a folder by name only if the user has added that
+  // folder.
   const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
-  const file = { ...labFile, recipe: folder ?? labFile.recipe };
-  printResult(cli, 'export', file, () => [formatLabFile(file).replace(/\n$/, '')]);
-  // `changed` is a sentence about the lab's recipe version, set if a new lab would get a different version.
+  const exportedFile = { ...labFile, recipe: folder ?? labFile.recipe };
+  printResult(cli, 'export', exportedFile, () => [formatLabFile(exportedFile).replace(/\n$/, '')]);
+  // `changeSinceDeploy` is a sentence about the lab's recipe version. It is set if a new lab would get a different
+  // version.
   const folderHasLabVersion =
     folder !== undefined && findFolderVersion(recipes, folder) === currentLab.request.recipeVersion;
-  if (changed !== undefined && !folderHasLabVersion)
-    printNote(cli, `warning: ${changed} A lab from this file does not get it.`);
+  if (changeSinceDeploy !== undefined && !folderHasLabVersion)
+    printNote(cli, `warning: ${changeSinceDeploy} A lab from this file does not get it.`);
   // Validate the exported file as a deploy would.
   try {
     readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, taken: [] });

@@ -16,7 +16,11 @@ const maxOutputLines = 20;
 
 /**
  * Follows a run (a deploy, an action, a drill and so on) until it finishes, and returns its final view. Prints progress
- * to stderr. Ctrl-C cancels the run, and waits until everything that the run created is removed.
+ * to stderr.
+ * - If the run succeeds, its view is returned.
+ * - If the run fails, the backend waits for a decision. This function tells it to keep or to undo the run, waits for
+ *   that, and throws the run's error.
+ * - Ctrl-C cancels the run, and waits until everything that the run created is removed.
  * @throws LabError the error of the run; 'cancelled'
  */
 export async function followRun(
@@ -36,8 +40,8 @@ export async function followRun(
   let hasDecided = false;
   // The error that made the run fail. It is remembered here because the view of an undone run has only the errors of
   // the undo.
-  let cause: WireError | undefined;
-  const decide = (call: 'run.cancel' | 'run.keep' | 'run.undo', onError: (error: unknown) => void) => {
+  let failureCause: WireError | undefined;
+  const sendDecision = (call: 'run.cancel' | 'run.keep' | 'run.undo', onError: (error: unknown) => void) => {
     hasDecided = true;
     cli.client.call(call, { runId }).catch(onError);
   };
@@ -45,9 +49,9 @@ export async function followRun(
     let unsubscribe = () => undefined as void;
     const cancel = () => {
       printNote(cli, 'Cancelling.');
-      decide('run.cancel', reject);
+      sendDecision('run.cancel', reject);
     };
-    const finish = (settle: () => void) => {
+    const stopFollowing = (settle: () => void) => {
       unsubscribe();
       cli.signal.removeEventListener('abort', cancel);
       settle();
@@ -56,20 +60,20 @@ export async function followRun(
       'run',
       { runId },
       (view) => {
-        if (view.state === 'failed') cause ??= view.error;
-        reporter(view, cause);
+        if (view.state === 'failed') failureCause ??= view.error;
+        reporter(view, failureCause);
         // A run that is still `failed` after the decision has nothing left to wait for.
-        if (isOver(view) || (view.state === 'failed' && hasDecided)) finish(() => resolve(view));
-        else if (view.state === 'failed') decide(options.keep ? 'run.keep' : 'run.undo', reject);
+        if (isOver(view) || (view.state === 'failed' && hasDecided)) stopFollowing(() => resolve(view));
+        else if (view.state === 'failed') sendDecision(options.keep ? 'run.keep' : 'run.undo', reject);
       },
-      (error) => finish(() => reject(fromWireError(error ?? connectionLostError))),
+      (error) => stopFollowing(() => reject(fromWireError(error ?? connectionLostError))),
     );
     if (cli.signal.aborted) cancel();
     else cli.signal.addEventListener('abort', cancel);
   });
   if (run.state === 'done') return run;
   options.failed?.(run);
-  const error = run.error ?? cause;
+  const error = run.error ?? failureCause;
   if (error) throw fromWireError(hasRemovedLogs(run, error) ? { fix: howToKeepLogs, ...error } : error);
   throw new LabError(
     'cancelled',
@@ -102,8 +106,8 @@ const cancellationMessages: Readonly<Record<RunKind, string>> = {
 
 const connectionLostError: WireError = { code: 'internal', message: 'The connection to the run was lost.' };
 
-/** Called with each view of the run. `cause` is set once the run has failed. */
-type Reporter = (run: RunView, cause: WireError | undefined) => void;
+/** Called with each view of the run. `failureCause` is set once the run has failed. */
+type Reporter = (run: RunView, failureCause: WireError | undefined) => void;
 
 /** Creates a reporter that prints a line for each finished step. On a terminal, it also shows the current step. */
 function createProgressReporter(cli: CliContext): Reporter {
@@ -135,6 +139,10 @@ const stateSymbols: Readonly<Record<string, string>> = {
   undone: '↶',
 };
 
+/**
+ * Formats a finished step, e.g. `✓ 3/7 Start the servers  1.2 s`. A failed step also gets its failed commands and their
+ * output.
+ */
 function formatStep(step: StepView, position: string): string[] {
   const seconds = step.startedAt === null || step.endedAt === null ? null : (step.endedAt - step.startedAt) / 1000;
   const time = seconds === null ? '' : `  ${seconds.toFixed(1)} s`;
@@ -158,7 +166,7 @@ function createJsonLinesReporter(cli: CliContext): Reporter {
     const event: LabEvent = { timestamp, type: 'run', action, actor_id: run.id, actor_name: run.title, attributes };
     cli.write(`${formatJsonOutput('event', event)}\n`);
   };
-  return (run, cause) => {
+  return (run, failureCause) => {
     if (previousState === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: toPublicRunKind(run.kind) });
     for (const step of run.steps) {
       if (reportedStates.get(step.id) === step.state || step.state === 'todo') continue;
@@ -168,7 +176,7 @@ function createJsonLinesReporter(cli: CliContext): Reporter {
       write(run, 'step', at, { step: id, title, on, state: step.state, ...(remark === '' ? {} : { note: remark }) });
     }
     if (run.state !== previousState && isOver(run)) {
-      const error = run.error ?? cause;
+      const error = run.error ?? failureCause;
       const errorAttributes: LabEvent['attributes'] = error ? { error: error.code, message: error.message } : {};
       write(run, 'end', run.endedAt, { lab: run.lab, state: run.state, ...errorAttributes });
     }
@@ -177,8 +185,8 @@ function createJsonLinesReporter(cli: CliContext): Reporter {
 }
 
 /**
- * Whether a failed deploy was undone, which removed its nodes and with them the logs that could say why a server did
- * not start.
+ * Whether a deploy failed in a command or a wait, and was then undone. The undo removed the nodes, and with them the
+ * logs that could explain the failure.
  */
 const hasRemovedLogs = ({ kind, state }: RunView, { code }: WireError): boolean =>
   kind === 'deploy' && state === 'undone' && ['command/failed', 'command/timeout', 'step/timeout'].includes(code);

@@ -52,6 +52,11 @@ async function getRecipe(cli: CliContext, { name: lab, request }: LabView): Prom
   return cli.client.call('lab.recipe', { lab }, cli.signal);
 }
 
+/**
+ * Formats the text output of `quorate inspect`. Its sections are: the headline, the nodes, the link faults, the
+ * databases, the members, the cluster's settings, the product's own objects (`entities`), how to connect, and the
+ * warnings. A section without content is left out.
+ */
 function formatInspection(view: LabInspection): string[] {
   const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
@@ -96,6 +101,7 @@ const formatConnection = ({ title, forward, commands }: LabConnection): string[]
   ...[forward, ...commands].map((line) => `  ${line}`),
 ];
 
+/** Formats the result of the client check, in which Quorate tries to use the database as a client would. */
 function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabView, 'request'>): string[] {
   if (clientCheck === undefined) return [];
   const { from, address, works } = clientCheck;
@@ -124,8 +130,8 @@ function formatDatabase(database: DatabaseView, nonMembers: ReadonlySet<string>)
 }
 
 /**
- * Formats a database that has no voting: for each replica, the server that it replicates from, and whether it is in
- * sync.
+ * Formats a database that has no voting. Each row shows the server that the replica replicates from, its lag, and
+ * whether it is in sync.
  */
 function formatNonVotingDatabase(database: DatabaseView): string[] {
   return [
@@ -167,6 +173,7 @@ const unresponsiveLabels: Partial<Record<ReplicaKind, string>> = {
   stopped: 'server is stopped',
 };
 
+/** Describes a replica's role. If the replica does not respond, describes the reason instead, as far as it is known. */
 function describeReplicaRole(replica: Replica): string {
   if (replica.answers) return replica.role ?? replica.kind;
   return unresponsiveLabels[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
@@ -182,20 +189,21 @@ function describeReplicaStatus({ answers, kind, status, impaired, observedAt }: 
 }
 
 /**
- * Formats the members with the status that the product reports, and whether each one responds to Quorate. The two can
- * differ.
+ * Formats the members with the status that the product reports, and whether each member responds to Quorate. The two
+ * can differ.
  */
 function formatMembers({ members, nodes }: LabView): string[] {
   const formatResponds = ({ name, node: nodeName = name }: MemberView) => {
     const node = nodes.find((candidate) => candidate.name === nodeName);
     if (node === undefined) return '';
-    return node.answers.answers ? 'yes' : 'no';
+    const { answers: isResponding } = node.answers;
+    return isResponding ? 'yes' : 'no';
   };
   const rows = members.map((member) => [
     member.name,
     member.address,
     member.role,
-    reportedStatus(member),
+    formatReportedStatus(member),
     formatResponds(member),
     member.failureDomain ?? '',
     member.message ?? '',
@@ -211,7 +219,7 @@ function formatMembers({ members, nodes }: LabView): string[] {
  * Returns the status that the product reported for a member, with the time of that report if the product has stopped
  * responding.
  */
-function reportedStatus({ status, answers, observedAt }: MemberView): string {
+function formatReportedStatus({ status, answers, observedAt }: MemberView): string {
   if (status === null || answers || observedAt === null) return status ?? '';
   return `${status} at ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
 }
@@ -247,9 +255,9 @@ function formatEntities(entities: readonly EntityView[]): string[] {
  * command that shows the error in its log.
  */
 function formatWarning(lab: string, { message, fix, code, quote }: Warning): string[] {
-  const error = quote === undefined ? '' : ` ${describeQuoteSource(quote)}: "${quote.text}"`;
+  const quoteText = quote === undefined ? '' : ` ${describeQuoteSource(quote)}: "${quote.text}"`;
   return [
-    `warning: ${message}${error}${fix ? ` (${fix})` : ''} [${code}]`,
+    `warning: ${message}${quoteText}${fix ? ` (${fix})` : ''} [${code}]`,
     ...(quote === undefined ? [] : formatLogCommand(lab, quote)),
   ];
 }

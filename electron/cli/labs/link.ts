@@ -83,6 +83,7 @@ export async function runHealCommand(
   ]);
 }
 
+/** Prints the title of a change of links, and all link faults that the lab has afterwards. */
 function printChange(cli: CliContext, lab: string, { links: faults, ...change }: LinksChanged): void {
   printResult(cli, 'partition', { lab, ...change, faults }, () => [
     `${lab}: ${change.title}`,
@@ -113,7 +114,10 @@ export async function withSidecarBuildProgress<T>(cli: CliContext, call: () => P
   }
 }
 
-/** Prints what a change of links would do, without making it. It rejects the same input as the change itself. */
+/**
+ * Prints what a change of links would do, without making the change. Invalid input is rejected as it is for a real
+ * change.
+ */
 async function printForecast(
   cli: CliContext,
   input: CallInput<'links.set'> | CallInput<'links.partition'>,

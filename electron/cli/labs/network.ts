@@ -13,7 +13,7 @@ export interface TraceOptions {
   readonly verbose?: true;
 }
 
-const marks = { passed: '✓', dropped: '✗', unknown: '?', unreached: '·' } as const;
+const hopStateSymbols = { passed: '✓', dropped: '✗', unknown: '?', unreached: '·' } as const;
 
 /**
  * Runs `quorate trace`: prints the path of a simulated packet through the lab's OVN network, and the path of the reply.
@@ -40,7 +40,7 @@ export async function runTraceCommand(
   // `sent` is the result of the real packet of `--send`, or null if none was sent.
   const { simulation, hops, answer: replyHops, headline, sent } = result;
   const formatHops = (path: readonly TraceHop[]) =>
-    formatTable(path.map((hop) => [marks[hop.state], hop.name, describeHopKind(hop), hop.text]));
+    formatTable(path.map((hop) => [hopStateSymbols[hop.state], hop.name, describeHopKind(hop), hop.text]));
   const formatReply = () => {
     if (replyHops.length === 0) return [];
     if (findStoppingHop(replyHops) === undefined) return ['The answer gets back.'];
@@ -60,12 +60,13 @@ export async function runTraceCommand(
 
 const describeHopKind = ({ kind, node }: TraceHop) => (node === null ? kind : `${kind} on ${node}`);
 
+/** Returns the protocol and port of `--tcp` or `--udp`. Without either option, the packet is a ping. */
 function parsePacketOptions({ tcp, udp }: TraceOptions): Pick<TraceInput, 'protocol' | 'port'> {
-  const [protocol, text] = tcp === undefined ? (['udp', udp] as const) : (['tcp', tcp] as const);
-  if (text === undefined) return { protocol: 'icmp' };
-  const port = /^\d+$/.test(text) ? Number(text) : 0;
+  const [protocol, portText] = tcp === undefined ? (['udp', udp] as const) : (['tcp', tcp] as const);
+  if (portText === undefined) return { protocol: 'icmp' };
+  const port = /^\d+$/.test(portText) ? Number(portText) : 0;
   if (port < 1 || port > 65_535)
-    throw new LabError('input/invalid', `"${text}" is not a valid port.`, {
+    throw new LabError('input/invalid', `"${portText}" is not a valid port.`, {
       field: protocol,
       fix: 'Use a number from 1 to 65535.',
     });

@@ -47,11 +47,11 @@ export async function runProveCommand(
   const { runId } = await cli.client.call('lab.prove', { ...request, limit: timeoutSeconds });
   const printProof = (proof: ProofView) => printResult(cli, 'prove', proof, () => formatProofResult(proof));
   // A proof that failed is still printed if it has tested a node or changed the lab.
-  const failed = ({ proof }: RunView) => {
+  const printPartialProof = ({ proof }: RunView) => {
     if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)
       printProof(proof);
   };
-  const { proof } = await followRun(cli, runId, { keep: true, lines: false, failed });
+  const { proof } = await followRun(cli, runId, { keep: true, lines: false, failed: printPartialProof });
   if (proof === undefined) throw new LabError('internal', 'The run has no result of a proof.');
   printProof(proof);
   if (proof.judgement === null) printNote(cli, 'No node could be tried, so nothing is proved.');
@@ -61,7 +61,8 @@ export async function runProveCommand(
 
 /** Formats a proof: a table with a row per node, the overall result, and what the proof has changed in the lab. */
 export function formatProofResult(proof: ProofView): readonly string[] {
-  // `changes` lists how the lab differs from its state before the proof. It is null until the lab is restored.
+  // `trials` has one entry for each node that was killed. `changes` lists how the lab differs from its state before the
+  // proof, and is null until the lab is restored.
   const { lab, headline, trials, skipped, changes } = proof;
   const rows = trials.map((trial) => {
     const { predicted, happened, seconds, judgement } = formatTrialCells(trial);

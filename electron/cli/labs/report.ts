@@ -101,13 +101,16 @@ export function formatExperimentReport(view: ExperimentView): readonly string[] 
 /** Formats a table that compares experiments, with a row for each. */
 export function formatExperimentComparison(experiments: readonly StoredExperiment[]): readonly string[] {
   const formatDuration = (ms: number | null) => (ms === null ? '-' : formatExperimentDuration(ms));
+  const formatName = ({ name, seed, complete }: StoredExperiment) => {
+    const seedSuffix = seed === undefined ? '' : ` ${seed}`;
+    return `${name}${seedSuffix}${complete ? '' : ' (ended early)'}`;
+  };
+  // MEDIAN is the median latency of the writes. OLDEST READ is the age of the most stale read.
   return formatTable([
     ['ID', 'EXPERIMENT', 'LAB', 'RECIPE', 'ACKNOWLEDGED', 'LOST', 'WITHOUT WRITES', 'MEDIAN', 'OLDEST READ'],
     ...experiments.map((experiment) => [
       experiment.id,
-      escapeControlCharacters(
-        `${experiment.name}${experiment.seed === undefined ? '' : ` ${experiment.seed}`}${experiment.complete ? '' : ' (ended early)'}`,
-      ),
+      escapeControlCharacters(formatName(experiment)),
       experiment.lab,
       [experiment.recipe, ...experiment.settings].join(' '),
       String(experiment.acknowledged),

@@ -22,6 +22,7 @@ export async function runRecipesCommand(cli: CliContext, name?: string): Promise
     return printResult(cli, 'recipes', cards, () => [...cards.flatMap(formatRecipeCard), '', detailsHint]);
   const { info } = findRecipe(isPathArgument(name) ? resolve(name) : name, cli);
   const { kind } = info;
+  // A card is the description of a recipe. A folder that is given by its path has no card in the list, so one is made.
   const matchingCards = isPathArgument(name)
     ? [{ ...info, image: 'unknown' as const }]
     : cards.filter((card) => card.kind === kind);
@@ -43,16 +44,17 @@ export async function runScriptCommand(cli: CliContext, target: string): Promise
   // An engine is needed even for a recipe, because the script contains the commands of the installed engine.
   await requireEngine(cli);
   const review = isPathArgument(target) ? await reviewRecipeFolder(cli, target) : null;
-  const subject = [...cli.recipes.keys()].includes(target) ? { recipe: target } : { lab: target };
+  const recipeOrLab = [...cli.recipes.keys()].includes(target) ? { recipe: target } : { lab: target };
   const result = await cli.client.call(
     'lab.script',
-    review ? { recipe: review.name, recipeVersion: review.hash } : subject,
+    review ? { recipe: review.name, recipeVersion: review.hash } : recipeOrLab,
   );
   if (review?.approved === false)
     printNote(cli, `warning: You have not approved ${review.name}. Read the script before you run it.`);
   printResult(cli, 'script', result, () => [result.script.trimEnd()]);
 }
 
+/** Formats a recipe's description: its title and summary, its version, and one line for each setting and action. */
 function formatRecipeCard(card: RecipeCard): string[] {
   return [
     `${card.kind}: ${card.title}, ${card.defaultNodes} nodes`,
@@ -68,6 +70,10 @@ function formatRecipeCard(card: RecipeCard): string[] {
   ];
 }
 
+/**
+ * Formats the origin, version and test status of a recipe that the user has added. Returns no lines for any other
+ * recipe.
+ */
 function formatRecipeVersion({ version }: RecipeCard): string[] {
   if (version === undefined || version.origin === 'shipped') return [];
   const from = version.folder === undefined ? '' : ` from ${version.folder}`;

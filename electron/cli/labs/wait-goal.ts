@@ -48,6 +48,7 @@ export function parseWaitGoal(
   if (didYouMean(text, ['healthy']) !== null)
     throw createGoalError(`"${text}" is not a condition.`, 'Did you mean "healthy"?');
   const condition = parseCheckCondition(text);
+  // The parser returns a string, its error message, if the text is not a condition.
   if (typeof condition === 'string') throw createGoalError(condition);
   if (condition.kind === 'view') throwIfInvalid(validateConditionPath(condition, { nodes: [], recipe: null, recipes }));
   else {
@@ -60,7 +61,8 @@ export function parseWaitGoal(
 }
 
 /**
- * Rejects a goal that this lab can never reach, or that is always true.
+ * Rejects a goal that this lab can never reach, or that is always true. A command goal is only checked for its node. A
+ * view goal has a `path` into the lab's view, such as `nodes.node-3`, which `not` can negate.
  * @returns a warning if the goal is probably not what the user meant, otherwise null
  * @throws LabError 'input/invalid'
  */
@@ -70,13 +72,15 @@ export function checkWaitGoal(goal: WaitGoal, view: LabView, recipes: Catalogue)
   const negatedNodes =
     goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name).filter((name) => /^node-\d+$/.test(name)) : [];
   const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...negatedNodes])];
-  const lab = { nodes, recipe: findLabRecipe(recipes, view.request)?.info ?? null, recipes };
+  const validationContext = { nodes, recipe: findLabRecipe(recipes, view.request)?.info ?? null, recipes };
   throwIfInvalid(
     goal.kind === 'command'
-      ? validateNodeOrRole(goal.node, lab)
-      : (validateConditionPath(goal, lab) ?? detectNeverTrue(goal, lab) ?? detectAlwaysTrue(goal, lab)),
+      ? validateNodeOrRole(goal.node, validationContext)
+      : (validateConditionPath(goal, validationContext) ??
+          detectNeverTrue(goal, validationContext) ??
+          detectAlwaysTrue(goal, validationContext)),
   );
-  return goal.kind === 'view' ? (detectUnlikelyCondition(goal, lab)?.join(' ') ?? null) : null;
+  return goal.kind === 'view' ? (detectUnlikelyCondition(goal, validationContext)?.join(' ') ?? null) : null;
 }
 
 function throwIfInvalid(problem: ProblemText | null): void {
@@ -92,7 +96,8 @@ function throwIfInvalid(problem: ProblemText | null): void {
 export function explainUnmetGoal(goal: ViewGoal, view: LabView): string | null {
   if (goal.kind === 'view') {
     const { state, message } = evaluateViewCondition(goal, view);
-    if (state !== 'done') return message;
+    const isConditionTrue = state === 'done';
+    if (!isConditionTrue) return message;
     // A negated goal or a comparison on `warnings` can be true only because a warning has not appeared yet.
     const reliesOnAbsentWarnings = goal.path[0]?.name === 'warnings' && (goal.not || goal.compare !== null);
     return view.unsettled === true && reliesOnAbsentWarnings ? 'Some checks have not finished.' : null;

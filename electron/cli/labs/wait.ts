@@ -65,6 +65,7 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
         fix: `See what is wrong: \`quorate inspect ${lab}\``,
       },
     );
+  // Rounded to a tenth of a second.
   const seconds = Math.round((performance.now() - startedAt) / 100) / 10;
   const result = { lab, for: goal.text, seconds, ...(view === null ? {} : { verdict: summariseVerdict(view) }) };
   printResult(cli, 'wait', result, () => [`${lab}: ${goal.text}, after ${seconds} s`]);
@@ -72,13 +73,14 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
 
 /**
  * Observes the lab until it reaches the goal, and returns that view. Returns null if only one check was requested and
- * it failed.
- * It alternates between two steps: inspecting the lab, which is authoritative, and waiting for the subscription to
- * publish a view that reaches the goal. If the goal depends on warnings, such a view is confirmed by another
- * inspection.
+ * that check failed.
+ * The loop alternates between two steps:
+ * 1. Inspect the lab. This result is authoritative.
+ * 2. Wait for the subscription to publish a view that reaches the goal. If the goal depends on warnings, the next
+ *    inspection must confirm that view.
  */
 async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { signal, once, onUnmet }: WaitControl) {
-  const isReached = (view: LabView) => {
+  const checkAndReportGoal = (view: LabView) => {
     const why = explainUnmetGoal(goal, view);
     if (why !== null) onUnmet(why);
     return why === null;
@@ -91,11 +93,11 @@ async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { si
   let onReached: (view: LabView) => void = () => {};
   let unsubscribe = () => {};
   // Subscribes to the lab's views, and rejects on abort or when the subscription ends.
-  const interrupted = new Promise<never>((_, reject) => {
+  const rejectionOnAbortOrEnd = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')), { once: true });
     const onView = (view: LabView) => {
       newestView = view;
-      if (!isReached(view)) return;
+      if (!checkAndReportGoal(view)) return;
       // This reason is shown if the timeout comes before the view is confirmed.
       onUnmet('The condition seemed to hold, but not all checks had finished.');
       onReached(view);
@@ -106,18 +108,19 @@ async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { si
   });
   try {
     for (;;) {
-      const inspectedView = await Promise.race([inspectLab(), interrupted]);
-      if (isReached(inspectedView)) return inspectedView;
+      const inspectedView = await Promise.race([inspectLab(), rejectionOnAbortOrEnd]);
+      if (checkAndReportGoal(inspectedView)) return inspectedView;
       if (once) return null;
       // Inspect again, because the goal can be reached without a new view being published, when the last check
       // finishes.
       if (inspectedView.unsettled === true && dependsOnWarnings) continue;
-      const reached = new Promise<LabView>((resolve) => {
+      const nextReachingView = new Promise<LabView>((resolve) => {
         onReached = resolve;
         // A view that reaches the goal may have arrived while `lab.inspect` was in flight.
-        if (newestView !== null && newestView.at > inspectedView.at && isReached(newestView)) resolve(newestView);
+        if (newestView !== null && newestView.at > inspectedView.at && checkAndReportGoal(newestView))
+          resolve(newestView);
       });
-      const publishedView = await Promise.race([reached, interrupted]);
+      const publishedView = await Promise.race([nextReachingView, rejectionOnAbortOrEnd]);
       if (!dependsOnWarnings) return publishedView;
     }
   } finally {

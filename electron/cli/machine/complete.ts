@@ -22,7 +22,10 @@ const nodeOptions = ['--target', '--node', '--isolate', '--bridge'];
 const shells = ['bash', 'zsh', 'fish'] as const;
 
 /**
- * Returns the shell completions for the argument at the cursor.
+ * Returns the shell completions for the argument at the cursor. The cases, in order, are: the name of a command or
+ * subcommand, the value of `--on`, an option, and a positional argument. For a positional argument, its kind (recipe,
+ * lab, node and so on) decides which names are offered.
+ * @param verbs the commands that are possible at the start of `argv`
  * @param argv the arguments after `quorate`, up to and including the one at the cursor, which can be empty
  */
 export async function listCompletions(
@@ -30,35 +33,37 @@ export async function listCompletions(
   verbs: readonly CompletableCommand[],
   argv: readonly string[],
 ): Promise<readonly string[]> {
-  const current = argv.at(-1) ?? '';
+  const argAtCursor = argv.at(-1) ?? '';
   const preceding = argv.slice(0, -1);
   const command = verbs.find((candidate) => candidate.name === preceding[0]);
   if (!command) return preceding.length === 0 ? verbs.map(({ name }) => name) : [];
   if (command.verbs.length > 0) return listCompletions(cli, command.verbs, argv.slice(1));
   if (preceding.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
-  if (current.startsWith('-')) return command.options;
+  if (argAtCursor.startsWith('-')) return command.options;
   // The arguments after the command's name, without options and without the values of `--set` and `--set-file`.
   const positionals = preceding
     .slice(1)
     .filter((arg, index, all) => !arg.startsWith('-') && !['--set', '--set-file'].includes(all[index - 1] ?? ''));
   const position = command.variadic ? Math.min(positionals.length, command.arguments.length - 1) : positionals.length;
-  const argument = command.arguments[position];
+  const declaredKind = command.arguments[position];
+  // A node is expected after an option such as `--node`, and in every argument of `link` and `partition`.
   const takesNode =
     nodeOptions.includes(preceding.at(-1) ?? '') ||
-    (['link', 'partition'].includes(command.name) && argument !== undefined);
+    (['link', 'partition'].includes(command.name) && declaredKind !== undefined);
   // The first argument is the lab, so a node can only come after it.
-  const kind = position > 0 && takesNode ? 'node' : argument;
+  const kind = position > 0 && takesNode ? 'node' : declaredKind;
   if (kind === 'recipe') {
     const cards = await cli.client.call('recipe.list', {});
     // `recipe remove`, `show` and `test` only take recipe folders of these origins. Other commands take any recipe.
-    const origins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[command.name];
-    return cards.filter(({ version }) => origins?.includes(version?.origin ?? '') ?? true).map((card) => card.kind);
+    const allowedOrigins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[command.name];
+    if (allowedOrigins === undefined) return cards.map((card) => card.kind);
+    return cards.filter(({ version }) => allowedOrigins.includes(version?.origin ?? '')).map((card) => card.kind);
   }
   const isExperimentArgument = command.name === 'experiment' && position === 1;
   if (isExperimentArgument) {
     // Without candidates, the shell completes the names of files.
     const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);
-    return names.filter((name) => name.startsWith(current));
+    return names.filter((name) => name.startsWith(argAtCursor));
   }
   if (kind === 'shell') return shells;
   if (command.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
@@ -74,6 +79,7 @@ export async function listCompletions(
   const actions = command.arguments.includes('action') ? await listLabActions(cli, lab.name) : [];
   if (kind === 'action') return actions.map(({ id }) => id);
   const isLabWideAction = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
+  // What remains is a node argument, which an action on the whole lab does not take.
   if (isLabWideAction) return [];
   const { card } = await cli.client.call('lab.recipe', { lab: lab.name });
   return [...lab.nodes.map((node) => node.name), ...listRoleNames(card?.databases ?? [])];

@@ -25,14 +25,14 @@ export async function runDoctorCommand(
   const isReady = health.state === 'ready';
   const targets = isReady ? await cli.client.call('engine.places', { check: true }) : [];
   const otherTargets = targets.filter(({ isDefault }) => !isDefault);
-  const removed = isReady && options.clean ? await cli.client.call('image.removeOld', {}) : [];
-  const forgotten = options.clean ? await cli.client.call('engine.forget', {}) : [];
+  const imageRemovals = isReady && options.clean ? await cli.client.call('image.removeOld', {}) : [];
+  const forgottenLabs = options.clean ? await cli.client.call('engine.forget', {}) : [];
   const oldImages = isReady ? await cli.client.call('image.old', {}) : [];
   const snapshots = isReady ? await cli.client.call('snapshot.list', {}) : [];
   const kernels = await checkKernelSupport(cli, targets, options.links === true);
   const optionalKeys = {
     ...(otherTargets.length === 0 ? {} : { places: targets }),
-    ...(options.clean ? { removed, forgotten } : {}),
+    ...(options.clean ? { removed: imageRemovals, forgotten: forgottenLabs } : {}),
   };
   printResult(cli, 'doctor', { engine: health, images, oldImages, snapshots, kernels, ...optionalKeys }, () => [
     ...formatHealth(health),
@@ -40,17 +40,17 @@ export async function runDoctorCommand(
     ...kernels.flatMap(formatKernelSupport),
     ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
     // `why` says why an image could not be removed, and is empty on success.
-    ...removed.filter(({ why }) => why === '').map(({ tag }) => `removed ${tag}`),
-    ...forgotten.map((lab) => `forgot ${lab}, whose engine was removed`),
+    ...imageRemovals.filter(({ why }) => why === '').map(({ tag }) => `removed ${tag}`),
+    ...forgottenLabs.map((lab) => `forgot ${lab}, whose engine was removed`),
     ...oldImages.map(formatOldImage),
     ...formatSnapshotUsage(snapshots),
   ]);
   for (const file of await listDamagedFiles(getStateFolder(thisHost()))) printNote(cli, describeDamagedFile(file));
   // The engines that were tried are already printed, so the error leaves them out.
   assertEngineReady({ ...health, tried: [] });
-  const notRemoved = removed.filter(({ why }) => why !== '');
-  if (notRemoved.length > 0)
-    throw new LabError('engine/refused', notRemoved.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
+  const failedRemovals = imageRemovals.filter(({ why }) => why !== '');
+  if (failedRemovals.length > 0)
+    throw new LabError('engine/refused', failedRemovals.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
   if (oldImages.some(({ usedBy }) => usedBy.length === 0))
     printNote(cli, '`quorate doctor --clean` removes the unused images.');
 }

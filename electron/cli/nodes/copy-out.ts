@@ -15,13 +15,13 @@ export async function copyOutOfNode(
   target: LocalCopyTarget,
   signal: AbortSignal,
 ): Promise<void> {
-  let resume = () => {};
+  let resumeProgramOutput = () => {};
   // In object mode the stream does not concatenate the chunks.
-  const output = new Readable({ objectMode: true, signal, read: () => resume() });
+  const output = new Readable({ objectMode: true, signal, read: () => resumeProgramOutput() });
   // The `for await` loop below receives the error.
   output.on('error', () => undefined);
   const program = await startCopyProgram(endpoint, 'send-files', [path], (attached) => {
-    resume = () => attached.resume();
+    resumeProgramOutput = () => attached.resume();
     attached.onData((bytes) => {
       if (!output.destroyed && !output.push(bytes)) attached.pause();
     });
@@ -41,7 +41,8 @@ export async function copyOutOfNode(
         const isEndOfCopy = frame[0] === 'E';
         if (isEndOfCopy) return;
       }
-      // If the engine cannot start the program, it sends its error message instead.
+      // Output that is not a frame is the engine's error message, which the engine sends if it cannot start the
+      // program.
       if (nonFrameOutput !== null) throw createInvalidCopyError(JSON.stringify(nonFrameOutput.slice(0, 200)));
     }
     // The output ended without the final frame. If the program failed, this throws its error.

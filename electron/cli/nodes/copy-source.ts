@@ -14,6 +14,9 @@ export interface CopyRemarks {
 }
 
 const chunkBytes = 2 ** 20;
+/** The unit of `fs.Stats.blocks`. */
+const statBlockBytes = 512;
+/** A sparse file is read in chunks of this size. A chunk that equals these zeros is sent as a hole. */
 const zeros = Buffer.alloc(65_536);
 const slash = Buffer.from('/');
 
@@ -24,13 +27,14 @@ const slash = Buffer.from('/');
  */
 export class LocalCopySource {
   constructor(
-    private readonly into: InboundCopy,
+    private readonly inboundCopy: InboundCopy,
     private readonly remarks: CopyRemarks,
   ) {}
 
   /**
    * Sends a file or a folder recursively. A symbolic link is followed if it is the root of the copy, but not inside a
    * folder.
+   * @param relative the path below the root of the copy, which is empty for the root itself
    * @throws LabError, and the errors of `node:fs`
    */
   async send(path: Buffer, relative: Buffer = Buffer.alloc(0)): Promise<void> {
@@ -64,25 +68,25 @@ export class LocalCopySource {
   async #sendFile(path: Buffer, relative: Buffer): Promise<void> {
     const fd = fs.openSync(path, 'r');
     try {
-      const before = fs.fstatSync(fd);
-      const { size } = before;
-      await this.#sendFrame(encodeCopyFrame('F', getMode(before), relative));
+      const statsBefore = fs.fstatSync(fd);
+      const { size } = statsBefore;
+      await this.#sendFrame(encodeCopyFrame('F', getMode(statsBefore), relative));
       // A file with fewer blocks than its size needs may have holes. A compressing file system also reports fewer
       // blocks, so this only decides whether to scan for holes.
-      const isSparse = before.blocks * 512 < size;
+      const isSparse = statsBefore.blocks * statBlockBytes < size;
       // `sendLarge` sends the start of a large file by a faster method. The remaining bytes follow as frames.
       const sentBytes = isSparse
         ? 0
-        : await this.into.sendLarge(size, (start, end) => readChunks(fd, start, end, chunkBytes));
+        : await this.inboundCopy.sendLarge(size, (start, end) => readChunks(fd, start, end, chunkBytes));
       const endOffset = size === 0 ? Infinity : size;
       const maxChunkBytes = isSparse || size === 0 ? zeros.length : chunkBytes;
       for (const bytes of readChunks(fd, sentBytes, endOffset, maxChunkBytes)) {
         const isHole = isSparse && bytes.equals(zeros.subarray(0, bytes.length));
         await this.#sendFrame(isHole ? encodeCopyFrame('Z', bytes.length) : encodeCopyFrame('B', 0, bytes));
       }
-      const after = fs.fstatSync(fd);
-      if (after.size < size) throw createFsError(path, 'It became shorter while it was read', 'EIO');
-      if (after.size !== size || after.mtimeMs !== before.mtimeMs)
+      const statsAfter = fs.fstatSync(fd);
+      if (statsAfter.size < size) throw createFsError(path, 'It became shorter while it was read', 'EIO');
+      if (statsAfter.size !== size || statsAfter.mtimeMs !== statsBefore.mtimeMs)
         this.remarks.note(`${path.toString()} changed while it was read.`);
     } finally {
       fs.closeSync(fd);
@@ -90,7 +94,7 @@ export class LocalCopySource {
   }
 
   async #sendFrame(frame: Buffer): Promise<void> {
-    await this.into.send(frame);
+    await this.inboundCopy.send(frame);
     // Yield to the event loop, because a write that completes at once would not let Ctrl+C be handled.
     await setImmediate();
   }

@@ -25,9 +25,9 @@ const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\
  * The receiving side of `quorate cp` out of a node: writes the frames of a copy (messages with a type letter, a number
  * and content) to this computer, as `cp -r` does. Files are written to temporary paths, called drafts, and moved into
  * place at the end.
- * The node is not trusted. It does not choose the name of the copy. An entry is only accepted in a folder that the node
- * has sent before, and therefore never through a link. `resources/node-programs/receive-files.pl` applies the same
- * rules when a node is the target.
+ * The node is not trusted, so it does not choose the name of the copy. An entry is only accepted inside a folder that
+ * the node has sent before, and therefore never through a link.
+ * `resources/node-programs/receive-files.pl` applies the same rules when a node is the target.
  */
 export class LocalCopyTarget {
   readonly #drafts = new FileDrafts();
@@ -58,27 +58,32 @@ export class LocalCopyTarget {
 
   /**
    * Processes one frame: `D` a folder, `F` a file, `L` a symbolic link, `P` a named pipe, `B` (a piece of) a file's
-   * bytes, `Z` a hole, `N` a note, `S` a skipped entry. `E` ends the copy, and moves everything into place.
-   * @param number the length of a hole, or the mode of a folder, file or pipe
+   * bytes, `Z` a hole (a run of zeros), `N` a note, `S` a skipped entry. `E` ends the copy, and moves everything into
+   * place.
+   * @param modeOrLength the mode of a folder, file or pipe, or the length of a hole
    * @throws LabError, and the errors of `node:fs`
    */
-  async receiveFrame(type: string, number: number, content: Buffer): Promise<void> {
+  async receiveFrame(type: string, modeOrLength: number, content: Buffer): Promise<void> {
     if (type === 'B') return this.#addBytes(content);
-    if (type === 'Z') return this.#addHole(number);
+    if (type === 'Z') return this.#addHole(modeOrLength);
     if (type === 'N') return this.remarks.note(content.toString());
     if (type === 'S') return this.remarks.skip(content.toString());
+    // Any other frame means that the previous file is complete.
     await this.#endFile(true);
     if (type === 'E') return this.#moveIntoPlace();
     // The content is the entry's relative path. For a link, a zero byte and the link's target follow.
     const pathEnd = type === 'L' ? content.indexOf(0) : content.length;
+    // Latin-1 preserves every byte, even of a name that is not UTF-8.
     const relative = content.toString('latin1', 0, pathEnd);
     const destination = this.#resolveDestination(type, relative);
     this.current = destination.path;
+    // Nothing can exist yet inside a new folder.
     const existing = destination.draft === null ? fs.lstatSync(destination.path, { throwIfNoEntry: false }) : undefined;
-    if (type === 'D') this.#folders.set(relative, this.#addFolder(destination, existing, number & 0o1777));
-    else if (type === 'F') await this.#addFile(destination, existing, number & 0o777);
+    // The masks keep the permission bits and a folder's sticky bit, and drop setuid and setgid.
+    if (type === 'D') this.#folders.set(relative, this.#addFolder(destination, existing, modeOrLength & 0o1777));
+    else if (type === 'F') await this.#addFile(destination, existing, modeOrLength & 0o777);
     else if (type === 'L') this.#addLink(destination, existing, content.subarray(pathEnd + 1));
-    else if (type === 'P') this.#addPipe(destination, existing, number & 0o777);
+    else if (type === 'P') this.#addPipe(destination, existing, modeOrLength & 0o777);
     else throw createInvalidCopyError(`a frame of the type ${type}`);
   }
 
@@ -87,6 +92,10 @@ export class LocalCopyTarget {
     await this.#endFile(false).finally(() => this.#drafts.close());
   }
 
+  /**
+   * Returns where an entry goes. The first entry is the root. Any other must have a safe name, in a folder received
+   * earlier.
+   */
   #resolveDestination(type: string, relative: string): Destination {
     if (!this.#hasRoot && relative === '' && (type === 'D' || type === 'F')) {
       this.#hasRoot = true;
@@ -192,6 +201,7 @@ export class LocalCopyTarget {
     await sink?.close(succeeded);
   }
 
+  /** Moves all drafts to their final paths, and then gives the restricted folders their final modes. */
   #moveIntoPlace(): void {
     if (!this.#hasRoot) throw createInvalidCopyError('no file');
     this.current = Buffer.from(this.target);

@@ -54,6 +54,7 @@ export async function runCopyCommand(
   const skipped: string[] = [];
   const note = (text: string) => void cli.stderr.write(`${escapeControlCharacters(text)}\n`);
   const remarks: CopyRemarks = { note, skip: (text) => void skipped.push(escapeControlCharacters(text)) };
+  // Opens a local target that is a named pipe or a device.
   const openSink = (path: Buffer) =>
     openSpecialFile(path, signal, () => note(`Waiting for a reader of ${path.toString()}.`));
   const name = getCopyName(request.remote, posix.basename(request.remote));
@@ -81,6 +82,7 @@ export async function runCopyCommand(
   return 0;
 }
 
+/** Copies a local file or folder into a node. An error or Ctrl-C cancels the copy there. */
 async function copyIn(
   endpoint: CopyEndpoint,
   { remote, local }: CopyRequest,
@@ -116,14 +118,14 @@ const getCopyName = (typedPath: string, name: string): string =>
 
 /** Parses the two paths of `quorate cp`, exactly one of which must be `NODE:PATH`. @throws LabError 'input/invalid' */
 export function parseCopyPaths(from: string, to: string): CopyRequest {
-  const [source, target] = [nodePathPattern.exec(from), nodePathPattern.exec(to)];
-  const [, node, remote] = source ?? target ?? [];
-  const local = source === null ? from : to;
-  if (node === undefined || remote === undefined || (source !== null && target !== null))
+  const [fromMatch, toMatch] = [nodePathPattern.exec(from), nodePathPattern.exec(to)];
+  const [, node, remote] = fromMatch ?? toMatch ?? [];
+  const local = fromMatch === null ? from : to;
+  if (node === undefined || remote === undefined || (fromMatch !== null && toMatch !== null))
     throw new LabError('input/invalid', 'Exactly one of the two paths must be in a node.', {
       fix: 'Write it as NODE:PATH, e.g. node-1:/tmp. Start a local name that has a colon with ./',
     });
   if (remote === '' || local === '')
     throw new LabError('input/invalid', 'A path is empty.', { fix: 'Use . for the current folder.' });
-  return { direction: source === null ? 'in' : 'out', node, remote, local };
+  return { direction: fromMatch === null ? 'in' : 'out', node, remote, local };
 }

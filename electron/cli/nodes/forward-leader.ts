@@ -43,6 +43,7 @@ export async function followLeader(
     clearTimeout(waitingClients.get(client));
     waitingClients.delete(client);
   };
+  // Connects the waiting clients if the leader is reachable. `findObstacle` returns why a node is not, or null.
   const connectWaitingClients = () => {
     if (leader === null || pipes.findObstacle(leader) !== null) return;
     for (const client of waitingClients.keys()) {
@@ -57,6 +58,7 @@ export async function followLeader(
     stopWaiting(client);
     resetConnection(client);
   };
+  // Called with the leader in each view of the lab. After a failover, the clients of the old leader are reset.
   const onLeader = (node: string | null) => {
     leader = node;
     if (node !== null && node !== connectedNode) {
