@@ -2,8 +2,12 @@ import type { EngineEvent, FoundResources, FoundNode, TargetInUse } from '../fou
 import type { ConnectedEngine } from './connected-engine.ts';
 
 /**
- * An index of which engine has which lab and node. Lab names are unique across engines: if two have a lab of the same
- * name, the first to report it owns the name, and the other's lab is hidden.
+ * An index of which engine has which lab and node, fed by the engines' listings and events. A listing is the nodes and
+ * networks that an engine reports. Its `missing` field is non-empty if the engine did not respond.
+ * Lab names are unique across engines: if two have a lab of the same name, the first to report it owns the name, and
+ * the other's lab is hidden.
+ * To annotate a node or network is to add its engine target, as the field `place`. Throughout, `requestedAt` is the
+ * time at which the engine was queried.
  */
 export class LabEngineIndex {
   readonly #enginesByLab = new Map<string, ConnectedEngine>();
@@ -27,9 +31,11 @@ export class LabEngineIndex {
    * Records one engine's listing of one lab, and returns it annotated with the engine target. Returns an empty listing
    * if another engine owns that name.
    */
-  recordLab(connected: ConnectedEngine, lab: string, found: FoundResources, requestedAt: number): FoundResources {
-    if (found.missing.length > 0) return found;
-    if (found.nodes.length + found.networks.length === 0) this.#enginesByLab.delete(lab);
+  recordLab(connected: ConnectedEngine, lab: string, resources: FoundResources, requestedAt: number): FoundResources {
+    const isUnreachable = resources.missing.length > 0;
+    if (isUnreachable) return resources;
+    const isLabGone = resources.nodes.length + resources.networks.length === 0;
+    if (isLabGone) this.#enginesByLab.delete(lab);
     else if (!this.#claim(connected, lab)) return { nodes: [], networks: [], missing: [] };
     const ofOtherLabs = <T extends { readonly lab: string }>(items: readonly T[]) =>
       items.filter((item) => item.lab !== lab);
@@ -37,26 +43,30 @@ export class LabEngineIndex {
     this.#record(
       connected,
       {
-        nodes: [...ofOtherLabs(nodes), ...found.nodes],
-        networks: [...ofOtherLabs(networks), ...found.networks],
+        nodes: [...ofOtherLabs(nodes), ...resources.nodes],
+        networks: [...ofOtherLabs(networks), ...resources.networks],
         missing: [],
       },
       requestedAt,
     );
-    return this.#annotate(connected, found);
+    return this.#annotate(connected, resources);
   }
 
   /**
    * Records one engine's full listing, and returns it annotated and without hidden labs. If the engine is unresponsive,
    * returns its last listing with the nodes marked unreachable.
    */
-  recordAll(connected: ConnectedEngine, found: FoundResources, requestedAt: number): FoundResources {
-    const isUnreachable = found.missing.length > 0;
-    const listing = isUnreachable ? connected.lastListing : found;
+  recordAll(connected: ConnectedEngine, resources: FoundResources, requestedAt: number): FoundResources {
+    const isUnreachable = resources.missing.length > 0;
+    const listing = isUnreachable ? connected.lastListing : resources;
     const labNames = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
+    // Release the names of labs that this engine no longer has.
     for (const [lab, owner] of this.#enginesByLab)
       if (owner === connected && !labNames.has(lab)) this.#enginesByLab.delete(lab);
-    connected.hiddenLabs = [...labNames].filter((lab) => !this.#claim(connected, lab));
+    // Claim the name of each listed lab. A lab whose name another engine owns is hidden.
+    const hiddenLabs: string[] = [];
+    for (const lab of labNames) if (!this.#claim(connected, lab)) hiddenLabs.push(lab);
+    connected.hiddenLabs = hiddenLabs;
     const isVisible = ({ lab }: { readonly lab: string }) => !connected.hiddenLabs.includes(lab);
     const visible = {
       nodes: listing.nodes.filter(isVisible),
@@ -70,6 +80,7 @@ export class LabEngineIndex {
     return this.#annotate(connected, { ...visible, nodes });
   }
 
+  /** Adds a node to the engine's last listing unless it is already there, and returns the node annotated. */
   recordNode(connected: ConnectedEngine, node: FoundNode, requestedAt: number): FoundNode {
     if (connected.lastListing.nodes.every(({ id }) => id !== node.id))
       this.#record(connected, { ...connected.lastListing, nodes: [...connected.lastListing.nodes, node] }, requestedAt);
@@ -100,16 +111,16 @@ export class LabEngineIndex {
     return owner === connected;
   }
 
-  #record(connected: ConnectedEngine, found: FoundResources, requestedAt: number, isFullListing = false): void {
-    connected.updateListing(found, requestedAt, isFullListing);
-    for (const { id } of found.nodes) this.#enginesByNodeId.set(id, connected);
+  #record(connected: ConnectedEngine, resources: FoundResources, requestedAt: number, isFullListing = false): void {
+    connected.updateListing(resources, requestedAt, isFullListing);
+    for (const { id } of resources.nodes) this.#enginesByNodeId.set(id, connected);
   }
 
-  #annotate(connected: ConnectedEngine, found: FoundResources): FoundResources {
+  #annotate(connected: ConnectedEngine, resources: FoundResources): FoundResources {
     return {
-      ...found,
-      nodes: found.nodes.map((node) => this.#annotateNode(connected, node)),
-      networks: found.networks.map((network) => ({ ...network, ...this.#getTargetField(connected) })),
+      ...resources,
+      nodes: resources.nodes.map((node) => this.#annotateNode(connected, node)),
+      networks: resources.networks.map((network) => ({ ...network, ...this.#getTargetField(connected) })),
     };
   }
 

@@ -25,8 +25,12 @@ const fileSchema = v.object({
  * new process which engines to query, and lets it show the labs of unresponsive engines as unreachable.
  */
 export class LabStore {
-  /** What this process last wrote, by target name: the object ids, and the file's modification time. */
+  /**
+   * What this process last wrote, by target name: the space-separated ids of the nodes and networks, and the file's
+   * modification time (`at`).
+   */
   readonly #written = new Map<string, { readonly ids: string; readonly at: number }>();
+  /** The end of the queue of writes, which run one after the other. */
   #writing: Promise<void> = Promise.resolve();
 
   /** @param folder the absolute path of the cache folder */
@@ -59,9 +63,10 @@ export class LabStore {
       const isUnchanged = lastWrite?.ids === ids;
       const hasNewerFile = changedAt > requestedAt && changedAt !== lastWrite?.at;
       if (isUnchanged || hasNewerFile) return;
-      // The target has neither labs nor a file, so there is nothing to do.
-      if (ids === '' && changedAt === 0) return;
-      if (ids === '' && !(await isNeeded())) await new StateFile(path).remove();
+      const hasLabs = ids !== '';
+      const hasFile = changedAt !== 0;
+      if (!hasLabs && !hasFile) return;
+      if (!hasLabs && !(await isNeeded())) await new StateFile(path).remove();
       else {
         const file = {
           version: 1,
@@ -105,6 +110,7 @@ export class LabStore {
     return join(this.folder, `${encodeURIComponent(targetName)}.json`);
   }
 
+  /** Reads one cache file as its target name and listing, with all nodes unreachable. Returns null if unreadable. */
   async #readFile(name: string): Promise<readonly [string, FoundResources] | null> {
     try {
       const {

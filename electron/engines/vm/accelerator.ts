@@ -64,7 +64,7 @@ const probeTimeoutMs = 5000;
 /**
  * Determines whether KVM can be used, by booting a test kernel: inside another virtual machine, the device can exist
  * although guests crash. The result is cached until the computer reboots.
- * @param kit the folder of the boot kit, which has the kernel to boot
+ * @param kit the folder of the boot kit: the kernel, modules and agent with which every machine boots
  */
 export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise<Accelerator> {
   const accessErrorCode = await access(device, constants.R_OK | constants.W_OK).then(
@@ -77,14 +77,16 @@ export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise
     () => true,
     () => false,
   );
+  // Without a kernel to test with, assume KVM, but allow for the timeouts of emulation.
   if (!hasKit) return { ...kvm, timeoutFactor: emulated.timeoutFactor, isUntried: true };
-  const file = join(kit, 'kvm');
+  // The cache file holds the id of this computer's current boot, followed by `works` or `fails`.
+  const cacheFile = join(kit, 'kvm');
   const bootId = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
-  const cachedResult = await readFile(file, 'utf8').catch(() => '');
+  const cachedResult = await readFile(cacheFile, 'utf8').catch(() => '');
   const isCacheCurrent = cachedResult.startsWith(bootId);
-  const works = isCacheCurrent ? cachedResult.endsWith('works') : await bootsKernel(kit, kvm);
-  if (!isCacheCurrent) await writeFile(file, `${bootId}${works ? 'works' : 'fails'}`);
-  return works ? kvm : { ...emulated, why: 'a virtual machine with KVM does not start here' };
+  const doesKvmWork = isCacheCurrent ? cachedResult.endsWith('works') : await bootsKernel(kit, kvm);
+  if (!isCacheCurrent) await writeFile(cacheFile, `${bootId}${doesKvmWork ? 'works' : 'fails'}`);
+  return doesKvmWork ? kvm : { ...emulated, why: 'a virtual machine with KVM does not start here' };
 }
 
 /** Boots a kernel without a disk, and checks that its init program prints its first line. */

@@ -14,8 +14,9 @@ import { runKernel } from './run-kernel.ts';
 const unpackTimeoutMs = 300_000;
 
 /**
- * Converts a container image into a disk for virtual machines, unless that disk exists. A temporary machine unpacks the
- * files, since without root only a guest kernel can write a file system with all owners, links and modes.
+ * Converts a container image into a disk for virtual machines, unless that disk exists. Without root, only a guest
+ * kernel can write a file system with all owners, links and modes. So the image is exported as a tar file into a
+ * temporary folder, a temporary machine unpacks the tar onto an empty disk, and the folder is then renamed into place.
  * @param containers the engine that has the image
  * @throws LabError 'image/unavailable'
  */

@@ -13,15 +13,20 @@ import { listFoundLinks, withLinksLock, type EngineLinks, type LinkEdit } from '
  * @param socketPath the socket that `api` connects to
  */
 export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLinks {
-  /** Applies `edit` to the lab's faults, and returns one API call for each network whose faults change. */
-  const plan = async (lab: string, edit: LinkEdit) => {
+  /**
+   * Applies `edit` to the lab's faults. Returns the resulting faults (`desired`), and for each network whose faults
+   * change an API `call` with the equivalent curl command `line` to show to the user.
+   */
+  const planCalls = async (lab: string, edit: LinkEdit) => {
     const networks = await listNetworks(api, lab);
     const before = normaliseLinks(listFoundLinks({ networks }));
     const desired = normaliseLinks(edit(before));
     const calls = networks.flatMap(({ name, labels }) => {
+      // Link faults refer to a network by its role in the lab, not by its full name.
       const role = labels[labelKeys.role] ?? '';
       const body = { Links: listNetworkLinks(desired, role) };
-      if (JSON.stringify(body.Links) === JSON.stringify(listNetworkLinks(before, role))) return [];
+      const isUnchanged = JSON.stringify(body.Links) === JSON.stringify(listNetworkLinks(before, role));
+      if (isUnchanged) return [];
       const path = `/networks/${encodeURIComponent(name)}/links`;
       const curlArgs = ['--data', JSON.stringify(body), `http://localhost${path}`];
       const line = formatShellLine(['curl', '--unix-socket', socketPath, ...curlArgs]);
@@ -32,7 +37,7 @@ export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLin
   return {
     change: (lab, edit, { signal, onCommand }) =>
       withLinksLock(lab, signal, async () => {
-        const { desired, calls } = await plan(lab, edit);
+        const { desired, calls } = await planCalls(lab, edit);
         const pending = calls.map(async ({ line, call }) => {
           const done = api.json(call);
           onCommand?.(line, done);
@@ -41,6 +46,6 @@ export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLin
         await waitForAll(pending);
         return desired;
       }),
-    previewCommands: async (lab, edit) => (await plan(lab, edit)).calls.map(({ line }) => line),
+    previewCommands: async (lab, edit) => (await planCalls(lab, edit)).calls.map(({ line }) => line),
   };
 }

@@ -27,7 +27,10 @@ const program = join(packageRoot, 'dist', 'vm-owner.js');
 export async function ensureOwner(folders: VmFolders): Promise<string> {
   const socketPath = join(folders.state, ownerSocketName);
   const version = await readOwnerVersion(program, getKitFolder(folders));
-  if ((await isSocketListening(socketPath)) && !(await stopIfOutdated(socketPath, version))) return socketPath;
+  if (await isSocketListening(socketPath)) {
+    const wasStopped = await stopIfOutdated(socketPath, version);
+    if (!wasStopped) return socketPath;
+  }
   await mkdir(folders.state, { recursive: true, mode: 0o700 });
   const statePath = (name: string) => join(folders.state, name);
   const log = await open(statePath('owner.log'), 'w', 0o600);

@@ -31,13 +31,15 @@ export interface VmEngineOptions {
 
 /**
  * Creates the `Engine` whose nodes are QEMU virtual machines. A separate daemon, the owner process (`owner/main.ts`),
- * runs them and serves the Docker API, so the Docker client is reused for nodes, networks and volumes. Images stay in
- * the container engine, and the disks of nodes are built from them.
+ * runs the machines and serves the Docker API. The result is therefore the Docker client, with overrides for what
+ * differs. Images stay in the container engine, and are converted into disks when a node needs them. Link faults and
+ * packet captures use the owner's software switches instead of sidecars.
  */
 export async function openVmEngine({ host, containers, ...options }: VmEngineOptions): Promise<Engine> {
   let { accelerator } = options;
   const folders = getVmFolders(host);
   const socketPath = await ensureOwner(folders);
+  // Lets the API clients restart the owner process, and read the timeout factor, which can change after the KVM test.
   const service = {
     revive: () => ensureOwner(folders),
     get timeoutFactor() {
@@ -47,7 +49,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
   const dockerClient = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
   const api = new DockerApi({ socketPath }, service);
   const cli = await writeCliWrapper(folders);
-  const lines = createDockerCommandLines(cli);
+  const commandLines = createDockerCommandLines(cli);
   const diskBuilds = new SharedWork<void>();
   /**
    * Tests KVM if that has not been done. The test needs a kernel, so this first builds the boot kit (the kernel,
@@ -65,8 +67,8 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       return {
         kind: 'vm' as const,
         cli,
-        lines,
-        script: lines,
+        lines: commandLines,
+        script: commandLines,
         timeoutFactor,
         ...(kind === 'emulated' ? { note: 'emulated: slow' } : {}),
       };
@@ -110,14 +112,16 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       ...dockerClient.nodes,
       create: async ({ snapshot, ...requestedSpec }, signal) => {
         const spec = { ...requestedSpec, hosts: buildStaticHosts(requestedSpec) };
-        // The owner process restores a node's volumes together with its disk.
+        // A node from a snapshot needs no image disk: the owner process restores its saved disk and volumes.
         if (snapshot !== undefined) {
           const image = getSavedImageTag({ lab: spec.lab, name: snapshot }, spec.node);
           return dockerClient.nodes.create({ ...spec, image }, signal);
         }
         const buildDisk = (_onLine: unknown, abort: AbortSignal) =>
           ensureImageDisk(containers, folders, spec.image, abort);
-        await diskBuilds.join(spec.image, buildDisk, () => undefined, signal);
+        const ignoreProgress = () => undefined;
+        // Nodes with the same image share one build of its disk.
+        await diskBuilds.join(spec.image, buildDisk, ignoreProgress, signal);
         await testKvmOnce(signal);
         return dockerClient.nodes.create(spec, signal);
       },

@@ -20,13 +20,15 @@ interface Listeners {
 }
 
 /**
- * Numbers of polls.
- * `unexplained`: how long to wait for the reason why a tap ended. A destroy removes the sidecars before their nodes, so
- * the reason can appear late.
- * `last`: how long to go on after the last tap is lost. The reason can still change, because a node stops before it is
+ * How many polls to wait for the reason why a tap ended. A destroy removes the sidecars before their nodes, so the
+ * reason can appear late.
+ */
+const maxPollsWithoutReason = 8;
+/**
+ * How many polls follow the loss of the last point. The reason can still change, because a node stops before it is
  * removed, and is removed before its lab.
  */
-const extraPolls = { unexplained: 8, last: 2 };
+const pollsAfterLastLoss = 2;
 
 /**
  * Polls the engine during a packet capture, to learn the lab's cut links, its addresses, and which nodes are gone. It
@@ -36,7 +38,7 @@ const extraPolls = { unexplained: 8, last: 2 };
 export class CaptureLabPoller {
   readonly cuts = new CutHistory();
   readonly #closing = new AbortController();
-  readonly #addresses = new Map<string, string>();
+  readonly #nodesByAddress = new Map<string, string>();
   #resources: FoundResources;
 
   constructor(
@@ -53,14 +55,14 @@ export class CaptureLabPoller {
   }
 
   /** Returns the node that has this IP or Ethernet address, or had it last. */
-  readonly findNodeByAddress = (address: string): string | undefined => this.#addresses.get(address);
+  readonly findNodeByAddress = (address: string): string | undefined => this.#nodesByAddress.get(address);
 
   #record(found: FoundResources, queriedAt: number): void {
     this.#resources = found;
     this.cuts.recordPoll(found, { from: queriedAt, to: Date.now() });
     for (const { node, attached, macs = {} } of found.nodes)
       for (const address of [...attached.map((one) => one.address), ...Object.values(macs)])
-        this.#addresses.set(address, node);
+        this.#nodesByAddress.set(address, node);
   }
 
   /**
@@ -76,6 +78,10 @@ export class CaptureLabPoller {
     });
   }
 
+  /**
+   * Polls, and stops the tap of each point that is lost. While other points remain, a loss is only a note. The capture
+   * ends as `gone` when all points are lost, or as `failed` if a tap has ended and no reason appears.
+   */
   async #pollUntilAllPointsAreLost(taps: readonly PacketTap[], { onNote, onEnd }: Listeners): Promise<void> {
     const { points } = this.options;
     const lossReasons = new Map<CapturePoint, string>();
@@ -94,14 +100,16 @@ export class CaptureLabPoller {
           // The tap has ended, but the engine does not show a reason yet.
           pollsSinceTapEnded.set(tap, (pollsSinceTapEnded.get(tap) ?? 0) + 1);
         }
-        if (lossReason === null && pollsSinceTapEnded.get(tap) === extraPolls.unexplained)
+        if (lossReason === null && pollsSinceTapEnded.get(tap) === maxPollsWithoutReason)
           return onEnd('failed', `The capture on ${point.node} has ended early. ${tap.errorOutput}`.trim());
       }
-      if (lossReasons.size < points.length)
-        for (const loss of new Set(lossReasons.values()))
-          if (!knownLosses.has(loss)) onNote(`${loss}. The capture goes on elsewhere.`);
+      const hasRemainingPoints = lossReasons.size < points.length;
+      if (hasRemainingPoints) {
+        const newLosses = [...new Set(lossReasons.values())].filter((loss) => !knownLosses.has(loss));
+        for (const loss of newLosses) onNote(`${loss}. The capture goes on elsewhere.`);
+      }
     }
-    for (let count = 0; count < extraPolls.last; count++) await this.#poll(taps);
+    for (let count = 0; count < pollsAfterLastLoss; count++) await this.#poll(taps);
     if (this.#resources.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
     const finalLosses = [...lossReasons].map(
       ([point, loss]) => describeLostCapturePoint(point, this.#resources) ?? loss,
@@ -115,7 +123,8 @@ export class CaptureLabPoller {
     const queriedAt = Date.now();
     const found = await this.options.find().catch((thrown: unknown) => {
       // A busy engine can fail a poll while its streams continue, so ignore that as long as a tap is running.
-      if (toWireError(thrown).code === 'input/unknown' || taps.every(({ hasEnded }) => hasEnded)) throw thrown;
+      const isLabGone = toWireError(thrown).code === 'input/unknown';
+      if (isLabGone || taps.every(({ hasEnded }) => hasEnded)) throw thrown;
       return null;
     });
     signal.throwIfAborted();

@@ -20,8 +20,8 @@ const maxFilterLength = 4000;
 export const canReceivePackets = ({ state }: FoundNode): boolean => state === 'running' || state === 'paused';
 
 /**
- * Selects the interfaces that a capture request listens on. They are all in the lab's own networks, whatever else its
- * nodes were connected to.
+ * Selects the interfaces that a capture request listens on: those of the requested nodes (by default all) in the
+ * requested network (by default all of the lab's). Networks that do not belong to the lab are never captured.
  * @returns the interfaces, and a sentence for each node that is left out
  * @throws LabError 'input/*' | 'node/not-running'
  */
@@ -31,7 +31,7 @@ export function selectCapturePoints(
   request: CaptureRequest,
 ): { readonly points: readonly CapturePoint[]; readonly notes: readonly string[] } {
   checkRequest(request);
-  const networks = selectNetworks(lab, found, request.network);
+  const rolesByFullName = selectNetworks(lab, found, request.network);
   const requestedNodes = [...new Set(request.nodes)].map((name) => {
     const node = found.nodes.find((one) => one.node === name);
     if (node === undefined) throw unknownNode(lab, name, found.nodes);
@@ -41,7 +41,7 @@ export function selectCapturePoints(
     requestedNodes.length > 0 ? requestedNodes : found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
   const points = nodes.filter(canReceivePackets).flatMap((node) =>
     node.attached.flatMap(({ network: fullName }) => {
-      const network = networks.get(fullName);
+      const network = rolesByFullName.get(fullName);
       return network === undefined ? [] : [{ node: node.node, network, found: node, fullName }];
     }),
   );
@@ -49,11 +49,11 @@ export function selectCapturePoints(
   const describeAbsence = (node: FoundNode) =>
     canReceivePackets(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
   if (points.length === 0) {
-    const [first] = uncapturedNodes;
-    if (first === undefined) throw new LabError('node/not-running', `${lab} has no nodes.`);
-    const fix = canReceivePackets(first)
-      ? `\`quorate reconnect ${lab} ${first.node}\``
-      : `\`quorate start ${lab} ${first.node}\``;
+    const [firstUncaptured] = uncapturedNodes;
+    if (firstUncaptured === undefined) throw new LabError('node/not-running', `${lab} has no nodes.`);
+    const fix = canReceivePackets(firstUncaptured)
+      ? `\`quorate reconnect ${lab} ${firstUncaptured.node}\``
+      : `\`quorate start ${lab} ${firstUncaptured.node}\``;
     throw new LabError(
       'node/not-running',
       uncapturedNodes.map((node) => `${node.node} ${describeAbsence(node)}.`).join(' '),
@@ -84,17 +84,21 @@ function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
 }
 
 /**
- * Returns the requested network, or all of the lab's. The map leads from a network's name in the engine to its role,
- * which is its short name within the lab.
- * @param role the role or the engine's name of the requested network
+ * Returns the requested network, or all of the lab's, as a map from a network's name in the engine to its role. The
+ * role is the network's short name within the lab.
+ * @param requestedName the role or the engine's name of the requested network
  */
-function selectNetworks(lab: string, found: FoundResources, role: string | undefined): ReadonlyMap<string, string> {
+function selectNetworks(
+  lab: string,
+  found: FoundResources,
+  requestedName: string | undefined,
+): ReadonlyMap<string, string> {
   const allNetworks = found.networks.map(({ name, labels }) => [name, labels[labelKeys.role] ?? name] as const);
-  const chosen = allNetworks.filter((names) => role === undefined || names.includes(role));
-  if (chosen.length > 0 || role === undefined) return new Map(chosen);
-  throw new LabError('input/unknown', `${lab} has no network "${role}".`, {
+  const chosen = allNetworks.filter((names) => requestedName === undefined || names.includes(requestedName));
+  if (chosen.length > 0 || requestedName === undefined) return new Map(chosen);
+  throw new LabError('input/unknown', `${lab} has no network "${requestedName}".`, {
     field: 'network',
-    fix: `It has ${allNetworks.map(([, one]) => one).join(', ')}.`,
+    fix: `It has ${allNetworks.map(([, networkRole]) => networkRole).join(', ')}.`,
   });
 }
 
@@ -104,6 +108,7 @@ export function describeLostCapturePoint(point: CapturePoint, current: FoundReso
   const node = current.nodes.find((one) => one.node === name);
   if (node === undefined) return `${name} was removed`;
   if (node.id !== original.id) return `${name} was replaced`;
+  // The engine does not respond, so nothing is known about the node.
   if (node.state === 'unreachable') return null;
   if (!canReceivePackets(node)) return `${name} has stopped`;
   if (node.state === 'running' && original.state === 'running' && node.since !== original.since)

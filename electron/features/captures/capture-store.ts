@@ -30,6 +30,7 @@ export class CaptureStore {
   readonly ended: Promise<void>;
   readonly #fileChunks: Buffer[] = [buildPcapHeader()];
   readonly #rows: PacketRow[] = [];
+  /** The protocol messages by service name, oldest first. */
   readonly #messages = new Map<string, CapturedMessage[]>();
   readonly #decoder: PacketDecoder;
   #end: CaptureEnd | null = null;
@@ -50,6 +51,7 @@ export class CaptureStore {
       });
   }
 
+  /** Stores and decodes the packets until the capture ends, and returns why it ended. */
   async #read(): Promise<CaptureEnd> {
     for await (const batch of this.capture.batches()) {
       this.#fileChunks.push(buildPcapRecords(batch));
@@ -67,8 +69,8 @@ export class CaptureStore {
     const { service, micros } = message.origin;
     const serviceMessages = this.#messages.get(service) ?? [];
     this.#messages.set(service, serviceMessages);
-    // Insert in order of time, because a message that waited behind a gap in the TCP stream is older than the last one.
     if (serviceMessages.length >= maxMessagesPerService) return;
+    // Insert in order of time, because a message that waited behind a gap in the TCP stream is older than the last one.
     const previousIndex = serviceMessages.findLastIndex(({ origin }) => origin.micros <= micros);
     serviceMessages.splice(previousIndex + 1, 0, message);
   }
@@ -105,7 +107,7 @@ export class CaptureStore {
 
   /**
    * Returns the next part of the pcap file, which ends at a packet boundary.
-   * @param from 0, or `next` of the previous part
+   * @param from an index into the file's chunks: 0, or `next` of the previous part
    */
   file(from: number): PcapChunk {
     let to = from;

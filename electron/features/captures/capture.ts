@@ -22,6 +22,9 @@ export interface RunningCaptureDependencies {
   readonly onNote: (text: string) => void;
 }
 
+/** The longest wait for the taps while no packet is queued. */
+const emptyQueueWaitMs = 100;
+
 type EndCause = Omit<CaptureEnd, 'dropped'>;
 
 /**
@@ -31,9 +34,9 @@ type EndCause = Omit<CaptureEnd, 'dropped'>;
 export class Capture {
   readonly facts: CaptureLabFacts;
   readonly cuts: CutHistory;
-  #packets = 0;
+  #packetCount = 0;
   #bytes: number = pcapSizes.header;
-  #isFull = false;
+  #isLimitReached = false;
   #endCause: EndCause | null = null;
   #ending: Promise<CaptureEnd> | null = null;
   readonly #timer: NodeJS.Timeout;
@@ -43,7 +46,8 @@ export class Capture {
     const { request, taps, poller, onNote } = parts;
     this.facts = parts.facts;
     this.cuts = poller.cuts;
-    this.#deduplicator = new Set(taps.map(({ point }) => point.node)).size > 1 ? new FrameDeduplicator() : null;
+    const hasSeveralNodes = new Set(taps.map(({ point }) => point.node)).size > 1;
+    this.#deduplicator = hasSeveralNodes ? new FrameDeduplicator() : null;
     const { seconds = captureLimits.seconds.usual } = request;
     const endAtTimeLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
     this.#timer = setTimeout(endAtTimeLimit, seconds * 1000);
@@ -51,7 +55,7 @@ export class Capture {
   }
 
   get packets(): number {
-    return this.#packets;
+    return this.#packetCount;
   }
   /** The size of a pcap file with the packets so far. */
   get bytes(): number {
@@ -70,6 +74,7 @@ export class Capture {
     void this.#finish(cause);
   }
 
+  /** Ends the capture. Only the first call stops the taps, and later calls get the same result. */
   #finish(cause: EndCause): Promise<CaptureEnd> {
     this.#endCause ??= cause;
     this.#ending ??= this.#stopTaps(cause);
@@ -98,14 +103,16 @@ export class Capture {
   async *batches(): AsyncGenerator<readonly TappedPacket[]> {
     const { taps, waitForTaps } = this.parts;
     try {
-      while (!this.#isFull) {
+      while (!this.#isLimitReached) {
         const haveAllTapsEnded = this.#endCause !== null && taps.every(({ hasEnded }) => hasEnded);
+        // `dueIn` is the time in ms until the next queued packet can be taken, or null if no packet is queued.
         const { packets, dueIn } = takeOldestPackets(taps, performance.now());
-        const batch = packets.filter((packet) => this.#isWanted(packet) && this.#countIfFits(packet));
+        const batch: TappedPacket[] = [];
+        for (const packet of packets) if (this.#isWanted(packet) && this.#countIfFits(packet)) batch.push(packet);
         if (batch.length > 0) yield batch;
-        // `dueIn` is the time until the next queued packet can be taken, or null if no packet is queued.
         if (dueIn === null && haveAllTapsEnded) return;
-        if (dueIn !== 0 && packets.length === 0) await waitForTaps(dueIn ?? 100);
+        const isIdle = dueIn !== 0 && packets.length === 0;
+        if (isIdle) await waitForTaps(dueIn ?? emptyQueueWaitMs);
         // Yield to the event loop, so that after a stall of this process all taps can read before a packet counts as
         // overdue.
         await setImmediate();
@@ -115,6 +122,7 @@ export class Capture {
     }
   }
 
+  /** Whether a packet matches the request and is not a duplicate that another node has already reported. */
   #isWanted(packet: TappedPacket): boolean {
     const { request, facts, poller } = this.parts;
     // A capture of links only wants packets that go from one of the chosen nodes to another.
@@ -128,18 +136,18 @@ export class Capture {
 
   /** Counts a packet if it fits within the limits, and ends the capture once a limit is reached. */
   #countIfFits({ bytes: { length } }: TappedPacket): boolean {
-    if (this.#isFull) return false;
-    const { bytes = captureLimits.bytes.usual, packets = Infinity } = this.parts.request;
-    const fits = this.#bytes + pcapSizes.record + length <= bytes;
+    if (this.#isLimitReached) return false;
+    const { bytes: maxBytes = captureLimits.bytes.usual, packets: maxPackets = Infinity } = this.parts.request;
+    const fits = this.#bytes + pcapSizes.record + length <= maxBytes;
     if (fits) {
-      this.#packets++;
+      this.#packetCount++;
       this.#bytes += pcapSizes.record + length;
     }
-    this.#isFull = !fits || this.#packets === packets;
+    this.#isLimitReached = !fits || this.#packetCount === maxPackets;
     const limitText = fits
-      ? `limit of ${packets} ${packets === 1 ? 'packet' : 'packets'}`
-      : `size limit of ${formatByteSize(bytes)}`;
-    if (this.#isFull) this.#end({ reason: 'limit', text: `The ${limitText} was reached.` });
+      ? `limit of ${maxPackets} ${maxPackets === 1 ? 'packet' : 'packets'}`
+      : `size limit of ${formatByteSize(maxBytes)}`;
+    if (this.#isLimitReached) this.#end({ reason: 'limit', text: `The ${limitText} was reached.` });
     return fits;
   }
 }

@@ -12,20 +12,23 @@ const notStoredMessage = 'This capture was not stored in Results.';
 /**
  * The app's packet captures, at most one for each lab. A capture continues when its window is closed, until it reaches
  * a limit.
+ * Each capture is held in memory by a `CaptureStore`. When it ends, it is also stored on disk in Results, the app's
+ * list of finished tests and captures. It stays in memory until it is dismissed, replaced, or among the oldest.
+ * Listeners get a lab's capture state, with updates throttled.
  */
 export class Captures {
   readonly #byLab = new Map<string, CaptureStore>();
   /**
-   * For each capture, the outcome of storing it in Results, the app's list of finished tests and captures. The promise
-   * resolves after the capture has ended: to the error message, or to null if there was no error.
+   * For each capture, the outcome of storing it in Results. The promise resolves after the capture has ended: to the
+   * error message, or to null if there was no error.
    */
-  readonly #storeFailures = new WeakMap<CaptureStore, Promise<string | null>>();
+  readonly #storeOutcomes = new WeakMap<CaptureStore, Promise<string | null>>();
   /** The captures that could not be stored, and that already have a note about the failure. */
   readonly #unstored = new WeakSet<CaptureStore>();
   /** The progress text of each capture that is still starting, by lab. */
   readonly #starting = new Map<string, string>();
   readonly #listeners = new Set<{ readonly lab: string; readonly push: (state: CaptureState) => void }>();
-  readonly #timers = new Map<string, NodeJS.Timeout>();
+  readonly #notificationTimers = new Map<string, NodeJS.Timeout>();
   readonly #closing = new AbortController();
   #pendingStores: Promise<unknown> = Promise.resolve();
 
@@ -41,33 +44,35 @@ export class Captures {
    */
   async start(lab: string, requested: CaptureRequest, signal: AbortSignal): Promise<void> {
     if (this.#starting.has(lab)) throw new LabError('lab/busy', `A capture of ${lab} is already being started.`);
+    // The capture is held in memory, so cap its size whatever was requested.
     const { bytes, packets } = captureLimits.kept;
     const request = {
       ...requested,
       bytes: Math.min(requested.bytes ?? bytes, bytes),
       packets: Math.min(requested.packets ?? packets, packets),
     };
-    const changed = () => this.#scheduleNotification(lab);
+    const onChange = () => this.#scheduleNotification(lab);
     const notes: string[] = [];
     const onProgress = (line: string) => {
       this.#starting.set(lab, line);
-      changed();
+      onChange();
     };
     const onNote = (text: string) => {
       notes.push(text);
-      changed();
+      onChange();
     };
     onProgress('Starting tcpdump');
     try {
-      const work = { signal: AbortSignal.any([signal, this.#closing.signal]), onProgress, onNote };
-      const capture = await this.open(lab, request, work);
+      const startOptions = { signal: AbortSignal.any([signal, this.#closing.signal]), onProgress, onNote };
+      const capture = await this.open(lab, request, startOptions);
       const previous = this.#byLab.get(lab);
+      // Delete first, so that the new entry goes to the end of the map, which stays ordered by age.
       this.#byLab.delete(lab);
-      const captured = new CaptureStore(capture, { request, notes }, changed);
+      const captured = new CaptureStore(capture, { request, notes }, onChange);
       this.#byLab.set(lab, captured);
-      const failure = this.#storeWhenEnded(lab, captured, onNote);
-      this.#storeFailures.set(captured, failure);
-      this.#pendingStores = Promise.all([this.#pendingStores, failure]).then(() => undefined);
+      const storeOutcome = this.#storeWhenEnded(lab, captured, onNote);
+      this.#storeOutcomes.set(captured, storeOutcome);
+      this.#pendingStores = Promise.all([this.#pendingStores, storeOutcome]).then(() => undefined);
       this.#forgetOld();
       const storeFailure = await this.#stopAndAwaitStore(previous);
       if (storeFailure !== null) onNote(`The previous capture was not stored in Results. ${storeFailure}`);
@@ -77,6 +82,7 @@ export class Captures {
     }
   }
 
+  /** Waits for a capture to end, and stores it if it has packets. Returns the error message, or null. */
   async #storeWhenEnded(lab: string, captured: CaptureStore, onNote: (text: string) => void): Promise<string | null> {
     await captured.ended;
     try {
@@ -97,9 +103,10 @@ export class Captures {
   async #stopAndAwaitStore(captured: CaptureStore | undefined): Promise<string | null> {
     if (captured === undefined || this.#unstored.has(captured)) return null;
     await captured.stop();
-    return (await this.#storeFailures.get(captured)) ?? null;
+    return (await this.#storeOutcomes.get(captured)) ?? null;
   }
 
+  /** Drops the oldest finished captures while there are more than `maxCaptures`. */
   #forgetOld(): void {
     for (const [lab, { view }] of this.#byLab) {
       if (this.#byLab.size <= maxCaptures || view.end === null) continue;
@@ -140,6 +147,7 @@ export class Captures {
     });
   }
 
+  /** Stops a lab's capture and drops it from memory, without waiting until it is stored. */
   async discard(lab: string): Promise<void> {
     const previous = this.#byLab.get(lab);
     this.#byLab.delete(lab);
@@ -160,13 +168,13 @@ export class Captures {
   }
 
   #scheduleNotification(lab: string): void {
-    if (!this.#timers.has(lab))
-      this.#timers.set(lab, setTimeout(() => this.#notifyListeners(lab), pushIntervalMs).unref());
+    if (!this.#notificationTimers.has(lab))
+      this.#notificationTimers.set(lab, setTimeout(() => this.#notifyListeners(lab), pushIntervalMs).unref());
   }
 
   #notifyListeners(lab: string): void {
-    clearTimeout(this.#timers.get(lab));
-    this.#timers.delete(lab);
+    clearTimeout(this.#notificationTimers.get(lab));
+    this.#notificationTimers.delete(lab);
     for (const listener of this.#listeners) if (listener.lab === lab) listener.push(this.#getState(lab));
   }
 

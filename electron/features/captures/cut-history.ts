@@ -49,6 +49,8 @@ export class CutHistory {
     for (const cut of listCuts(found)) {
       const key = JSON.stringify(cut);
       const knownPeriod = this.#ongoingPeriods.get(key);
+      // The engine read its state at some moment during the poll. Each bound uses the end of the poll that claims
+      // least.
       const period = knownPeriod ?? {
         cut,
         absentBeforeAt: this.#lastPollAt,
@@ -70,23 +72,23 @@ export class CutHistory {
 
   /** Whether a packet was sent into a cut. Returns `maybe` near the cut's beginning or end. */
   covers({ micros, network, from, to, ports }: MessageOrigin): 'yes' | 'maybe' | 'no' {
-    const at = micros / 1000;
-    const matchingPeriods = this.#periods.filter(
-      ({ cut, absentBeforeAt, absentAfterAt }) =>
-        at >= absentBeforeAt - slackMs &&
-        at <= absentAfterAt + slackMs &&
-        cut.network === network &&
-        cut.to === to &&
-        (cut.from ?? from) === from &&
-        (cut.port === undefined || ports.includes(cut.port)),
-    );
+    const sentAt = micros / 1000;
+    const matchingPeriods = this.#periods.filter(({ cut, absentBeforeAt, absentAfterAt }) => {
+      const mayHaveExisted = sentAt >= absentBeforeAt - slackMs && sentAt <= absentAfterAt + slackMs;
+      const matchesSender = cut.from === undefined || cut.from === from;
+      const matchesPort = cut.port === undefined || ports.includes(cut.port);
+      return mayHaveExisted && cut.network === network && cut.to === to && matchesSender && matchesPort;
+    });
     if (matchingPeriods.length === 0) return 'no';
-    return matchingPeriods.some(({ firstSeenAt, lastSeenAt }) => at >= firstSeenAt && at <= lastSeenAt)
+    return matchingPeriods.some(({ firstSeenAt, lastSeenAt }) => sentAt >= firstSeenAt && sentAt <= lastSeenAt)
       ? 'yes'
       : 'maybe';
   }
 }
 
+/**
+ * Lists the links with 100% loss, and each network that a running node is not attached to. Networks are named by role.
+ */
 function listCuts({ nodes, networks: found }: FoundResources): readonly Cut[] {
   const networks = found.map((network) => ({ ...network, role: network.labels[labelKeys.role] ?? network.name }));
   const links = listLabLinks({ networks }).filter(({ loss }) => loss === 100);

@@ -58,15 +58,15 @@ export async function openCapture(
   const openSource = await createSourceOpener(await deps.engine.getForLab(lab), deps, request, work);
   // Each tap calls `wake` when it has new packets or has ended, which ends the reader's current wait.
   let wake = () => {};
-  const started = await Promise.allSettled(
+  const tapResults = await Promise.allSettled(
     points.map(
       async (point) =>
         new PacketTap({ node: point.node, network: point.network }, await openSource(point), () => wake()),
     ),
   );
-  const taps = started.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const taps = tapResults.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   try {
-    for (const result of started) if (result.status === 'rejected') throw result.reason;
+    for (const result of tapResults) if (result.status === 'rejected') throw result.reason;
     await waitUntilListening(taps, work.signal);
   } catch (error) {
     await Promise.allSettled(taps.map((tap) => tap.stop()));
@@ -102,12 +102,14 @@ async function createSourceOpener(
   if (engine.traits.hasSidecars !== true)
     return async ({ node, fullName }) => {
       const stream = await engine.networks.tap?.(fullName, node);
-      if (stream !== undefined && filter.trim() === '') return createSwitchTapSource(stream);
-      stream?.destroy();
-      throw stream === undefined ? noCaptures() : noFilters();
+      if (stream === undefined) throw createUnsupportedError();
+      if (filter.trim() === '') return createSwitchTapSource(stream);
+      stream.destroy();
+      throw createNoFiltersError();
     };
   const image = await images.ensure(netImage, onProgress, signal, engine);
   return ({ found: node, fullName }) => {
+    // The command finds the interface by its Ethernet address. With `unknown`, it fails with a message that says so.
     const command = buildTcpdumpCommand(
       node.macs?.[fullName] ?? 'unknown',
       Math.ceil(seconds) + startTimeoutSeconds,
@@ -120,13 +122,13 @@ async function createSourceOpener(
   };
 }
 
-const noCaptures = () =>
+const createUnsupportedError = () =>
   new LabError('input/invalid', 'Quorate cannot capture packets where this lab runs.', {
     field: 'lab',
     fix: 'Deploy the lab on Docker, on Podman, on an Incus cluster or with `--on vm`.',
   });
 
-const noFilters = () =>
+const createNoFiltersError = () =>
   new LabError('input/invalid', 'Virtual machines are captured at their switch, which has no filters.', {
     field: 'filter',
     fix: 'Capture without one, and filter the packets with Wireshark or `tcpdump -r`.',

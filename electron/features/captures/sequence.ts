@@ -3,23 +3,27 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import type { CutHistory } from './cut-history.ts';
 import type { CapturedMessage } from './decode/tcp-flow.ts';
 
-/** TCP recovers from a single lost segment sooner than this. */
+/**
+ * A message that stays unacknowledged for longer is stuck: TCP recovers from a single lost segment sooner than this.
+ */
 const stuckMicros = 500_000;
 
 /**
- * Returns whether a message was `lost`, `resent`, or delivered normally (null). A capture sees a packet before a cut
- * link drops it, so a cut alone is not proof, and TCP has to confirm it. A message that was acknowledged without a
- * retransmission has arrived, even during a cut.
+ * Returns a message's fate. A capture sees a packet before a cut link drops it, so TCP's behaviour decides first:
+ * - Acknowledged without a retransmission: delivered (null), even during a cut.
+ * - Neither acknowledged nor retransmitted: `lost` if certainly sent into a cut, otherwise null.
+ * - Retransmitted: `lost` if certainly sent into a cut, or possibly so and stuck. Otherwise `resent`.
  */
 function classifyDelivery(
   { origin, resentMicros, ackedMicros }: CapturedMessage,
   cuts: Pick<CutHistory, 'covers'>,
 ): MessageRow['fate'] {
   if (resentMicros === null && ackedMicros !== null) return null;
-  const isInCut = cuts.covers(origin);
-  if (resentMicros === null) return isInCut === 'yes' ? 'lost' : null;
+  const sentIntoCut = cuts.covers(origin);
+  if (resentMicros === null) return sentIntoCut === 'yes' ? 'lost' : null;
   const isStuck = (ackedMicros ?? Infinity) - origin.micros > stuckMicros;
-  return isInCut === 'yes' || (isInCut === 'maybe' && isStuck) ? 'lost' : 'resent';
+  const isLost = sentIntoCut === 'yes' || (sentIntoCut === 'maybe' && isStuck);
+  return isLost ? 'lost' : 'resent';
 }
 
 /**
@@ -35,6 +39,7 @@ export function buildSequenceDiagram(
   options: { readonly folds: boolean; readonly count: number; readonly from?: number | undefined },
 ): SequenceDiagram {
   const rows: (MessageRow | FoldRow)[] = [];
+  // The latest role, such as leader, that each party (a sender or receiver) has announced.
   const roles = new Map<string, MessageRow['role']>();
   for (const captured of messages) {
     const { micros, from, to, number: packet } = captured.origin;
@@ -62,7 +67,8 @@ export function buildSequenceDiagram(
       rows[rows.length - 1] = foldRows(last, row);
     else rows.push(row);
   }
-  const firstRowIndex = Math.min(options.from ?? Infinity, Math.max(0, rows.length - options.count));
+  const lastPageStart = Math.max(0, rows.length - options.count);
+  const firstRowIndex = Math.min(options.from ?? Infinity, lastPageStart);
   return {
     parties: [...roles.keys()].toSorted(compareNames),
     rows: rows.slice(firstRowIndex, firstRowIndex + options.count),
@@ -74,6 +80,7 @@ function isRoutine(row: MessageRow | FoldRow): boolean {
   return row.type === 'fold' || (row.kind === 'routine' && row.role === undefined && row.fate !== 'lost');
 }
 
+/** Merges a routine message into the previous row. `among` lists the parties of all messages in the fold. */
 function foldRows(last: MessageRow | FoldRow, { from, to, micros: untilMicros }: MessageRow): FoldRow {
   const { count, among } = last.type === 'fold' ? last : { count: 1, among: [last.from, last.to] };
   const newParties = [from, to].filter((party) => !among.includes(party));

@@ -41,11 +41,15 @@ export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' 
 type StartedChallenge = { readonly lab: string; readonly runId: string };
 
 /**
- * The service for challenges: labs with a hidden trouble that a learner has to find and repair. It deploys the lab,
- * stages the trouble, gives hints and checks the repair. The state is in a file, so any process can continue a
- * challenge. The service's RPC `client` sees labs as they are, with nothing concealed.
- * A *task* is the list of one or two troubles that make up a challenge. A trouble is *noticed* once the lab shows its
- * warning, from which the later hints are built. `setUp.noticeBy` is the deadline for that, and is cleared afterwards.
+ * The service for challenges: labs with a hidden trouble that a learner has to find and repair. A challenge's record is
+ * in a file, so any process can continue it. Its state goes from `deploying` through `staging` to `running`, and ends
+ * as `solved`, `given-up` or `failed`.
+ * - A *task* is the list of one or two troubles that make up a challenge.
+ * - A record's `setUp` describes what was staged, and has the hints.
+ * - A trouble is *noticed* once the lab shows its warning, from which the later hints are built. `setUp.noticeBy` is
+ *   the deadline for that, and is cleared afterwards.
+ * - A record's `typed` lists the learner's commands and actions.
+ * - The service's RPC `client` sees labs as they are, with nothing concealed.
  */
 export class Challenges {
   readonly #closing = new AbortController();
@@ -61,7 +65,9 @@ export class Challenges {
     return recipes.values().flatMap((recipe) => {
       const { easy, medium, hard } = listChallengeTasks(findChallengeRecipe(recipes, recipe)?.troubles ?? []);
       const counts = { easy: easy.length, medium: medium.length, hard: hard.length };
-      return easy.length + medium.length === 0 ? [] : { recipe: recipe.info.kind, title: recipe.info.title, counts };
+      // A hard task combines two troubles, so a recipe without easy or medium tasks has none at all.
+      const hasNoTasks = easy.length + medium.length === 0;
+      return hasNoTasks ? [] : { recipe: recipe.info.kind, title: recipe.info.title, counts };
     });
   }
 
@@ -145,6 +151,7 @@ export class Challenges {
     if (isChallengeStarting(record)) throw createChallengeNotReadyError(record);
     const { recipe, recipeVersion, on, level, seed } = record;
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
+    // Throws if the new lab could not be deployed, before the old one is destroyed.
     await client.call('lab.check', request);
     // Snapshots would keep the new lab from getting the same name.
     if ((await client.call('snapshot.list', { lab })).length > 0)
@@ -222,8 +229,8 @@ export class Challenges {
     if (this.#store.require(lab).hints > 0) await this.waitUntilNoticed(lab, signal);
     const record = this.#store.requireSetUp(lab);
     const revealedHintCount = Math.min(record.hints + 1, hintKinds.length);
-    const isLast = revealedHintCount === hintKinds.length && record.state === 'running';
-    const setUp = isLast
+    const needsFreshRepairHints = revealedHintCount === hintKinds.length && record.state === 'running';
+    const refreshedSetUp = needsFreshRepairHints
       ? await this.#withTestedLab(record, signal, (challengeRecipe, tested) =>
           refreshRepairHints(challengeRecipe, tested, record.setUp),
         )
@@ -231,7 +238,7 @@ export class Challenges {
     await this.#store.update(record, (stored) => ({
       ...stored,
       hints: revealedHintCount,
-      setUp: setUp ?? stored.setUp,
+      setUp: refreshedSetUp ?? stored.setUp,
     }));
     return buildChallengeView(this.#store.require(lab));
   }
@@ -275,10 +282,10 @@ export class Challenges {
     const record = this.#store.find(lab);
     if (record?.state !== 'running') return;
     const [typed, { entries }] = await Promise.all([readCommandsTypedSince(engine, lab, record.at), history.read(lab)]);
-    const changes = entries.filter(({ startedAt }) => startedAt >= record.at);
+    const labChanges = entries.filter(({ startedAt }) => startedAt >= record.at);
     const newEntries = [
       ...typed.map((one) => ({ ...one, text: redactCommand(one.text) })),
-      ...changes.map(({ startedAt, title }) => ({ at: startedAt, node: null, text: title })),
+      ...labChanges.map(({ startedAt, title }) => ({ at: startedAt, node: null, text: title })),
     ];
     await this.#store.update(record, (stored) => addTypedCommands(stored, newEntries));
   }
@@ -289,6 +296,7 @@ export class Challenges {
     await Promise.all(this.#starting);
   }
 
+  /** Waits for the deploy, stages the first of `tasks` that works, and records the challenge as running or failed. */
   async #setUp(
     challengeRecipe: ChallengeRecipe,
     { lab, runId }: StartedChallenge,
@@ -296,7 +304,8 @@ export class Challenges {
   ): Promise<void> {
     const { signal } = this.#closing;
     const record = this.#store.require(lab);
-    const change = (to: Partial<ChallengeRecord>) => this.#store.update(record, (stored) => ({ ...stored, ...to }));
+    const updateRecord = (to: Partial<ChallengeRecord>) =>
+      this.#store.update(record, (stored) => ({ ...stored, ...to }));
     const backend = createRecipeTestBackend(challengeRecipe.file, this.parts);
     // Ignore the error of a failed deploy: its run shows the cause, and what can be done.
     const isDeployed = await waitForRunSteps(backend, runId, signal).then(
@@ -305,17 +314,18 @@ export class Challenges {
     );
     if (!isDeployed) return this.leave(lab);
     try {
-      await change({ state: 'staging' });
+      await updateRecord({ state: 'staging' });
       const setUp = await this.#withTestedLab(record, signal, (_, tested) =>
         stageChallenge(challengeRecipe.tested, tested, tasks),
       );
-      await change({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
+      await updateRecord({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
       if (setUp.noticeBy !== undefined) await this.parts.noticeLater(lab);
     } catch (error) {
-      await change(toFailedState(error));
+      await updateRecord(toFailedState(error));
     }
   }
 
+  /** Stores the result of a running challenge, and records that it has ended. Does nothing in any other state. */
   async #end(lab: string, state: 'solved' | 'given-up'): Promise<void> {
     await this.storeTypedCommands(lab);
     const record = this.#store.require(lab);
@@ -326,6 +336,10 @@ export class Challenges {
     await this.#store.update(record, () => ended);
   }
 
+  /**
+   * Runs `work` with the challenge's recipe and a `TestedLab`, the handle through which recipe tests watch and change a
+   * lab.
+   */
   async #withTestedLab<T>(
     record: ChallengeRecord,
     signal: AbortSignal,

@@ -14,7 +14,7 @@ const attemptTimeoutMs = 30_000;
  * without a response. Later attempts get longer, for slow machines.
  */
 const resumedTimeoutMs = 5000;
-/** The longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), less what is added here. */
+/** The longest command line that the agent accepts (Dropbear's `MAX_CMD_LEN`), less a margin. */
 const maxCommandLineChars = 8_900;
 
 /** A command to run in a virtual machine. */
@@ -32,6 +32,7 @@ export interface MachineCommand {
 export class MachineAgent {
   #client: Promise<Client> | null = null;
   #isClosed = false;
+  /** Set by `whileResuming`. The next connection waits for this promise, and clears it. */
   #resuming: Promise<unknown> | null = null;
 
   /** @param socketPath the host side of the serial port @param key private key in OpenSSH format */
@@ -54,6 +55,9 @@ export class MachineAgent {
     await this.#getClient();
   }
 
+  /**
+   * Starts a command through the guest's launcher (`resources/vm/exec`), and returns the SSH channel with its streams.
+   */
   async start(command: MachineCommand): Promise<ClientChannel> {
     const { tty } = command;
     const script = buildScript(command);
@@ -79,21 +83,22 @@ export class MachineAgent {
   ): Promise<{ readonly code: number; readonly stdout: Buffer; readonly stderr: string }> {
     const channel = await this.start({ argv, environment: [], tty: false });
     // A command without an exit code counts as killed by SIGKILL.
-    let code = 137;
-    channel.on('exit', (exitCode: number | null) => (code = exitCode ?? 137));
-    const pieces: Buffer[] = [];
-    if (output === undefined) channel.on('data', (piece: Buffer) => pieces.push(piece));
+    const killedExitCode = 137;
+    let code = killedExitCode;
+    channel.on('exit', (exitCode: number | null) => (code = exitCode ?? killedExitCode));
+    const stdoutChunks: Buffer[] = [];
+    if (output === undefined) channel.on('data', (piece: Buffer) => stdoutChunks.push(piece));
     else {
-      // A channel only closes when its output has been read.
+      // If `output` closes early, discard the rest, because a channel only closes when its output has been read.
       const discardOutput = () => channel.unpipe().resume().close();
       if (output.destroyed) discardOutput();
       else channel.pipe(output, { end: false }).once('close', discardOutput);
     }
-    const errors = text(channel.stderr);
+    const stderrText = text(channel.stderr);
     const closed = new Promise<void>((resolve) => channel.on('close', () => resolve()));
     channel.end(input);
     await closed;
-    return { code, stdout: Buffer.concat(pieces), stderr: await errors };
+    return { code, stdout: Buffer.concat(stdoutChunks), stderr: await stderrText };
   }
 
   /** Corrects the guest's clock, which did not advance while the machine was paused. See `resources/vm/wake`. */
@@ -125,7 +130,8 @@ export class MachineAgent {
       });
     } catch (error) {
       // Do not retry if the connection broke, because the command may have started.
-      if (retries === 0 || this.#client !== connection) throw error;
+      const hasConnectionBroken = this.#client !== connection;
+      if (retries === 0 || hasConnectionBroken) throw error;
       return this.#open(commandLine, tty, retries - 1);
     }
   }
@@ -138,6 +144,7 @@ export class MachineAgent {
     return this.#client;
   }
 
+  /** Tries to connect until an attempt succeeds or `close` is called. */
   async #connect(): Promise<Client> {
     let lastError = 'no response';
     const resuming = this.#resuming;
@@ -149,7 +156,9 @@ export class MachineAgent {
       if (this.#isClosed) throw new OwnerApiError(409, `The node is not running (${lastError}).`);
       try {
         const elapsedMs = Date.now() - startedAt;
-        return await this.#attempt(Math.min(Math.max(minTimeoutMs, elapsedMs), attemptTimeoutMs));
+        // After a resume, the timeout starts short and grows with the time already spent.
+        const timeoutMs = Math.min(Math.max(minTimeoutMs, elapsedMs), attemptTimeoutMs);
+        return await this.#attempt(timeoutMs);
       } catch (error) {
         lastError = (error as Error).message;
         await setTimeout(50);

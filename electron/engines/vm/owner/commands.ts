@@ -66,8 +66,9 @@ export class ExecRegistry {
       command.code ??= machineExitedCode;
       socket.end();
     });
-    forward(channel, socket, tty ? null : 1);
-    forward(channel.stderr, socket, tty ? null : 2);
+    const streamNumbers = { stdout: 1, stderr: 2 } as const;
+    forward(channel, socket, tty ? null : streamNumbers.stdout);
+    forward(channel.stderr, socket, tty ? null : streamNumbers.stderr);
     if (body.AttachStdin === true) socket.pipe(channel);
     else {
       channel.end();
@@ -97,8 +98,9 @@ function requireRunningMachine(node: MachineNode): NonNullable<MachineNode['mach
 }
 
 /**
- * Sends output to the client, with backpressure.
- * @param stream the stream number for multiplexing (`commands/demux.ts`); null for a terminal, which is not multiplexed
+ * Sends output to the client, with backpressure. Without a terminal, stdout and stderr share the connection: each chunk
+ * gets Docker's 8-byte header, with the stream number in byte 0 and the length in bytes 4 to 7.
+ * @param stream 1 for stdout, 2 for stderr; null for a terminal, whose output has no headers
  */
 function forward(output: NodeJS.ReadableStream, socket: Socket, stream: 1 | 2 | null): void {
   output.on('data', (bytes: Buffer) => {

@@ -29,6 +29,7 @@ export class MachineFileAccess {
    */
   read(node: MachineNode, path: string, to: Writable): Promise<void> {
     return this.#withAgent(node, /* writes */ false, async (agent) => {
+      // $0 is tar, $1 the folder and $2 the file name. The exit code 44 is our own signal for a missing file.
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
       const argv = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
       const { code, stderr } = await agent.run(argv, undefined, to);
@@ -38,7 +39,10 @@ export class MachineFileAccess {
     });
   }
 
-  /** Calls `act` with the agent of the node's machine. For a stopped node, a temporary machine provides the agent. */
+  /**
+   * Calls `act` with the agent of the node's machine. For a stopped node, a temporary machine provides the agent.
+   * @param writes whether `act` changes files
+   */
   #withAgent<T>(node: MachineNode, writes: boolean, act: (agent: MachineAgent) => Promise<T>): Promise<T> {
     if (node.status === 'paused')
       throw new OwnerApiError(409, `Container ${node.stored.name} is paused, unpause it first`);

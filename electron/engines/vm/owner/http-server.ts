@@ -26,9 +26,13 @@ export type OwnerApiRoutes = Readonly<Record<string, (call: OwnerApiRequest) => 
  */
 export type ExecUpgradeHandler = (id: string, socket: Socket, accept: () => void) => Promise<void>;
 
-/** Creates the HTTP server for the Docker-compatible API of the owner process, which runs all virtual machines. */
+/**
+ * Creates the HTTP server for the Docker-compatible API of the owner process, which runs all virtual machines. An
+ * ordinary request goes to the first of `routes` that matches. A request to upgrade the connection starts a command,
+ * and goes to `upgrade`. Errors become JSON responses with a `message`, as in Docker.
+ */
 export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgradeHandler): Server {
-  const table = Object.entries(routes).map(([route, handle]) => {
+  const compiledRoutes = Object.entries(routes).map(([route, handle]) => {
     const [method = '', path = ''] = route.split(' ');
     // Turns `/containers/:id` into `/containers/(?<id>[^/]+)`.
     const pattern = path.replaceAll(/:(\w+)/g, '(?<$1>[^/]+)').replaceAll(/\*(\w+)/g, '(?<$1>.+)');
@@ -38,7 +42,7 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgrad
   async function handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const content = await buffer(request);
     const { path, query } = parseRequestUrl(request);
-    for (const { method, pattern, handle } of table) {
+    for (const { method, pattern, handle } of compiledRoutes) {
       // A HEAD request is served by the GET route.
       const match = method === request.method?.replace('HEAD', 'GET') ? pattern.exec(path) : null;
       if (match === null) continue;
@@ -65,13 +69,13 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgrad
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     socket.on('error', () => socket.destroy());
     const id = /^\/exec\/([^/]+)\/start$/.exec(parseRequestUrl(request).path)?.[1] ?? '';
-    const begin = async () => {
+    const startCommand = async () => {
       await skipBody(socket, head, Number(request.headers['content-length'] ?? 0));
       await upgrade(id, socket, () =>
         socket.write('HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n'),
       );
     };
-    begin().catch((error: unknown) => {
+    startCommand().catch((error: unknown) => {
       const { status, message } = toErrorResponse(error);
       const body = JSON.stringify({ message });
       const length = Buffer.byteLength(body);
@@ -93,7 +97,12 @@ function toErrorResponse(error: unknown): { readonly status: number; readonly me
   return { status: 500, message: error instanceof Error ? error.message : String(error) };
 }
 
-/** Discards the body of an upgrade request. Node leaves it on the connection, where it precedes the command's stdin. */
+/**
+ * Discards the body of an upgrade request. Node.js leaves the body on the connection, where it precedes the command's
+ * stdin.
+ * @param head the bytes that have already been read after the headers
+ * @param length the size of the body
+ */
 async function skipBody(socket: Socket, head: Buffer, length: number): Promise<void> {
   let received = head;
   while (received.length < length) {

@@ -23,7 +23,7 @@ interface QueuedFrame {
  */
 export class LinkFaultFilter {
   /** When each rate-limited link will have sent its backlog. */
-  readonly #freeAt = new Map<LinkState, number>();
+  readonly #backlogEndsAt = new Map<LinkState, number>();
   /**
    * One queue per combination of faults, so that frames with the same faults stay in order and others do not wait
    * behind them.
@@ -48,9 +48,9 @@ export class LinkFaultFilter {
     const now = performance.now();
     const due = this.#dueAt(now, faults, frame.length);
     if (due === null) return;
-    const key = faults.map((link) => this.links.indexOf(link)).join();
-    const queue = this.#queues.get(key) ?? [];
-    this.#queues.set(key, queue);
+    const queueKey = faults.map((link) => this.links.indexOf(link)).join();
+    const queue = this.#queues.get(queueKey) ?? [];
+    this.#queues.set(queueKey, queue);
     const wasEmpty = queue.length === 0;
     queue.push({ due, send });
     // A queue that was not empty is already being drained.
@@ -64,12 +64,14 @@ export class LinkFaultFilter {
       if (Math.random() * 100 < fault.loss) return null;
       if (fault.rateKbit !== undefined) {
         const transmitMs = (bytes * 8) / fault.rateKbit;
-        const queuedMs = Math.max(0, (this.#freeAt.get(fault) ?? 0) - due);
+        const queuedMs = Math.max(0, (this.#backlogEndsAt.get(fault) ?? 0) - due);
         if (queuedMs > Math.max(backlog.ms, backlog.frames * transmitMs)) return null;
         due += queuedMs + transmitMs;
-        this.#freeAt.set(fault, due);
+        this.#backlogEndsAt.set(fault, due);
       }
-      due += fault.delayMs + (fault.jitterMs ?? 0) * (2 * Math.random() - 1);
+      // A random offset between minus and plus the fault's jitter.
+      const jitterMs = (fault.jitterMs ?? 0) * (2 * Math.random() - 1);
+      due += fault.delayMs + jitterMs;
     }
     return due;
   }
@@ -77,9 +79,12 @@ export class LinkFaultFilter {
 
 /** Sends the frames of a queue in order, each when it is due. */
 function drain(queue: QueuedFrame[]): void {
-  for (let [first] = queue; first !== undefined; [first] = queue) {
+  for (let first = queue[0]; first !== undefined; first = queue[0]) {
     const waitMs = first.due - performance.now();
-    if (waitMs > 0) return void setTimeout(() => drain(queue), Math.ceil(waitMs));
+    if (waitMs > 0) {
+      setTimeout(() => drain(queue), Math.ceil(waitMs));
+      return;
+    }
     queue.shift();
     first.send();
   }
@@ -95,6 +100,7 @@ function getPorts(frame: Buffer): readonly number[] {
   const ip = frame.subarray(ethernetHeaderBytes);
   if (getEtherType(frame) !== etherTypes.ip || ip.length < 20) return [];
   // The low four bits of the first byte are the header length in 32-bit words.
+  // Bytes 6 and 7 end with the 13-bit fragment offset, and byte 9 is the protocol.
   const headerBytes = (ip.readUInt8(0) & 15) * 4;
   const fragmentOffset = ip.readUInt16BE(6) & 0x1fff;
   const protocol = ip.readUInt8(9);

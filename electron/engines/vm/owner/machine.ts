@@ -30,8 +30,9 @@ export interface MachineOptions {
 }
 
 /**
- * A running QEMU process with the connections to it: QMP (QEMU's control protocol), the SSH agent, and a switch port
- * per network interface. QEMU outlives this process, whose successor finds it again by the id of its node.
+ * A running QEMU process with the connections to it: QMP (QEMU's control protocol), the SSH agent, and a port of a
+ * software switch per network interface. QEMU keeps running if the owner process exits. The next owner process
+ * reconnects to it with `find`.
  */
 export class QemuMachine {
   private constructor(
@@ -48,6 +49,7 @@ export class QemuMachine {
   static async start(options: MachineOptions, qemuArgs: readonly string[]): Promise<QemuMachine> {
     const { folder } = options;
     const logPath = join(folder, 'qemu.log');
+    // Store QEMU's arguments next to the node's other files.
     await writeMachineJson(join(folder, 'words.json'), qemuArgs);
     const log = await open(logPath, 'w');
     try {
@@ -73,6 +75,7 @@ export class QemuMachine {
     return pid === null ? null : QemuMachine.#connect(options, pid);
   }
 
+  /** Connects to a QEMU process's sockets, waiting for them while it runs, and turns on its memory reports. */
   static async #connect({ folder, id, node, interfaceCount, key }: MachineOptions, pid: number): Promise<QemuMachine> {
     const isRunning = async () => (await findMachinePid(id)) !== null;
     const pathTo = (name: string) => join(folder, name);
@@ -110,7 +113,8 @@ export class QemuMachine {
     const query = { path: balloonDevicePath, property: 'guest-stats' };
     for (let attemptsLeft = maxReportAttempts; attemptsLeft > 0; attemptsLeft--) {
       const { stats } = await this.qmp.run<{ readonly stats: Readonly<Record<string, number>> }>('qom-get', query);
-      const [total = -1, available = -1] = [stats['stat-total-memory'], stats['stat-available-memory']];
+      // QEMU itself gives -1 for a figure that the guest has not reported yet.
+      const { 'stat-total-memory': total = -1, 'stat-available-memory': available = -1 } = stats;
       if (total > 0 && available >= 0) return total - available;
       await setTimeout(500);
     }

@@ -35,6 +35,7 @@ export class MachineNetworks {
     private readonly usersOf: (network: string) => readonly string[],
   ) {}
 
+  /** Loads the stored networks at startup, and creates a switch with the stored faults for each. */
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const file of await readdir(folder)) {
@@ -106,7 +107,7 @@ export class MachineNetworks {
     }));
   }
 
-  /** Returns a network by name or id. @throws OwnerApiError 404 */
+  /** Returns a network by name or id. `prefix` is its subnet's prefix length, e.g. `24`. @throws OwnerApiError 404 */
   require(name: string): {
     readonly id: string;
     readonly name: string;
@@ -119,8 +120,8 @@ export class MachineNetworks {
     return { id, name: fullName, prefix: subnet.slice(subnet.indexOf('/') + 1), switch: network.switch };
   }
 
-  #find(name: string) {
-    return this.#networks.get(name) ?? [...this.#networks.values()].find(({ stored }) => stored.id === name);
+  #find(nameOrId: string) {
+    return this.#networks.get(nameOrId) ?? [...this.#networks.values()].find(({ stored }) => stored.id === nameOrId);
   }
 }
 
@@ -139,9 +140,10 @@ function overlap(a: string, b: string): boolean {
   return beginsWithin(a, b) || beginsWithin(b, a);
 }
 
-function beginsWithin(subnet: string, within: string): boolean {
-  const [address = '', prefix = ''] = within.split('/');
-  const list = new BlockList();
-  list.addSubnet(address, Number(prefix));
-  return list.check(subnet.split('/')[0] ?? '');
+/** Checks whether a subnet's first address is in `outerSubnet`. Node's `BlockList` only serves as a CIDR matcher. */
+function beginsWithin(subnet: string, outerSubnet: string): boolean {
+  const [address = '', prefix = ''] = outerSubnet.split('/');
+  const matcher = new BlockList();
+  matcher.addSubnet(address, Number(prefix));
+  return matcher.check(subnet.split('/')[0] ?? '');
 }

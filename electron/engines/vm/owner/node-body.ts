@@ -62,6 +62,7 @@ export function buildStoredNode(
     finished: null,
     exitCode: null,
   } as const;
+  // A restored node keeps its saved program, hardware and memory size, which its saved memory depends on.
   if ('saved' in source) {
     const { environment, directory, command, hardware, memoryMiB: savedMemoryMiB } = source.saved;
     return {

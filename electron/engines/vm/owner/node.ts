@@ -27,8 +27,11 @@ export interface MachineNodeDependencies {
 
 /**
  * A node in the owner process (the daemon that runs all virtual machines). The Docker API presents the node as a
- * container. It consists of its stored description, its disks and, while it runs, its QEMU machine. The machine's
- * "agent" is the SSH server through which commands run in it.
+ * container.
+ * A node consists of its stored description (`node.json`), its disks and, while it runs, its machine: a QEMU process.
+ * The machine's `agent` is the SSH server through which commands run, `qmp` is QEMU's control connection, and `ports`
+ * connect its network interfaces to software switches.
+ * Each start launches a new machine. However that machine exits, `#recordExit` stores the exit code and emits `die`.
  */
 export class MachineNode {
   #machine: QemuMachine | null = null;
@@ -76,7 +79,8 @@ export class MachineNode {
   async open(): Promise<void> {
     const { started, finished } = this.description;
     // The node is recorded as not running, so any QEMU process of it is a leftover.
-    if (started === null || finished !== null) return killMachine(this.id);
+    const isRecordedAsRunning = started !== null && finished === null;
+    if (!isRecordedAsRunning) return killMachine(this.id);
     try {
       const machine = await QemuMachine.find(this.#machineOptions());
       if (machine === null) return await this.#recordExit(await this.#estimateExitedAt());
@@ -87,6 +91,7 @@ export class MachineNode {
       // The machine cannot be controlled, so kill it rather than fail for all other nodes too.
       console.error(`${this.description.name} was ended:`, error);
       await killMachine(this.id);
+      // An adopted machine records its own exit.
       if (this.#machine === null) await this.#recordExit(Date.now());
       else await this.#exitRecorded;
     }
@@ -96,6 +101,7 @@ export class MachineNode {
   start(): Promise<boolean> {
     return this.runExclusively(async () => {
       if (this.#machine !== null) return false;
+      // Throws if one of the node's networks no longer exists.
       for (const { network } of this.description.interfaces) this.deps.networks.require(network);
       // A node that was restored from a snapshot resumes from its saved memory instead of booting.
       const resumes = await fileExists(`${this.folder}/${machineFiles.memory}`);
@@ -157,11 +163,16 @@ export class MachineNode {
     await machine.qmp.run('cont');
     this.#isPaused = false;
     this.#emitEvent('unpause');
+    // Correct the guest's clock in the background. A failure only matters if the machine still runs.
     machine.agent.wake().catch((error: unknown) => {
       if (this.#machine === machine) console.error(`${this.description.name}:`, error);
     });
   }
 
+  /**
+   * Connects the node to a network. For a new network, this adds an interface, which is only possible before the first
+   * start. For a network from which the node was disconnected, this plugs the existing interface back in.
+   */
   async connect(network: string, address: string): Promise<void> {
     const { name, prefix, switch: networkSwitch } = this.deps.networks.require(network);
     const { interfaces, cut, started } = this.description;
@@ -179,6 +190,7 @@ export class MachineNode {
     this.#emitEvent('connect');
   }
 
+  /** Unplugs the node's interface from a network's switch, and records the network in `cut`. The interface stays. */
   async disconnect(network: string): Promise<void> {
     const { name } = this.deps.networks.require(network);
     const { interfaces, cut } = this.description;
@@ -215,7 +227,13 @@ export class MachineNode {
     const settings = formatMachineSettings(this.description, { key: keys.public, withCommand });
     await openMachineStateFile(`${this.folder}/${machineFiles.settings}`).write(settings);
     await rm(`${this.folder}/${machineFiles.end}`, { force: true });
-    const qemuArgs = buildQemuArgs(this.description, this.folder, disks ?? (await this.#disks()), accelerator, resumes);
+    const qemuArgs = buildQemuArgs(
+      this.description,
+      this.folder,
+      disks ?? (await this.#getOwnDisks()),
+      accelerator,
+      resumes,
+    );
     return QemuMachine.start(this.#machineOptions(), qemuArgs).catch(async (error: unknown) => {
       const log = await readFile(`${this.folder}/qemu.log`, 'utf8').catch(() => '');
       throw new OwnerApiError(500, `QEMU does not start: ${log.trim() || String(error)}`);
@@ -228,6 +246,7 @@ export class MachineNode {
     return this.#machine;
   }
 
+  /** Loads the saved memory into a new machine and lets it run. The memory file is removed even if that fails. */
   async #resume(machine: QemuMachine): Promise<void> {
     const memory = `${this.folder}/${machineFiles.memory}`;
     try {
@@ -255,6 +274,7 @@ export class MachineNode {
     }
   }
 
+  /** Makes a machine this node's current one, and arranges for its exit to be recorded. */
   #adoptMachine(machine: QemuMachine): void {
     this.#machine = machine;
     this.#isPaused = false;
@@ -263,8 +283,8 @@ export class MachineNode {
 
   async #recordExit(at: number): Promise<void> {
     // The guest writes its main program's exit code to this file. Without one, the machine counts as killed.
-    const text = await readFile(`${this.folder}/${machineFiles.end}`, 'utf8').catch(() => '');
-    const exitCode = /^\d+\s*$/.test(text) ? Number(text) : sigkillExitCode;
+    const exitCodeText = await readFile(`${this.folder}/${machineFiles.end}`, 'utf8').catch(() => '');
+    const exitCode = /^\d+\s*$/.test(exitCodeText) ? Number(exitCodeText) : sigkillExitCode;
     await this.#store({ finished: new Date(at).toISOString(), exitCode });
     this.#machine = null;
     this.#isPaused = false;
@@ -276,12 +296,13 @@ export class MachineNode {
     return (await stat(await getTopLayer(`${this.folder}/root`))).mtimeMs;
   }
 
+  /** Applies a change to the description at once, and then writes it to disk. */
   async #store(change: Partial<StoredNode>): Promise<void> {
     this.description = { ...this.description, ...change };
     await this.#serialiseWrite(() => writeMachineJson(`${this.folder}/node.json`, this.description));
   }
 
-  async #disks(): Promise<MachineDisks> {
+  async #getOwnDisks(): Promise<MachineDisks> {
     const volumes = this.description.volumes.map(({ name }) => getTopLayer(volumeDisk(name)));
     return { root: await getTopLayer(`${this.folder}/root`), volumes: await Promise.all(volumes) };
   }

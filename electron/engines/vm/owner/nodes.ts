@@ -55,11 +55,13 @@ export class MachineNodes {
     return node;
   }
 
+  /** Creates a node without starting it, and connects it to the networks in `body`. */
   async create(name: string, body: NodeBody): Promise<MachineNode> {
     const { events, networks } = this.deps;
     if (this.#beingCreated.has(name) || this.all.some(({ stored }) => stored.name === name))
       throw new OwnerApiError(409, `Conflict. The container name "/${name}" is already in use.`);
     const endpoints = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
+    // Throws for an unknown network, before anything is created.
     for (const [network] of endpoints) networks.require(network);
     this.#beingCreated.set(name, null);
     try {
@@ -88,7 +90,9 @@ export class MachineNodes {
   }
 
   /**
-   * Creates the folder of a node with its disks, from an image or a saved node. The folder appears only when it is
+   * Creates the folder of a node, after checking that the node fits into memory. `body.Image` names either an image or
+   * a saved node (a snapshot) to restore. The folder gets the boot kit, the root disk, any saved memory and
+   * `node.json`, and each volume gets a disk. The folder is built under a temporary name, so it appears only when
    * complete.
    */
   async #createFolder(name: string, body: NodeBody): Promise<StoredNode> {
@@ -105,14 +109,13 @@ export class MachineNodes {
           })
         : buildStoredNode(name, body, { saved: restoreSource.saved.node, labels: restoreSource.saved.labels });
     this.#beingCreated.set(name, stored);
-    await assertMachinesFitInMemory(this.#listUnstarted(stored.labels[labelKeys.lab]), this.all, await accelerator());
+    const unstartedLabNodes = this.#listUnstarted(stored.labels[labelKeys.lab]);
+    await assertMachinesFitInMemory(unstartedLabNodes, this.all, await accelerator());
     const buildFolder = `${folder}/${stored.id}.next`;
     try {
       await mkdir(buildFolder, { mode: 0o700 });
-      await linkFolderFiles(
-        restoreSource === null ? kit : `${restoreSource.folder}/${savedFiles.kit}`,
-        `${buildFolder}/kit`,
-      );
+      const kitSource = restoreSource === null ? kit : `${restoreSource.folder}/${savedFiles.kit}`;
+      await linkFolderFiles(kitSource, `${buildFolder}/kit`);
       if (restoreSource === null) await createDiskFromImage(`${imageDiskFolder}/disk.qcow2`, `${buildFolder}/root`);
       else await createDiskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
       for (const [index, volume] of stored.volumes.entries())
@@ -122,9 +125,11 @@ export class MachineNodes {
             ? { empty: `${kit}/empty.qcow2` }
             : { saved: `${restoreSource.folder}/${savedFiles.volume(index)}` },
         );
-      const memory = `${restoreSource?.folder}/${savedFiles.memory}`;
-      if (restoreSource !== null && (await fileExists(memory)))
-        await linkOrCopyFile(memory, `${buildFolder}/${machineFiles.memory}`);
+      if (restoreSource !== null) {
+        // Only a node that was saved with its memory has this file.
+        const savedMemory = `${restoreSource.folder}/${savedFiles.memory}`;
+        if (await fileExists(savedMemory)) await linkOrCopyFile(savedMemory, `${buildFolder}/${machineFiles.memory}`);
+      }
       await writeMachineJson(`${buildFolder}/node.json`, stored);
       await rename(buildFolder, `${folder}/${stored.id}`);
       return stored;

@@ -33,7 +33,8 @@ export const machineFiles = {
 } as const;
 
 /**
- * Builds the arguments of `qemu-system-x86_64` for a node.
+ * Builds the arguments of `qemu-system-x86_64` for a node. In order: identity and sandbox, hardware, kernel, disks,
+ * console and control socket, helper devices, and network interfaces.
  * @param folder the node's folder, where QEMU is started
  * @param resumes whether QEMU waits for saved memory to be loaded
  */
@@ -47,8 +48,8 @@ export function buildQemuArgs(
   const { control, agent, network, end, settings, console } = machineFiles;
   const { quickStart = false, returnsMemory = false } = node.hardware;
   const socketArgs = (id: string, path: string) => ['-chardev', `socket,id=${id},path=${path},server=on,wait=off`];
-  const diskArgs = (name: string, file: string) => [
-    ...['-blockdev', JSON.stringify(blockDevice(name, relative(folder, file)))],
+  const diskArgs = (name: string, layerPath: string) => [
+    ...['-blockdev', JSON.stringify(blockDevice(name, relative(folder, layerPath)))],
     ...['-device', `virtio-blk-pci,id=disk-${name},drive=${name},serial=${name}`],
   ];
   // `kit/` is the boot kit: the kernel, its modules and the agent.
@@ -73,7 +74,7 @@ export function buildQemuArgs(
     ...diskArgs('root', disks.root),
     ...[
       '-blockdev',
-      JSON.stringify({ driver: 'raw', 'node-name': 'kit', 'read-only': true, file: file('kit/kit.img') }),
+      JSON.stringify({ driver: 'raw', 'node-name': 'kit', 'read-only': true, file: fileBackend('kit/kit.img') }),
     ],
     ...['-device', 'virtio-blk-pci,drive=kit'],
     ...disks.volumes.flatMap((volume, index) => diskArgs(getVolumeSerial(index), volume)),
@@ -92,7 +93,7 @@ export function buildQemuArgs(
   ];
 }
 
-const file = (filename: string) => ({ driver: 'file', filename });
+const fileBackend = (filename: string) => ({ driver: 'file', filename });
 
 /**
  * Describes a qcow2 disk. Flushes are skipped: the host's page cache survives a killed machine, though not a crash of
@@ -100,5 +101,5 @@ const file = (filename: string) => ({ driver: 'file', filename });
  */
 function blockDevice(name: string, filename: string): object {
   const cache = { direct: false, 'no-flush': true };
-  return { driver: 'qcow2', 'node-name': name, discard: 'unmap', cache, file: file(filename) };
+  return { driver: 'qcow2', 'node-name': name, discard: 'unmap', cache, file: fileBackend(filename) };
 }

@@ -34,12 +34,18 @@ export interface OwnerRoutesDependencies {
 /** The newest API version that the client in `docker/*.ts` is written for. */
 const apiVersion = '1.41';
 
+/** The time that a node gets to stop if the request has no `t` parameter, as in Docker. */
+const defaultStopGraceSeconds = 10;
+
 /** The time that the API reports for a container that has never started or exited. */
 const zeroTime = '0001-01-01T00:00:00Z';
 
 /**
  * Builds the routes of the owner process (the daemon that runs all virtual machines): the subset of the Docker API that
- * `docker/*.ts` uses, implemented for virtual machines.
+ * `docker/*.ts` uses. A "container" is a virtual machine node. An "image" is either the disk of a container image or a
+ * saved node, which `/commit` creates for a snapshot.
+ * In a path, `:id` matches one segment and `*id` one or more. A handler's result is sent as JSON, and `void` gives an
+ * empty response.
  */
 export function buildOwnerRoutes({
   commands,
@@ -77,7 +83,8 @@ export function buildOwnerRoutes({
     }),
     'GET /containers/:id/json': ({ parameters }) => describeContainer(requireNode(parameters)),
     'POST /containers/:id/start': ({ parameters }) => requireNode(parameters).start(),
-    'POST /containers/:id/stop': ({ parameters, query }) => requireNode(parameters).stop(Number(query.get('t') ?? 10)),
+    'POST /containers/:id/stop': ({ parameters, query }) =>
+      requireNode(parameters).stop(Number(query.get('t') ?? defaultStopGraceSeconds)),
     'POST /containers/:id/kill': ({ parameters }) => requireNode(parameters).kill(),
     'POST /containers/:id/pause': ({ parameters }) => requireNode(parameters).pause(),
     'POST /containers/:id/unpause': ({ parameters }) => requireNode(parameters).unpause(),
@@ -118,8 +125,9 @@ export function buildOwnerRoutes({
     'POST /commit': async ({ query }) => {
       const sourceNode = nodes.require(query.get('container') ?? '');
       const tag = `${query.get('repo')}:${query.get('tag')}`;
-      const changes = [...(query.get('changes') ?? '').matchAll(/^LABEL ([^=\s]+)="(.*)"$/gm)];
-      const labels = Object.fromEntries(changes.map(([, name = '', value = '']) => [name, value]));
+      // `changes` has one Dockerfile line per label: `LABEL name="value"`.
+      const labelMatches = [...(query.get('changes') ?? '').matchAll(/^LABEL ([^=\s]+)="(.*)"$/gm)];
+      const labels = Object.fromEntries(labelMatches.map(([, name = '', value = '']) => [name, value]));
       const id = await saved.save({ tag, labels, node: sourceNode.stored }, (folder) => saveNode(sourceNode, folder));
       return { Id: id };
     },
@@ -144,7 +152,8 @@ interface ConnectBody {
  */
 function matchesLabelFilter(labels: Readonly<Record<string, string>>, query: URLSearchParams): boolean {
   const { label: filters = [] } = JSON.parse(query.get('filters') || '{}') as { readonly label?: object };
-  return (Array.isArray(filters) ? (filters as readonly string[]) : Object.keys(filters)).every((filter) => {
+  const filterList = Array.isArray(filters) ? (filters as readonly string[]) : Object.keys(filters);
+  return filterList.every((filter) => {
     const equalsIndex = filter.indexOf('=');
     return equalsIndex === -1
       ? labels[filter] !== undefined

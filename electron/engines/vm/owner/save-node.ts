@@ -44,6 +44,9 @@ export function saveNode(node: MachineNode, to: string): Promise<void> {
   });
 }
 
+/**
+ * Pauses a machine through QMP (QEMU's control protocol), saves its disks and memory, and resumes it if it was running.
+ */
 async function saveRunning(
   { qmp, agent }: QemuMachine,
   folder: string,
@@ -51,7 +54,8 @@ async function saveRunning(
   memoryFile: string,
 ): Promise<void> {
   const { running, status } = await qmp.run<{ readonly running: boolean; readonly status: string }>('query-status');
-  // QEMU saves memory only once per pause, so a machine that was already saved has to run briefly first.
+  // The status `postmigrate` means that the memory was already saved during this pause. QEMU saves it only once per
+  // pause, so such a machine has to run briefly first.
   if (status === 'postmigrate') await qmp.run('cont');
   if (running || status === 'postmigrate') await qmp.run('stop');
   try {
@@ -64,18 +68,21 @@ async function saveRunning(
   if (running) await agent.wake();
 }
 
-/** Switches all disks of the machine to new layers, in one atomic transaction. */
+/**
+ * Links each disk's layers into the snapshot, adds a new layer to each disk, and switches the machine to the new layers
+ * in one atomic transaction.
+ */
 async function saveDisks(qmp: QmpClient, folder: string, disks: readonly SavedDisk[]): Promise<void> {
-  const blocks =
+  const blockDevices =
     await qmp.run<readonly { readonly qdev?: string; readonly inserted?: { readonly 'node-name': string } }[]>(
       'query-block',
     );
   const actions = disks.map(async (disk) => {
     await linkFolderFiles(disk.folder, disk.to);
     const layer = await addLayer(disk.folder);
-    const currentNodeName = blocks.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true)?.inserted?.[
-      'node-name'
-    ];
+    // In QMP, a "node" is a layer of a block device, and `inserted` is the device's current top layer.
+    const device = blockDevices.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true);
+    const currentNodeName = device?.inserted?.['node-name'];
     const data = {
       'node-name': currentNodeName,
       'snapshot-node-name': `${disk.name}-${basename(layer, '.qcow2')}`,

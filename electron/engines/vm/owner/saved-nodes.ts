@@ -31,6 +31,7 @@ export const savedFiles = {
 export class SavedNodes {
   readonly #byTag = new Map<string, SavedNode>();
 
+  /** Loads the saved nodes at startup. A folder ending in `.next` is from an interrupted save, and is removed. */
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
@@ -44,6 +45,7 @@ export class SavedNodes {
     return this.#byTag.size;
   }
 
+  /** Returns a saved node with its folder, or null. @param tag its tag or its id */
   find(tag: string): { readonly saved: SavedNode; readonly folder: string } | null {
     const saved = this.#byTag.get(tag) ?? [...this.#byTag.values()].find(({ id }) => id === tag);
     return saved === undefined ? null : { saved, folder: getFolder(saved.tag) };

@@ -30,13 +30,17 @@ export class StoppedFiles {
   }
 }
 
-/** A helper machine that serves several accesses in a row. It holds the node's mutex meanwhile. */
+/**
+ * A helper machine that serves several accesses in a row. The constructor takes the node's mutex and boots the machine.
+ * Once no access has been active for `idleTimeoutMs`, the machine is killed and the mutex is released.
+ */
 class HelperSession {
   readonly #machine: Promise<QemuMachine>;
   #activeAccesses = 0;
+  /** Lets the session go on to stop its machine. */
   #release: () => void = () => undefined;
 
-  /** @param onEnd called when it accepts no more accesses */
+  /** @param onEnd called when the session accepts no more accesses, possibly more than once */
   constructor(
     node: MachineNode,
     writes: boolean,
@@ -77,6 +81,7 @@ class HelperSession {
   }
 }
 
+/** Boots a helper machine on the node's own disks, or on copies if the node has saved memory and is only read. */
 async function launchHelper(node: MachineNode, writes: boolean): Promise<QemuMachine> {
   const memory = `${node.folder}/${machineFiles.memory}`;
   const launchOptions = { withCommand: false, resumes: false };

@@ -21,6 +21,7 @@ export class MachinePort {
     readonly node: string,
     private readonly socket: Socket,
   ) {
+    // Split the byte stream into length-prefixed frames. An incomplete frame stays in `unparsed` until the next chunk.
     let unparsed: Buffer = Buffer.alloc(0);
     socket.on('data', (bytes: Buffer) => {
       unparsed = unparsed.length === 0 ? bytes : Buffer.concat([unparsed, bytes]);
@@ -95,8 +96,8 @@ export class EthernetSwitch {
       const isReceiver = destination === undefined || destination.node === node;
       if (node === from.node || isReceiver) onFrame(frame.subarray(lengthPrefixBytes));
     }
-    for (const to of destination === undefined ? this.#ports : [destination])
-      if (to !== from) this.#send(from, to, frame);
+    const receivers = destination === undefined ? this.#ports : [destination];
+    for (const to of receivers) if (to !== from) this.#send(from, to, frame);
   }
 
   #send(from: MachinePort, to: MachinePort, frame: Buffer): void {

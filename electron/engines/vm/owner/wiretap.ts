@@ -13,13 +13,17 @@ let clockOffsetMs = 0;
  */
 function nowMicros(): number {
   const monotonicMs = performance.now();
-  if (Math.abs(monotonicMs + clockOffsetMs - Date.now()) > 100) clockOffsetMs = Date.now() - monotonicMs;
+  const maxDriftMs = 100;
+  const driftMs = Math.abs(monotonicMs + clockOffsetMs - Date.now());
+  if (driftMs > maxDriftMs) clockOffsetMs = Date.now() - monotonicMs;
   return Math.round((monotonicMs + clockOffsetMs) * 1000);
 }
 
 /**
- * Captures the frames from and to a virtual machine until the stream is closed. The output is multiplexed: pcap data on
- * channel 1, and the count of dropped frames on channel 2 (see `EngineNetworks.tap`).
+ * Captures the frames from and to a virtual machine until the stream is closed. The output has two channels, as Docker
+ * multiplexes stdout and stderr: pcap data on channel 1, and the count of dropped frames on channel 2. Each chunk has
+ * an 8-byte header with its channel and length. While the reader is behind, frames are dropped, and the count is sent
+ * once it has caught up.
  */
 export function captureSwitchFrames(network: Pick<EthernetSwitch, 'tap'>, node: string, stream: Writable): void {
   const write = (channel: 1 | 2, bytes: Buffer) => {

@@ -34,8 +34,9 @@ interface Content {
 }
 
 /**
- * Decodes the packets of one capture into rows of the packet list, protocol messages, and traffic totals. Packets must
- * be pushed in order.
+ * Decodes the packets of one capture into rows of the packet list, protocol messages, and conversations: the traffic
+ * totals of one sender, receiver and service. A known port is a port that the lab's recipe declares, with a service
+ * name and possibly a parser. Packets must be pushed in order.
  */
 export class PacketDecoder {
   /** The TCP flows (a flow is one direction of a connection), least recently used first. */
@@ -77,19 +78,23 @@ export class PacketDecoder {
     return findPort(headers.toPort) ?? findPort(headers.fromPort);
   }
 
+  /**
+   * Feeds a segment to its flow and its acknowledgement to the opposite flow. Returns the row's text and new messages.
+   */
   #readTcp(tcp: FrameHeaders & TcpSegment, knownPort: KnownPort | undefined, origin: MessageOrigin): Content {
     const [from, to] = [`${tcp.from} ${tcp.fromPort}`, `${tcp.to} ${tcp.toPort}`];
     const flow = this.#getFlow(`${from} ${to}`, tcp, knownPort);
     // An acknowledgement can release messages of the opposite direction that waited behind a gap in its stream.
-    const releasedMessages =
-      tcp.ack === null ? [] : (this.#flows.get(`${to} ${from}`)?.acknowledge(tcp.ack, origin.micros) ?? []);
-    const { isRepeat, messages } = flow.send(tcp, origin);
+    const oppositeFlow = this.#flows.get(`${to} ${from}`);
+    const releasedMessages = tcp.ack === null ? [] : (oppositeFlow?.acknowledge(tcp.ack, origin.micros) ?? []);
+    const { isRepeat: isRetransmission, messages } = flow.send(tcp, origin);
+    // A segment that fills a gap also completes the messages of other packets. The row only shows its own.
     const packetMessages = messages.filter((seen) => seen.origin === origin).map(({ message }) => message);
     const payloadText =
       packetMessages.length > 0
         ? formatMessages(packetMessages)
         : formatPayloadSize(tcp.payload, flow.isTls ? 'TLS' : null);
-    const parts = [tcp.flag, isRepeat ? 'retransmission' : null, tcp.payload.length > 0 ? payloadText : null];
+    const parts = [tcp.flag, isRetransmission ? 'retransmission' : null, tcp.payload.length > 0 ? payloadText : null];
     // Nearly every segment has the ACK flag, so the text only mentions it for a bare ACK and a SYN-ACK.
     const showsAck = tcp.payload.length === 0 && tcp.ack !== null && (tcp.flag === null || tcp.flag === 'SYN');
     const text = [...parts, showsAck ? ackText : null].filter((part) => part !== null).join(', ');
@@ -106,6 +111,7 @@ export class PacketDecoder {
     return flow;
   }
 
+  /** Adds a packet to its conversation. Once the limit is reached, new conversations share one entry, `others`. */
   #addToConversation(row: PacketRow, encrypted: boolean): void {
     const getKey = ({ from, to, service }: Pick<PacketRow, 'from' | 'to' | 'service'>) => `${from} ${to} ${service}`;
     const hasOwnEntry = this.#conversations.size < limits.conversations || this.#conversations.has(getKey(row));
@@ -140,11 +146,12 @@ function formatMessages(messages: readonly ProtocolMessage[]): string {
   return [...texts, ...(more > 0 ? [`${more} more`] : [])].join('; ');
 }
 
+/** Describes a UDP payload by its size, or for a tunnel such as Geneve by the frame inside. */
 function describeUdpPayload(payload: Buffer, knownPort: KnownPort | undefined): string {
   const tunnel = knownPort?.unwrap?.(payload) ?? null;
   if (tunnel === null) return formatPayloadSize(payload, knownPort?.encrypted === true ? 'encrypted' : null);
   const inner = parseFrameHeaders(tunnel.frame);
-  const content =
-    inner.type === 'other' ? inner.text : formatPayloadSize(inner.payload, inner.type === 'TCP' ? inner.flag : null);
+  const innerFlag = inner.type === 'TCP' ? inner.flag : null;
+  const content = inner.type === 'other' ? inner.text : formatPayloadSize(inner.payload, innerFlag);
   return `${tunnel.text}: ${inner.from} → ${inner.to} ${describeProtocol(inner)} ${content}`;
 }

@@ -46,6 +46,7 @@ const tcpFlags = { fin: 0x01, syn: 0x02, rst: 0x04, ack: 0x10 };
 
 const other = (protocol: string, text = ''): Other => ({ type: 'other', protocol, text });
 const truncated = (protocol: string) => other(protocol, 'incomplete header');
+/** Formats six bytes as `02:42:ac:11:00:02`. */
 const readMac = (bytes: Buffer, offset: number) => bytes.toString('hex', offset, offset + 6).replace(/..(?!$)/g, '$&:');
 const readIpv4Address = (bytes: Buffer, offset: number) => bytes.subarray(offset, offset + 4).join('.');
 const readIpv6Address = (bytes: Buffer, offset: number) =>
@@ -62,7 +63,7 @@ export function parseFrameHeaders(frame: Buffer): FrameHeaders {
 
 function readEthernet(frame: Buffer): EthernetPayload {
   let offset = 12;
-  // Skip VLAN tags.
+  // The EtherType follows the two 6-byte addresses, and any VLAN tags of 4 bytes each.
   while (frame.length >= offset + 2 && vlanEtherTypes.includes(frame.readUInt16BE(offset))) offset += 4;
   if (frame.length < offset + 2) return truncated('Ethernet');
   const [type, payload] = [frame.readUInt16BE(offset), frame.subarray(offset + 2)];
@@ -71,6 +72,7 @@ function readEthernet(frame: Buffer): EthernetPayload {
   return type === etherTypes.arp ? readArp(payload) : other('Ethernet', `type 0x${type.toString(16).padStart(4, '0')}`);
 }
 
+/** Reads ARP (RFC 826). Offsets: 6 operation (1 is a request), 8 sender's MAC, 14 sender's IP, 24 target's IP. */
 function readArp(bytes: Buffer): EthernetPayload {
   if (bytes.length < 28) return truncated('ARP');
   const [from, to] = [readIpv4Address(bytes, 14), readIpv4Address(bytes, 24)];
@@ -79,18 +81,26 @@ function readArp(bytes: Buffer): EthernetPayload {
   return { from, to, ...other('ARP', text) };
 }
 
+/**
+ * Reads IPv4 (RFC 791). Offsets: 0 header length in 32-bit words (low four bits), 2 total length, 6 fragment offset
+ * (low 13 bits), 9 protocol, 12 source, 16 destination.
+ */
 function readIpv4(bytes: Buffer): EthernetPayload {
   const headerLength = ((bytes[0] ?? 0) & 0x0f) * 4;
   if (headerLength < 20 || bytes.length < headerLength) return truncated('IPv4');
   const endpoints = { from: readIpv4Address(bytes, 12), to: readIpv4Address(bytes, 16) };
   const fragmentOffset = bytes.readUInt16BE(6) & 0x1fff;
   if (fragmentOffset !== 0) return { ...endpoints, ...other('IPv4', 'fragment') };
-  // Use the total length, because short frames are padded. It is 0 in a segment of more than 64 KiB, which is split
-  // later.
+  // Cut at the packet's total length, because short frames are padded. That length is 0 in a segment of more than 64
+  // KiB, which is split later.
   const payload = bytes.subarray(headerLength, bytes.readUInt16BE(2) || bytes.length);
   return { ...endpoints, ...readTransport(bytes.readUInt8(9), payload) };
 }
 
+/**
+ * Reads IPv6 (RFC 8200). Offsets in the 40-byte header: 4 payload length, 6 next header, 8 source, 24 destination.
+ * An options header begins with the next header, and its own length in units of 8 bytes beyond the first 8.
+ */
 function readIpv6(bytes: Buffer): EthernetPayload {
   if (bytes.length < 40) return truncated('IPv6');
   const payload = bytes.subarray(40, 40 + bytes.readUInt16BE(4));
@@ -118,6 +128,7 @@ const icmp6Types: Readonly<Record<number, string>> = {
   143: 'multicast listener report',
 };
 
+/** Reads the TCP, UDP or ICMP header in an IP payload. A UDP header has 8 bytes, and ICMP begins with its type. */
 function readTransport(protocol: number, bytes: Buffer): TcpSegment | Udp | Other {
   if (protocol === ipProtocols.tcp) return readTcp(bytes);
   if (protocol === ipProtocols.udp)
@@ -128,6 +139,10 @@ function readTransport(protocol: number, bytes: Buffer): TcpSegment | Udp | Othe
   return type === undefined ? truncated(name) : other(name, types[type] ?? `type ${type}`);
 }
 
+/**
+ * Reads TCP (RFC 9293). Offsets: 4 sequence number, 8 acknowledgement number, 12 header length in 32-bit words (high
+ * four bits), 13 flags.
+ */
 function readTcp(bytes: Buffer): TcpSegment | Other {
   const headerLength = ((bytes[12] ?? 0) >> 4) * 4;
   if (headerLength < 20 || bytes.length < headerLength) return truncated('TCP');

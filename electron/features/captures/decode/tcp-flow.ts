@@ -26,7 +26,8 @@ const maxSequenceDistanceBytes = 2 ** 28;
 
 /**
  * One direction of a captured TCP connection. It reassembles the stream, parses the protocol messages in it, and tracks
- * their retransmissions and acknowledgements.
+ * their retransmissions and acknowledgements. A position is a byte offset in the stream, which does not wrap around as
+ * a sequence number does. A gap is a range of bytes that the capture has not seen.
  */
 export class TcpFlow {
   readonly #stream: TcpStream<MessageOrigin>;
@@ -71,6 +72,7 @@ export class TcpFlow {
     const start = this.#stream.toPosition(seq);
     this.#lastSegmentEnd = start + payload.length;
     this.#isTls ||= beginsTlsRecord(payload);
+    // Mark the unacknowledged messages that end within the retransmitted segment.
     if (isRepeat)
       for (const { end, seen } of this.#unacked)
         if (start < end && end <= this.#lastSegmentEnd) seen.resentMicros = origin.micros;
@@ -86,6 +88,9 @@ export class TcpFlow {
     return messages;
   }
 
+  /**
+   * Parses chunks with the port's parser, if any, and records the messages as unacknowledged. A gap resets the parser.
+   */
   #parseMessages(chunks: readonly StreamChunk<MessageOrigin>[]): readonly CapturedMessage[] {
     const createReader = this.knownPort?.messages;
     if (createReader === undefined || this.#isTls) return [];
@@ -111,5 +116,6 @@ const dataSeq = ({ seq, flag }: TcpSegment) => (flag === 'SYN' ? (seq + 1) >>> 0
 function beginsTlsRecord(payload: Buffer): boolean {
   const [type = 0, major, minor = 0] = payload;
   const isHeader = payload.length >= 5 && type >= 20 && type <= 23 && major === 3 && minor >= 1 && minor <= 3;
-  return isHeader && payload.readUInt16BE(3) <= 2 ** 14 + 2048;
+  const maxRecordBytes = 2 ** 14 + 2048;
+  return isHeader && payload.readUInt16BE(3) <= maxRecordBytes;
 }

@@ -61,6 +61,10 @@ export class TcpStream<T> {
     return this.#release();
   }
 
+  /**
+   * Takes the buffered segments that can be passed on, without bytes that were passed on before. It stops at a gap,
+   * unless the receiver has acknowledged the missing bytes or the buffer is full.
+   */
   #release(): readonly StreamChunk<T>[] {
     const chunks: StreamChunk<T>[] = [];
     for (let first = this.#buffered[0]; first !== undefined; first = this.#buffered[0]) {

@@ -22,7 +22,10 @@ export class FrameDeduplicator {
   #recent = new Map<string, Entry>();
   #older = new Map<string, Entry>();
 
-  /** Records a captured frame, and returns false if another node has already reported it. */
+  /**
+   * Records a captured frame, and returns false if another node has already reported it. A node's nth sighting of a
+   * frame is new only if fewer than n copies have been passed on.
+   */
   isFirst({ bytes, length, micros, node }: CapturedFrame & { readonly node: string }): boolean {
     const key = `${length} ${bytes.toString('latin1', 0, comparedBytes)}`;
     const earlier = this.#recent.get(key) ?? this.#older.get(key);
@@ -31,11 +34,11 @@ export class FrameDeduplicator {
     if (this.#recent.size >= maxFramesPerGeneration)
       [this.#older, this.#recent] = [this.#recent, new Map<string, Entry>()];
     this.#recent.set(key, entry);
-    const count = (entry.seen.get(node) ?? 0) + 1;
-    entry.seen.set(node, count);
+    const sightingsByNode = (entry.seen.get(node) ?? 0) + 1;
+    entry.seen.set(node, sightingsByNode);
     entry.micros = micros;
-    if (count <= entry.passed) return false;
-    entry.passed = count;
+    if (sightingsByNode <= entry.passed) return false;
+    entry.passed = sightingsByNode;
     return true;
   }
 }

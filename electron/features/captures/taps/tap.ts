@@ -25,6 +25,8 @@ const maxQueuedBytes = 4 * 2 ** 20;
 const frameOverheadBytes = 200;
 /** The time that a stopped source gets to write its remaining frames and its statistics. */
 const stopGraceMs = 5000;
+/** How much of the end of the source's stderr is retained. */
+const maxStderrChars = 4000;
 
 /**
  * Reads the pcap output of the capture on one interface, and queues the frames until they are taken. It pauses its
@@ -54,7 +56,9 @@ export class PacketTap {
       if (this.#parseError === null) this.#read(reader, bytes);
       onChange();
     });
-    source.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
+    source.onError((bytes) => {
+      this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-maxStderrChars);
+    });
     source.onEnd(() => {
       this.#hasEnded = true;
       this.#listening.resolve(false);
@@ -63,6 +67,9 @@ export class PacketTap {
     });
   }
 
+  /**
+   * Queues the frames in a chunk of pcap, and pauses the source if the queue is full. Invalid pcap stops the source.
+   */
   #read(reader: PcapReader, bytes: Uint8Array): void {
     const arrivedAt = performance.now();
     try {
@@ -101,6 +108,7 @@ export class PacketTap {
   }
   /** The number of frames that the kernel or switch dropped. Null until the source has reported it. */
   get dropped(): number | null {
+    // The last line like `3 packets dropped by kernel` has the current total.
     const [, count] = [...this.#stderr.matchAll(/^(\d+) packets? dropped by (?:kernel|switch)$/gm)].at(-1) ?? [];
     return count === undefined ? null : Number(count);
   }
@@ -128,6 +136,7 @@ export class PacketTap {
     return this.#stopping;
   }
 
+  /** Closes the source's input, lets it write its remaining output, and kills it if it outlasts the grace period. */
   async #stop(): Promise<void> {
     if (!this.#hasEnded) this.source.endInput();
     this.#resume();
