@@ -18,7 +18,10 @@ import { nodeAction, type RecipeAction } from './recipe.ts';
 
 /** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
 export interface QuorumRecovery {
-  /** Ids of the databases whose replicas the comparer of `copies` can compare by their files, even on stopped nodes. */
+  /**
+   * Ids of the databases whose replicas can be compared by their files, even on stopped nodes. The method `copies`
+   * returns the object that compares them.
+   */
   readonly comparedByFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
   readonly disposableDatabases: readonly string[];
@@ -41,8 +44,12 @@ export const recoveryInfo = {
 } as const satisfies Partial<ActionInfo>;
 
 /**
- * Builds the action that recovers a lost quorum on one surviving node. The other members are turned off before the
- * survivor forms its own cluster, and deleted once that works.
+ * Builds the action that recovers a lost quorum. The survivor (`request.node`) becomes the only voter, and all other
+ * members count as lost. The steps are:
+ * 1. Check that the survivor has every write of the lost members.
+ * 2. Turn the lost members off, so that they cannot form a second cluster.
+ * 3. Run the product's own recovery on the survivor, and wait until the survivor works alone.
+ * 4. Delete the lost members.
  */
 export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
   nodeAction({

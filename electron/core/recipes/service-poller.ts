@@ -8,9 +8,11 @@ import { parseLogLines, type LogFile } from './log-file.ts';
 import { CrashLoopDetector, parseServiceStates, type ServiceState } from './service-states.ts';
 
 /**
- * `quick`: the poll interval while a service may be in a crash loop; `usual`: otherwise. `linger`: how long polling
- * continues after the last request, because a crashing server can seem healthy in between. `command`: the timeout of
- * one poll.
+ * The poller's intervals and timeouts.
+ * - `quick`: the poll interval while it is not yet clear whether a service keeps crashing.
+ * - `usual`: the poll interval otherwise.
+ * - `linger`: how long polling continues after the last request. A crashing server can seem healthy between crashes.
+ * - `command`: the timeout of one poll.
  */
 const timesMs = { quick: 600, usual: 2000, linger: 8000, command: 3000 } as const;
 
@@ -47,8 +49,11 @@ interface PolledNode {
 }
 
 /**
- * Polls the runit services and logs of nodes that have a problem, so that warnings can name the cause. Nodes are only
- * polled on request, so a healthy lab costs nothing.
+ * Polls the services (which the supervisor runit runs) and logs of nodes that have a problem, so that warnings can name
+ * the cause.
+ *
+ * Polling of a node starts with the first call of `request`, so a healthy lab costs nothing. Polling stops when the
+ * node stops or restarts, or when no request has come for `timesMs.linger`.
  */
 export class ServicePoller implements ObserverPart {
   readonly #nodes = new Map<string, PolledNode>();
@@ -80,10 +85,7 @@ export class ServicePoller implements ObserverPart {
     return this.#nodes.get(node)?.report ?? null;
   }
 
-  /**
-   * Returns the latest report on a node that has a problem, and keeps polling the node for as long as this is being
-   * called.
-   */
+  /** Returns the latest report on a node that has a problem. Each call starts or extends the polling of that node. */
   request(node: string): ServiceReport | null {
     const key = this.#getStartKey(node);
     const existing = this.#nodes.get(node);
@@ -114,11 +116,14 @@ export class ServicePoller implements ObserverPart {
     this.#nodes.delete(node);
   }
 
+  /** Polls a node once, stores the report, and schedules the next poll. */
   async #poll(node: string, polled: PolledNode): Promise<void> {
     const { lab } = this;
     const output = await this.#read(node);
-    if (this.#nodes.get(node) !== polled) return;
+    const wasForgottenMeanwhile = this.#nodes.get(node) !== polled;
+    if (wasForgottenMeanwhile) return;
     const at = lab.now();
+    // The script prints the record separator (0x1e) before each log.
     const [states = '', ...logTails] = output?.split('\x1e') ?? [];
     const lines = this.logs.flatMap((log, index) =>
       parseLogLines(logTails[index] ?? '', log, { node, before: null, changedAt: at }),
@@ -159,4 +164,6 @@ export class ServicePoller implements ObserverPart {
 const isInconclusive = ({ report, pollCount }: PolledNode): boolean =>
   pollCount < maxQuickPolls &&
   (report === null ||
-    [...report.services.values()].some((one) => one.isWanted && one.seconds < justStartedSeconds && !one.isCrashing));
+    [...report.services.values()].some(
+      ({ isWanted, seconds, isCrashing }) => isWanted && seconds < justStartedSeconds && !isCrashing,
+    ));

@@ -36,17 +36,17 @@ const crashLoop = { exits: 2, windowMs: 30_000, stableSeconds: 8 } as const;
  * node.
  */
 export class CrashLoopDetector {
-  #last: ReadonlyMap<string, ServiceState> = new Map();
+  #previousStates: ReadonlyMap<string, ServiceState> = new Map();
   readonly #exitTimes = new Map<string, readonly Millis[]>();
 
   /** Records one poll, and returns its services with `isCrashing` added. */
   record(services: ReadonlyMap<string, ServiceState>, now: Millis) {
     const entries = [...services].map(([name, state]) => {
-      const before = this.#last.get(name);
+      const before = this.#previousStates.get(name);
       // runit restarts a service at once unless its last run was shorter than a second, so an exit often shows only as
       // a new pid.
-      const hasExited =
-        state.pid === null || (before?.isWanted === true && before.pid !== null && before.pid !== state.pid);
+      const hasNewPid = before?.isWanted === true && before.pid !== null && before.pid !== state.pid;
+      const hasExited = state.pid === null || hasNewPid;
       const recentExits = (this.#exitTimes.get(name) ?? []).filter((at) => now - at <= crashLoop.windowMs);
       const isStoppedOrStable = !state.isWanted || state.seconds >= crashLoop.stableSeconds;
       const newExits = hasExited ? [now] : [];
@@ -54,7 +54,7 @@ export class CrashLoopDetector {
       this.#exitTimes.set(name, exitTimes);
       return [name, { ...state, isCrashing: exitTimes.length >= crashLoop.exits }] as const;
     });
-    this.#last = services;
+    this.#previousStates = services;
     return new Map(entries);
   }
 }

@@ -19,6 +19,7 @@ import {
   type ProductVersions,
 } from './versions.ts';
 
+/** Lists the versions that the programs of a node report. */
 const listVersions = ({ versions = {} }: NodeView) => Object.values(versions);
 
 /** Whether any node is known to run a program of the current (newer) version. */
@@ -62,7 +63,11 @@ function refuseCurrent(versions: ProductVersions, request: LabRequest): void {
   });
 }
 
-/** Builds the action that upgrades one node to the current version. */
+/**
+ * Builds the action that upgrades one node in place. A lab that was deployed with the `previous` of a product's two
+ * versions can be upgraded to the `current` one. The recipe provides the steps, and this action refuses a node that has
+ * nothing left to upgrade.
+ */
 export const upgradeAction = (versions: ProductVersions): RecipeAction =>
   nodeAction({
     info: {
@@ -76,6 +81,7 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
         { ...forceParameter, help: 'Continue even if other members do not respond, or writes would be lost.' },
       ],
       loses: 'The option to downgrade: the older version may not read the upgraded data.',
+      // If labs start on the current version by default, only offer the action in those that chose the previous one.
       ...(getDefaultVersion(versions) === 'current' ? { where: { setting: versionKey, is: 'previous' } } : {}),
     },
     check: ({ request }) => refuseCurrent(versions, request),
@@ -93,21 +99,20 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
 
 /**
  * Checks that the servers of a node can be restarted for an in-place upgrade.
- * @throws LabError 'input/invalid' if the node is not running; without `force`, in addition if another replica does not
- *   respond, so that writes could stop
+ * @throws LabError 'input/invalid' if the node is not running
+ * @throws LabError 'input/invalid' if a replica on another node does not respond, so that writes could stop. Force and
+ *   retries skip this check.
  */
 export function refuseUnsafeRestart({ view, node, settings, again: isRetry }: NodeActionRequest): void {
   if (view?.nodes.find(({ name }) => name === node)?.state !== 'running')
     throw new LabError('input/invalid', `${node} is not running.`, { field: 'node', fix: 'Start it first.' });
   if (isRetry === true || settings[forceParameter.key] === true) return;
-  const affectedReplicas = view.databases
-    .filter((one) => (findReplica(one, node)?.kind ?? 'none') !== 'none')
-    .flatMap(({ replicas }) => replicas);
-  const unresponsive = [
-    ...new Set(
-      affectedReplicas.filter((one) => one.node !== node && one.kind !== 'none' && !one.answers).map((one) => one.node),
-    ),
-  ];
+  // The kind `none` means that a node has no replica of the database.
+  const databasesOnNode = view.databases.filter((database) => (findReplica(database, node)?.kind ?? 'none') !== 'none');
+  const unresponsiveReplicas = databasesOnNode
+    .flatMap(({ replicas }) => replicas)
+    .filter((replica) => replica.node !== node && replica.kind !== 'none' && !replica.answers);
+  const unresponsive = [...new Set(unresponsiveReplicas.map((replica) => replica.node))];
   if (unresponsive.length === 0) return;
   throw new LabError(
     'input/invalid',
@@ -134,8 +139,13 @@ export function waitForUpgradeStep(
     const names = programs ?? Object.keys(reportedVersions);
     if (names.length === 0) return `${node} has not reported its version yet`;
     const outdatedProgram = names.find((name) => !isRelease(reportedVersions[name], current));
-    if (outdatedProgram !== undefined)
-      return `${outdatedProgram} ${reportedVersions[outdatedProgram] === undefined ? 'does not respond yet' : `still has ${reportedVersions[outdatedProgram]}`}`;
+    if (outdatedProgram !== undefined) {
+      const version = reportedVersions[outdatedProgram];
+      return version === undefined
+        ? `${outdatedProgram} does not respond yet`
+        : `${outdatedProgram} still has ${version}`;
+    }
+    // Only the databases that worked on this node before the upgrade have to work again.
     for (const database of view.databases) {
       const databaseBefore = before?.databases.find(({ id }) => id === database.id);
       const workedBefore =

@@ -36,12 +36,18 @@ export interface LabFileDiff {
  * Returns the net number of nodes that these actions add. The key `nodes` of a lab file is the number before they run.
  */
 export const countNetAddedNodes = (actions: readonly NextAction[]): number =>
-  actions.reduce(
-    (sum, one) => sum + Number(one.do === memberActions.add.id) - Number(one.do === memberActions.remove.id),
-    0,
-  );
+  actions.reduce((sum, action) => {
+    if (action.do === memberActions.add.id) return sum + 1;
+    return action.do === memberActions.remove.id ? sum - 1 : sum;
+  }, 0);
 
-/** Compares an existing lab with a lab file. @param desired the lab file, with all its defaults filled in */
+/**
+ * Compares an existing lab with a lab file. There are three kinds of difference:
+ * - A changed recipe, memory limit, engine target, setting or past action requires a new lab.
+ * - A different number of nodes adds or removes members.
+ * - Further actions at the end of `then` are still to run.
+ * @param desired the lab file, with all its defaults filled in
+ */
 export function diffLabAgainstFile(
   { request, members, actions }: CurrentLab,
   desired: LabRequest,
@@ -49,41 +55,38 @@ export function diffLabAgainstFile(
 ): LabFileDiff {
   // The file's follow-up actions (`then`) must begin with those that have already run. The rest are still to run.
   const { then = [] } = desired;
+  // Settings are compared only if the recipe is the same.
+  const comparedParameters = desired.recipe === request.recipe ? info.parameters : [];
   const getImmutableValues = (source: LabRequest): Readonly<Record<string, Setting>> => ({
     recipe: source.recipe,
     memoryMiB: source.memoryMiB,
+    // A file without an engine target (`on`) accepts the lab's present one.
     on: source.on ?? request.on ?? '',
     vm: source.vm === true,
-    // A lab deployed by an earlier version lacks the newer settings, so use their defaults. Settings are compared only
-    // if the recipe is the same.
+    // A lab deployed by an earlier version lacks the newer settings, so use their defaults.
     ...Object.fromEntries(
-      (desired.recipe === request.recipe ? info.parameters : []).map((one) => [
-        `settings.${one.key}`,
-        source.settings[one.key] ?? one.default,
+      comparedParameters.map(({ key, default: defaultValue }) => [
+        `settings.${key}`,
+        source.settings[key] ?? defaultValue,
       ]),
     ),
   });
   const current = getImmutableValues(request);
-  const differing = Object.entries(getImmutableValues(desired)).flatMap(([key, file]) =>
+  const changedValues = Object.entries(getImmutableValues(desired)).flatMap(([key, file]) =>
     current[key] === file ? [] : [{ key, lab: current[key] ?? null, file }],
   );
   const changedActions = actions.flatMap((done, index) => {
     const inFile = then[index];
-    return inFile !== undefined && isSameAction(done, inFile)
-      ? []
-      : [
-          {
-            key: `then.${index}`,
-            lab: formatActionLine(done),
-            file: inFile === undefined ? null : formatActionLine(inFile),
-          },
-        ];
+    if (inFile !== undefined && isSameAction(done, inFile)) return [];
+    const lineInFile = inFile === undefined ? null : formatActionLine(inFile);
+    return [{ key: `then.${index}`, lab: formatActionLine(done), file: lineInFile }];
   });
-  const targetNodes = desired.nodes + countNetAddedNodes(then.slice(0, actions.length));
+  // The actions that have already run may have added or removed nodes.
+  const targetNodeCount = desired.nodes + countNetAddedNodes(then.slice(0, actions.length));
   return {
-    needsReplace: [...differing, ...changedActions],
-    add: Math.max(0, targetNodes - members.length),
-    remove: members.slice(targetNodes).toReversed(),
+    needsReplace: [...changedValues, ...changedActions],
+    add: Math.max(0, targetNodeCount - members.length),
+    remove: members.slice(targetNodeCount).toReversed(),
     actions: then.slice(actions.length),
   };
 }

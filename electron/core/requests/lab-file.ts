@@ -29,6 +29,7 @@ export interface ParsedLabFile {
 /** Parses a lab file (`*.quorate.yaml`), and validates it as far as is possible without its recipe. */
 export function readLabFile(text: string): ParsedLabFile {
   const yaml = new YamlText(text);
+  // A file without the key `recipe` may belong to another program.
   const foreignFile = yaml.find(['recipe']) === undefined ? recogniseForeignFile(text, yaml) : null;
   if (foreignFile !== null)
     return { input: null, mistakes: [foreignFile.mistake], nearest: foreignFile.nearest, locate: (errors) => errors };
@@ -36,14 +37,17 @@ export function readLabFile(text: string): ParsedLabFile {
   return buildLabFile(value, findings);
 }
 
-/** Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked. */
+/**
+ * Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked.
+ * @param findings the result of that check: the validation errors (`mistakes`), and the position of each value
+ */
 export function buildLabFile(
   values: Partial<typeof labFileShape.blank> | null,
   findings: ValidationFindings,
 ): ParsedLabFile {
-  const { recipe, then, ...others } = pickWrittenValues(values ?? {}, { path: [], found: findings });
+  const { recipe, then, ...otherValues } = pickWrittenValues(values ?? {}, { path: [], found: findings });
   return {
-    input: recipe === undefined ? null : { recipe, ...others, ...(then && { then: [...then] }) },
+    input: recipe === undefined ? null : { recipe, ...otherValues, ...(then && { then: [...then] }) },
     mistakes: findings.mistakes,
     nearest: null,
     locate: (errors, overriddenFields = []) => errors.map((one) => locate(findings, one, overriddenFields)),
@@ -70,8 +74,8 @@ export function checkLabFile(
 }
 
 /**
- * Adds positions in the file to the errors of `readRequest`. Errors about a value that the file's own check has already
- * rejected, and that is therefore missing from the input, are dropped.
+ * Adds positions in the file to the errors of `readRequest`. A value that the file's own check has rejected is missing
+ * from the input of `readRequest`. So any further error about that value is dropped.
  */
 export function locateRequestErrors(
   file: ParsedLabFile,
@@ -87,6 +91,10 @@ export function locateRequestErrors(
  */
 const getDeduplicationKey = (field = '') => /^then\.\d+/.exec(field)?.[0] ?? field;
 
+/**
+ * Adds the position of an error's field in the file. Returns the error unchanged if the file does not provide that
+ * field.
+ */
 function locate(
   findings: ValidationFindings,
   error: ValidationError,

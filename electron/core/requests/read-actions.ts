@@ -90,7 +90,10 @@ export interface RecipeRules extends Pick<Recipe, 'info' | 'version' | 'check' |
 }
 
 /**
- * Validates the follow-up actions of a lab file (`then`), each against the nodes that the lab will have at that point.
+ * Validates the follow-up actions of a lab file (`then`) in order. In a follow-up, `do` names the action, `on` the
+ * node, and `with` holds the settings. Follow-ups can add and remove members, so each is checked against the nodes that
+ * the lab will have at that point.
+ *
  * Errors are added to `errors`, with fields such as `then.0.do`, `then.0.on` or `then.0.with.value`.
  */
 export function validateFollowUps(
@@ -107,9 +110,9 @@ export function validateFollowUps(
     const action = { action: followUp.do, node: followUp.on, settings: followUp.with };
     // `on` may name a role such as `leader`, except in a removal: the nodes that remain must follow from the file
     // alone.
-    const namesRole =
+    const isTargetRole =
       followUp.do !== memberActions.remove.id && findRole(followUp.on ?? '', info.databases) !== undefined;
-    const validTargets = namesRole ? [...nodes, followUp.on ?? ''] : nodes;
+    const validTargets = isTargetRole ? [...nodes, followUp.on ?? ''] : nodes;
     const { info: actionInfo, node, settings } = readRequestedAction(info, validTargets, action, fields);
     const { max } = getNodeLimits(info);
     if (actionInfo.id === memberActions.add.id && nodes.length >= max) {
@@ -117,9 +120,9 @@ export function validateFollowUps(
       throw new LabError('input/invalid', message, { field: fields.action });
     }
     nodes = listNodesAfter(nodes, actionInfo.id, node, fields.action);
-    const check = recipe.actions?.find((one) => one.info.id === actionInfo.id)?.check;
+    const checkSettings = recipe.actions?.find((one) => one.info.id === actionInfo.id)?.check;
     try {
-      check?.({ request, settings });
+      checkSettings?.({ request, settings });
     } catch (error) {
       throw withLabFileField(error, fields);
     }
@@ -149,8 +152,9 @@ function listNodesAfter(
     throw new LabError('input/invalid', `${node} is the only node left at that point.`, { field });
   }
   if (action !== memberActions.add.id) return nodes;
-  const free = findFreeName(nodes);
-  return listNodeNames(nodeLimits.max).filter((one) => one === free || nodes.includes(one));
+  // A new node gets the lowest free number. Filtering all possible names keeps the list in numerical order.
+  const addedNode = findFreeName(nodes);
+  return listNodeNames(nodeLimits.max).filter((one) => one === addedNode || nodes.includes(one));
 }
 
 const findFreeName = (nodes: readonly string[]) => listNodeNames(nodeLimits.max).find((one) => !nodes.includes(one));

@@ -55,6 +55,10 @@ export function collectSettings(
  */
 const formatField = (field: string) => field.replace(/(?<=^then\.)\d+/, (index) => String(Number(index) + 1));
 
+/**
+ * Validates one value against the type of its parameter: an integer, a text, a boolean or a choice.
+ * @throws LabError
+ */
 function readSetting(value: Setting, parameter: Parameter, field: string): Setting {
   if (parameter.type === 'integer') return requireAmount(value, parameter, field, formatField(field));
   if (parameter.type === 'text') return readText(String(value), parameter, field);
@@ -84,10 +88,15 @@ function resolveChoice(word: string, choices: readonly { readonly value: string;
   const spellings = hasThousandsSeparator(word) ? [word] : [word, String(parseYamlNumber(word))];
   const exactMatch = spellings.find((one) => choices.some(({ value }) => value === one));
   if (exactMatch !== undefined) return exactMatch;
+  // Ignore case and Unicode width, and treat `tls` and `ssl` as the same word.
   const normalise = (text: string) => text.normalize('NFKC').toLowerCase().replace(/^tls$/, 'ssl');
   return choices.find(({ value, title }) => [value, title].map(normalise).includes(normalise(word)))?.value ?? word;
 }
 
+/**
+ * Validates a text setting: whether it may be empty, its length and its characters. `parameter.lines` allows several
+ * lines.
+ */
 function readText(given: string, parameter: Extract<Parameter, { type: 'text' }>, field: string): string {
   // Normalise line endings, since a shell passes those of a file unchanged: `--set key="$(cat FILE)"`.
   const text = parameter.lines === true ? normaliseLineEnds(given) : given;
@@ -96,8 +105,8 @@ function readText(given: string, parameter: Extract<Parameter, { type: 'text' }>
   if (text.length > parameter.max)
     throw invalid(`has ${text.length} characters, but at most ${parameter.max} are allowed`);
   // A text with several lines may contain tabs and line feeds.
-  const control = parameter.lines === true ? /[\u0000-\u0008\u000b-\u001f\u007f]/ : /[\u0000-\u001f\u007f]/;
-  if (control.test(text)) throw invalid('contains control characters');
+  const forbiddenCharacters = parameter.lines === true ? /[\u0000-\u0008\u000b-\u001f\u007f]/ : /[\u0000-\u001f\u007f]/;
+  if (forbiddenCharacters.test(text)) throw invalid('contains control characters');
   return text;
 }
 

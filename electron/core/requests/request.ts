@@ -25,7 +25,12 @@ export interface RequestContext {
 }
 
 /**
- * Validates a deploy request, from a lab file, the command line or the app, and fills in all defaults.
+ * Validates a deploy request, from a lab file, the command line or the app, and fills in all defaults. It checks, in
+ * this order:
+ * 1. The types of the values, and the recipe. An error here is thrown at once.
+ * 2. Each value by itself.
+ * 3. The recipe's own rules about the combination of values.
+ * 4. The follow-up actions (`then`).
  * @throws LabError 'input/invalid' | 'input/unknown' | 'input/taken' with `field`, the reason, and a fix if there is
  *   one. If several values are invalid, the further errors are in `others`
  */
@@ -55,11 +60,13 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const areValuesValid = errors.all.length === 0;
   const recipeErrors = new ErrorCollector();
   recipeErrors.of(() => recipe.check?.(request), undefined);
-  // If a value was rejected and replaced with its default, the recipe's check may find conflicts that are not real.
-  // Then report only errors with a position inside a text, which do not depend on other settings.
+  // If a value was rejected and replaced with its default, the recipe's check may find conflicts that are not real. In
+  // that case, only report errors inside the text of one setting (they have a position, `at`), since those do not
+  // depend on other settings.
   for (const error of recipeErrors.all) if (areValuesValid || error.at !== undefined) errors.add(fromWireError(error));
-  // For the same reason, `{ info }` leaves out the actions' own checks.
+  // The actions' own checks could find such false conflicts too. Passing only `{ info }` leaves those checks out.
   const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : { info }, request, errors);
+  // Throws if any error was recorded.
   errors.end();
   return followUps.length === 0 ? request : { ...request, then: followUps };
 }
@@ -71,6 +78,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
 function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 'vm'> {
   if (!vm) return on === undefined ? {} : { on };
   if (on === undefined || on === 'vm') return { on: 'vm' };
+  // An Incus cluster runs both containers and virtual machines, so the request has to keep `vm`.
   if (offersBothKinds(on)) return { on, vm };
   throw new LabError('input/invalid', `"${truncateUserInput(on)}" has no virtual machines.`, {
     field: 'vm',
@@ -79,6 +87,7 @@ function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 
   });
 }
 
+/** Converts an issue of the schema check into an error: either an unknown key, or a value of the wrong type. */
 function toTypeError(issue: v.BaseIssue<unknown>): LabError {
   const field = v.getDotPath(issue) ?? 'request';
   const isUnknownKey = issue.type === 'strict_object' && issue.expected === 'never';
@@ -101,8 +110,8 @@ export function getRequestedRecipe(
   context: Pick<RequestContext, 'recipes'>,
 ): RecipeRules {
   if (recipeVersion === undefined) return findRecipe(recipe, context);
-  const version = findLabRecipe(context.recipes, { recipe, recipeVersion });
-  if (version !== undefined) return version;
+  const recipeInVersion = findLabRecipe(context.recipes, { recipe, recipeVersion });
+  if (recipeInVersion !== undefined) return recipeInVersion;
   throw new LabError(
     'input/unknown',
     `This version of the recipe "${truncateUserInput(recipe)}" is not on this machine.`,
@@ -119,6 +128,10 @@ export function getRequestedRecipe(
  */
 export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/\\])|[a-z]:[/\\])/i.test(name);
 
+/**
+ * Loads a recipe folder. A relative path needs `base`, the folder that it is relative to.
+ * @throws LabError 'input/*'
+ */
 function loadRecipeFromFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
   if (folders !== undefined && (base !== undefined || isAbsolute(path)))
     return folders.inFolder(resolve(base ?? '', path));
@@ -151,6 +164,10 @@ export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'reci
   });
 }
 
+/**
+ * Returns a lab name if it is valid and not taken.
+ * @throws LabError 'input/invalid' | 'input/taken', with a suggested name if there is one
+ */
 function readName(name: string, taken: readonly string[]): string {
   const refuse = (why: string) => {
     const suggestion = suggestName(name);

@@ -19,9 +19,8 @@ import { refuseAnyCut } from './refuse-cuts.ts';
 const formsCluster = ({ recipe, request }: LabWithRecipe) => recipe.formsCluster?.(request) ?? true;
 
 /**
- * Reads the lab that a new node is about to join. If an election blocks the join, waits for it first, since elections
- * end by themselves.
- * @param isSettling whether a member has just left. If so, every other obstacle to the join is waited for as well
+ * Reads the lab that a new node is about to join. If an election blocks the join, first waits for the election to end.
+ * @param isSettling whether a member has just left. If so, this waits until nothing at all blocks the join
  */
 export async function readLabForJoin(deps: RunsDeps, name: string, isSettling = false): Promise<LabWithRecipe> {
   const lab = await readLab(deps, name);
@@ -42,8 +41,9 @@ export async function readLabForJoin(deps: RunsDeps, name: string, isSettling = 
 }
 
 /**
- * Builds the steps that add `node` to the lab's cluster: the checks, then the image build if one is needed, then the
- * changes.
+ * Builds the steps that add `node` to the lab's cluster: the recipe's checks, then the image build if one is needed,
+ * then the recipe's changes. If the join fails, its steps are undone. So each change gets a guard against an undo that
+ * would break the cluster.
  * @throws LabError 'input/invalid' if the node cannot join
  */
 export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
@@ -72,9 +72,10 @@ function withUndoGuard(step: Step, node: string): Step {
   return undoLeavesCluster ? { ...step, undoGuard: (view) => explainLeaveRefusal(view, node) } : step;
 }
 
+/** Chooses the image of the new node, and returns the step that builds that image if it may be missing. */
 async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image: string; build: readonly Step[] }> {
-  const retainedImage = await findImageInUse(deps.engine, lab.recipe, lab);
-  if (retainedImage !== null) return { image: retainedImage, build: [] };
+  const imageInUse = await findImageInUse(deps.engine, lab.recipe, lab);
+  if (imageInUse !== null) return { image: imageInUse, build: [] };
   const image = chooseNewNodeImage(lab.found.nodes, await getLabImages(deps, lab.recipe, lab));
   // The image may be missing, because the lab may have been deployed by another version of Quorate, which has different
   // images.
@@ -89,10 +90,9 @@ async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image:
  */
 function refuseUnavailable({ request, found }: LabWithRecipe, steps: readonly Step[], joining: string): void {
   for (const step of steps.filter(({ kind }) => kind !== 'wait')) {
-    const needed = listStepNodes(step).filter((node) => node !== joining);
-    const getNodeState = (name: string) =>
-      found.nodes.find(({ node: unavailableNode }) => unavailableNode === name)?.state;
-    const node = needed.find((one) => getNodeState(one) !== 'running');
+    const neededNodes = listStepNodes(step).filter((node) => node !== joining);
+    const getNodeState = (name: string) => found.nodes.find((existing) => existing.node === name)?.state;
+    const node = neededNodes.find((one) => getNodeState(one) !== 'running');
     if (node === undefined) continue;
     const remedy = { do: getNodeState(node) === 'paused' ? 'resume' : 'start', nodes: [node] } as const;
     throw new LabError(
@@ -100,6 +100,7 @@ function refuseUnavailable({ request, found }: LabWithRecipe, steps: readonly St
       `No node can join, because "${step.title}" needs ${node}, which is not running.`,
       {
         field: 'node',
+        // A node that no longer exists cannot be started, so there is no fix.
         ...(getNodeState(node) !== undefined && { fix: quoteRemedy(request.name, remedy) }),
       },
     );

@@ -16,8 +16,9 @@ export interface PlannedLab {
 }
 
 /**
- * Chooses the engine for a new lab: the one that the request names, otherwise the default one. If the default engine
- * lacks a required feature and another container engine has it, that one is chosen.
+ * Chooses the engine for a new lab: the engine that the request names, otherwise the default engine. An obstacle is a
+ * feature that the deploy needs and the engine does not support. If the default engine has an obstacle, the first
+ * alternative container engine without one is chosen.
  * @throws LabError 'engine/refused', with the fix, if a problem that `quorate doctor` reports would make this deploy
  *   fail; 'input/*' | 'engine/*'
  */
@@ -25,12 +26,12 @@ export async function chooseEngine(engines: Engines, lab: PlannedLab): Promise<E
   const { on, vm } = lab.request;
   const engine = await engines.getByTarget(on);
   if (vm) await engine.nodes.checkMachines?.();
-  const unsupported = await findCurrentObstacle(engines, engine, lab);
-  if (unsupported === undefined) return engine;
+  const obstacle = await findCurrentObstacle(engines, engine, lab);
+  if (obstacle === undefined) return engine;
   // Only the default engine may be substituted. `dockerFix` says how to make Docker usable, if that is possible.
   const { others, dockerFix } = on === undefined ? await engines.alternatives() : { others: [], dockerFix: null };
   for (const other of others) if ((await findCurrentObstacle(engines, other, lab)) === undefined) return other;
-  const refusal = createUnsupportedError(unsupported);
+  const refusal = createUnsupportedError(obstacle);
   if (dockerFix === null) throw refusal;
   const fix =
     refusal.fix === undefined
@@ -49,7 +50,8 @@ async function findCurrentObstacle(
   engine: Engine,
   lab: PlannedLab,
 ): Promise<UnsupportedFeature | undefined> {
-  if (engine.traits.kind !== 'podman' && (await findObstacle(engines, engine, lab)) === undefined) return undefined;
+  const needsFreshCheck = engine.traits.kind === 'podman' || (await findObstacle(engines, engine, lab)) !== undefined;
+  if (!needsFreshCheck) return undefined;
   await engine.health();
   return findObstacle(engines, engine, lab);
 }
@@ -67,10 +69,11 @@ async function findObstacle(
   // download.
   const builder = isContainerEngine(engine.traits) ? engine : await engines.getByTarget();
   const downloadObstacle = findDownloadObstacle(builder);
-  if (downloadObstacle === undefined && (engine.traits.lacks ?? []).length === 0) return undefined;
+  const supportsEverything = downloadObstacle === undefined && (engine.traits.lacks ?? []).length === 0;
+  if (supportsEverything) return undefined;
   const steps = await lab.plan();
-  const unsupported = findUnsupportedFeature(engine, listRequiredAbilities(steps, lab.formsCluster));
-  if (unsupported !== undefined || downloadObstacle === undefined) return unsupported;
+  const obstacle = findUnsupportedFeature(engine, listRequiredAbilities(steps, lab.formsCluster));
+  if (obstacle !== undefined || downloadObstacle === undefined) return obstacle;
   // Being unable to download matters only if an image still has to be built.
   for (const step of steps)
     if (step.kind === 'image' && !(await builder.images.has(step.tag)) && !(await engine.images.has(step.tag)))

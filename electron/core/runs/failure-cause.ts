@@ -30,12 +30,14 @@ export async function addFailureCause(
     throw thrown;
   });
   const cause = warnings.find(
-    (one) => one.quote !== undefined && !isInformationalWarning(one) && isInvolved(one.node ?? one.quote.node),
+    (warning) =>
+      warning.quote !== undefined && !isInformationalWarning(warning) && isInvolved(warning.node ?? warning.quote.node),
   );
   if (cause?.quote === undefined || error.message.includes(cause.quote.text)) return error;
   const causeText = `${cause.message} ${cause.quote.log === undefined ? 'The error' : 'Its log'}: ${cause.quote.text}`;
   const { detail = '', ...otherFields } = toWireError(error);
-  // The message of a timeout says little, so the cause replaces it, and it moves to the details.
+  // The message of a timeout says little. So the cause becomes the message, and the original message moves to the
+  // details.
   return isTimeout
     ? new LabError(error.code, causeText, {
         ...otherFields,
@@ -45,6 +47,10 @@ export async function addFailureCause(
     : new LabError(error.code, `${error.message} ${causeText}`, { ...toWireError(error), cause: error });
 }
 
+/**
+ * Whether a step is about a node: the step names the node, its id contains the node (e.g. `join:node-2`), or one of its
+ * commands failed there.
+ */
 function concernsNode({ step, commands }: StepRecord, node: string): boolean {
   if (step.node === node || step.id.split(':').includes(node)) return true;
   // Ignore the commands of a wait step, since they only run in an exported script.

@@ -27,21 +27,23 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
   const found = await deps.labs.find(lab);
   const before = listFoundLinks(found);
   const after = edit(before);
-  const isTimed = after.some(({ until }) => until !== undefined);
-  if (before.length === 0 && !isTimed) return false;
+  const hasTimedFault = after.some(({ until }) => until !== undefined);
+  if (before.length === 0 && !hasTimedFault) return false;
   const comparer = await findReplicaComparer(deps, lab, found);
   // Only a recipe whose failover manager can promote a stale replica has `findTakeoverLoss`.
   if (comparer?.findTakeoverLoss === undefined) return false;
   await guardDirectChange(deps, { lab, found, copies: comparer }, howToForce, (view) =>
     listReunions(view, before, after),
   );
-  return isTimed;
+  return hasTimedFault;
 }
 
 /**
- * Lists the reunions: the nodes that a failover manager can reach again after a partition. A reunion happens either at
- * once, when the faults in `after` replace those in `before`, or later, when the timed faults in `after` expire.
- * Databases that elect their own leader by vote are skipped.
+ * Lists the reunions: the nodes that a failover manager can reach again after a partition. Databases that elect their
+ * own leader by vote are skipped. There are two kinds of reunion:
+ * - Immediate: a node that is out of sync is reconnected when the faults in `after` replace those in `before`.
+ * - Delayed: a timed fault in `after` partitions a node until the fault expires. The field `after` of such a reunion is
+ *   a different thing: it lists the nodes that may be promoted meanwhile.
  */
 export function listReunions(
   view: LabView,
@@ -58,18 +60,22 @@ export function listReunions(
     const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const upMembers = members.filter(isUp);
     // Whether the node still reaches at least half of the members, itself included.
-    const mayKeepQuorum = (node: string) =>
-      2 * upMembers.filter((one) => !isPartitioned(node, one)).length >= members.length;
+    const mayKeepQuorum = (node: string) => {
+      const reachableCount = upMembers.filter((peer) => !isPartitioned(node, peer)).length;
+      return 2 * reachableCount >= members.length;
+    };
     const inSyncNodes = listReplicatingBackups(database).map(({ node }) => node);
     return upMembers.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
       const change = { does: 'reunite', database, node } as const;
-      const rejoinsStale =
-        !inSyncNodes.includes(node) && upMembers.some((one) => wasPartitioned(node, one) && !isPartitioned(node, one));
+      const isReconnectedTo = (peer: string) => wasPartitioned(node, peer) && !isPartitioned(node, peer);
+      const rejoinsStale = !inSyncNodes.includes(node) && upMembers.some(isReconnectedTo);
       // The nodes that a timed fault separates from `node`, and that may be promoted before the fault expires.
       const candidates = upMembers.filter(
-        (one) => isPartitioned(node, one) && !staysPartitioned(node, one) && mayKeepQuorum(one),
+        (peer) => isPartitioned(node, peer) && !staysPartitioned(node, peer) && mayKeepQuorum(peer),
       );
-      return [...(rejoinsStale ? [change] : []), ...(candidates.length > 0 ? [{ ...change, after: candidates }] : [])];
+      const immediateReunions = rejoinsStale ? [change] : [];
+      const delayedReunions = candidates.length > 0 ? [{ ...change, after: candidates }] : [];
+      return [...immediateReunions, ...delayedReunions];
     });
   });
 }

@@ -8,9 +8,11 @@ import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-
 import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
- * Checks for data loss before nodes are started, restarted, resumed or reconnected. It inspects the lab only if the
- * recipe declares a way in which a returning node can lose writes, because the inspection takes longer than the start
- * itself.
+ * Checks for data loss before nodes return, i.e. are started, restarted, resumed or reconnected. The steps:
+ * 1. Find the nodes that the action really brings back, and refuse if they would form a second cluster.
+ * 2. Find out from the recipe's comparer (its means of comparing replicas) whether a returning node can lose writes at
+ *    all.
+ * 3. Only if so, inspect the lab and run the guard, because the inspection takes longer than the start itself.
  * @param names the nodes to act on; by default all nodes of the lab
  * @param isImplied whether the start is part of another command rather than requested directly
  * @throws LabError 'input/invalid' if a replica with less data would become the replication source of the others
@@ -66,11 +68,12 @@ export async function guardStop(deps: GuardDeps, lab: string, names?: readonly s
   // next start would be safe.
   const checksNextStart =
     comparer.findTakeoverLoss !== undefined && usesVirtualMachines(readRequestOrGuess(lab, found));
-  if (!checksNextStart && comparer.explainEmptyStart === undefined && comparer.findUnsavedData === undefined) return;
-  const nodes = found.nodes
+  const mayHaveMemoryOnlyData = comparer.explainEmptyStart !== undefined || comparer.findUnsavedData !== undefined;
+  if (!checksNextStart && !mayHaveMemoryOnlyData) return;
+  const stoppingNodes = found.nodes
     .filter(({ node, state }) => (names?.includes(node) ?? true) && (state === 'running' || state === 'paused'))
     .map(({ node }) => node);
-  if (nodes.length === 0) return;
+  if (stoppingNodes.length === 0) return;
   await guardDirectChange(
     deps,
     { lab, found, copies: comparer },
@@ -78,12 +81,12 @@ export async function guardStop(deps: GuardDeps, lab: string, names?: readonly s
     ({ databases }) =>
       databases.flatMap((database): readonly GuardedChange[] => {
         const stopsPrimary = database.replicas.some(
-          ({ node, leads, answers }) => answers && leads && nodes.includes(node),
+          ({ node, leads, answers }) => answers && leads && stoppingNodes.includes(node),
         );
         // The next start brings the unresponsive replicas back too, so check them as returning nodes (`reunite`).
         const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
         return [
-          { does: 'stop', database, nodes },
+          { does: 'stop', database, nodes: stoppingNodes },
           ...unresponsive.map(({ node }): GuardedChange => ({ does: 'reunite', database, node })),
         ];
       }),

@@ -7,8 +7,10 @@ import { guardLinks } from './guard-links.ts';
 import type { GuardDeps } from './guard-direct-change.ts';
 
 /**
- * `lead` is how long before an expiry the guard starts checking. It must be enough for a check even if a node hangs.
- * `near` is the polling interval from then on, and `far` the interval before that.
+ * The timing of the checks.
+ * - `lead`: how long before an expiry the checks start. This must be enough for a check even if a node hangs.
+ * - `near`: the polling interval within that time.
+ * - `far`: the polling interval before that time.
  */
 const timingMs = { lead: 20_000, near: 500, far: 2000 } as const;
 
@@ -21,9 +23,13 @@ const defaultTools = {
 const removeTimedFaults: LinkEdit = (links) => links.filter(({ until }) => until === undefined);
 
 /**
- * A background job that checks the expiry of timed link faults for data loss shortly before it happens. The check made
- * when the fault was set is not enough, since the user can reconfigure a failover manager in the meantime. Resolves
- * when the lab has no timed faults left. After a failure it retries for as long as a fault can still be in effect.
+ * A background job that checks the expiry of timed link faults for data loss shortly before it happens. An expiry can
+ * reconnect a stale replica, which a failover manager may promote. The check made when the fault was set is not enough,
+ * since the user can reconfigure the manager in the meantime.
+ *
+ * The job polls the lab's faults. If an expiry is near and would lose data, the job makes the faults permanent. It
+ * resolves when the lab has no timed faults left. After a failure it retries for as long as a fault can still be in
+ * effect.
  * @param connect finds the engine of the lab. It is called again after each failure
  * @param makePermanent removes the expiry from the faults, so that only `heal`, which is guarded, can end them
  * @throws LabError 'input/unknown' if the lab is destroyed; the last failure if the last fault expired unchecked
@@ -55,8 +61,9 @@ export async function guardTimedLinks(
       } catch (error) {
         // An engine failure can also appear as a failed command or a timeout, so retry every error except an unknown
         // lab.
-        if (toWireError(error).code === 'input/unknown' || Date.now() > (lastExpiryAt ?? latestPossibleExpiryAt))
-          throw error;
+        const isLabUnknown = toWireError(error).code === 'input/unknown';
+        const haveAllFaultsExpired = Date.now() > (lastExpiryAt ?? latestPossibleExpiryAt);
+        if (isLabUnknown || haveAllFaultsExpired) throw error;
         deps = undefined;
         await sleep(timingMs.near, signal);
       }
@@ -79,6 +86,7 @@ async function listExpiries({ labs }: GuardDeps, lab: string): Promise<readonly 
   return expiries;
 }
 
+/** Whether the guard would refuse to remove the timed faults now. Nothing is changed. */
 async function wouldExpiryLoseData(guard: typeof guardLinks, deps: GuardDeps, lab: string): Promise<boolean> {
   try {
     const howToForce = ''; // The refusal is never shown, so it needs no advice.

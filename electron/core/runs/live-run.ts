@@ -32,10 +32,16 @@ export interface LiveRunDependencies extends PlannedStepsDependencies {
 const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot'];
 
 /**
- * One run: executes the steps of a plan, tracks their state, and can be cancelled. After a failure the user can retry
- * it, undo it, or keep what it has created. A *conducted* run has no fixed list of steps: its plan adds steps as it
- * goes, and restores the lab itself after a failure. After changes the run sends a new {@link RunView} to its watchers,
- * at most once per turn of the event loop.
+ * One run: executes the steps of a plan, tracks their state, and can be cancelled.
+ *
+ * An ordinary run starts as `running`, and ends as `done` or `failed`. After a failure the user can retry the run, undo
+ * it (`undoing`, then `undone`), or keep what it has created (`kept`). A cancellation undoes the run, if its kind can
+ * be undone.
+ *
+ * A *conducted* run has no fixed list of steps: its plan adds steps as it goes, and restores the lab itself after a
+ * failure.
+ *
+ * After changes the run sends a new {@link RunView} to its watchers, at most once per turn of the event loop.
  */
 export class LiveRun {
   readonly startedAt = Date.now();
@@ -48,7 +54,7 @@ export class LiveRun {
   #error: LabError | null = null;
   #receipt: RemovalReceipt | null = null;
   #abort = new AbortController();
-  #settled = deferred();
+  #untilSettled = deferred();
   #view: RunView | null = null;
   #isNotifyScheduled = false;
   readonly #listeners = new Set<(view: RunView) => void>();
@@ -71,7 +77,9 @@ export class LiveRun {
     return this.plan.kind;
   }
 
-  /** The plan of a follow-up run that repairs what this one left broken, or null if there is none. */
+  /**
+   * The plan of a later run that repairs what this run left broken, such as the node of a drill. Null if there is none.
+   */
   get after(): RunPlan | null {
     return this.plan.after?.() ?? null;
   }
@@ -104,7 +112,7 @@ export class LiveRun {
 
   /** Resolves with the view once the run is neither running nor being undone. */
   async settled(): Promise<RunView> {
-    while (this.isBusy) await this.#settled.promise;
+    while (this.isBusy) await this.#untilSettled.promise;
     return this.view();
   }
 
@@ -125,7 +133,8 @@ export class LiveRun {
         if (this.plan.conducted !== undefined) return await this.#conduct(this.plan.conducted);
         await this.#steps.run(this.#abort.signal);
       }
-      // A destroy has the lab's inventory in `before`. Check that the engine has really removed all of it.
+      // The plan of a destroy has the lab's inventory in `before`. Check that the engine has really removed all of it.
+      // If not, `#takeReceipt` sets `#error`.
       if (this.plan.before !== undefined) await this.#takeReceipt(this.plan.before, this.startedAt);
       if (this.kind === 'remove-node') this.plan.closeTerminals();
       if (this.#error === null) await this.plan.ended?.();
@@ -180,11 +189,13 @@ export class LiveRun {
     try {
       const startedAt = Date.now();
       const before = await takeInventory(this.deps.engine, this.lab);
+      // `made` lists the names of the containers and networks that a step has created.
       const createdNames = new Set(this.record.steps.flatMap((step) => step.made));
       this.#closedTerminals += this.plan.closeTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
-      // The undo may have recreated a removed container. That container lacks the stored states of the follow-up
-      // actions, and may be the lab's only node, so write the states again.
+      // A `remove-nodes` step with `again` is undone by recreating the container. That container lacks the stored
+      // states of the follow-up actions, and may be the lab's only node. So call `nodesMade`, which writes the states
+      // again.
       if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
       // Actions and snapshots get no receipt of removed objects. Their steps show what was undone.
@@ -200,8 +211,9 @@ export class LiveRun {
   }
 
   /**
-   * Executes a conducted run. Its `run` executes steps that a cancellation stops, and its `finish` steps that always
-   * run to their end.
+   * Executes a conducted run. Its plan gets two functions: `run` executes steps that a cancellation stops, and `finish`
+   * executes steps that always run to their end. After a failure or cancellation, the run ends as `undone` if the plan
+   * has restored the lab, and otherwise as `kept`.
    */
   async #conduct(conducted: ConductedRun): Promise<void> {
     try {
@@ -248,17 +260,17 @@ export class LiveRun {
 
   /**
    * Builds the receipt of a removal, which lists what was removed and what remains, by comparing `before` with what the
-   * engine has now.
-   * @param made the names of the objects that should have been removed; by default everything of the lab
+   * engine has now. If a destroy has left something behind, this also sets `#error`.
+   * @param namesToRemove the names of the objects that should have been removed; by default everything of the lab
    */
-  async #takeReceipt(before: LabInventory, startedAt: number, made?: ReadonlySet<string>): Promise<void> {
+  async #takeReceipt(before: LabInventory, startedAt: number, namesToRemove?: ReadonlySet<string>): Promise<void> {
     const after = await takeInventory(this.deps.engine, this.lab);
     const compared = compareInventories(
       before,
       this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after,
       this.record,
     );
-    const remained = compared.remained.filter(({ name }) => made === undefined || made.has(name));
+    const remained = compared.remained.filter(({ name }) => namesToRemove === undefined || namesToRemove.has(name));
     this.#closedTerminals += this.plan.closeTerminals();
     const keptSnapshots = this.plan.keepsSnapshots ? after.snapshots : [];
     this.#receipt = {
@@ -274,6 +286,7 @@ export class LiveRun {
     }
   }
 
+  /** Sets the final state, and reports it to the flight recorder. */
   #end(state: RunState): void {
     this.#endedAt = Date.now();
     this.#setState(state);
@@ -284,14 +297,15 @@ export class LiveRun {
     });
   }
 
+  /** Sets the state, and resolves or renews the promise that `settled` waits for. */
   #setState(state: RunState): void {
     const wasBusy = this.isBusy;
     this.#state = state;
     this.#notifyWatchers();
     if (wasBusy && !this.isBusy) {
-      this.#settled.resolve();
+      this.#untilSettled.resolve();
     } else if (!wasBusy && this.isBusy) {
-      this.#settled = deferred();
+      this.#untilSettled = deferred();
     }
   }
 

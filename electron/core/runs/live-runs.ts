@@ -79,6 +79,7 @@ export class LiveRuns {
     return { runId };
   }
 
+  /** Keeps what a failed run has created, instead of retrying or undoing the run. */
   async keep(runId: string): Promise<void> {
     this.#getFailedRun(runId).keep();
   }
@@ -121,9 +122,9 @@ export class LiveRuns {
 
   /**
    * Locks the lab, creates a plan and starts a run for it. If planning fails, no run is created.
-   * @param options `at` is the engine of a new lab. `always` starts the run even while another process holds the lab's
-   *   lock. A destroy uses it because it must always work. A deploy uses it because the engine itself refuses a second
-   *   lab with the same name
+   * @param options.at the engine of a new lab
+   * @param options.always starts the run even while another process holds the lab's lock. A destroy must always work. A
+   *   deploy needs no lock, because the engine itself refuses a second lab with the same name
    * @returns the id of the run
    * @throws LabError 'lab/busy'
    */
@@ -173,7 +174,8 @@ export class LiveRuns {
   async #lock(deps: RunsDeps, lab: string, always = false): Promise<() => void> {
     const unlock = await this.deps.lockLab?.(deps.engine, lab);
     // Null means that another process holds the lock. Undefined means that this backend uses no locks.
-    if (unlock !== null || always) return unlock ?? (() => {});
+    const isLockedElsewhere = unlock === null;
+    if (!isLockedElsewhere || always) return unlock ?? (() => {});
     // Prefer the more specific errors, which say what the other process is doing.
     await refuseDuringProof(deps.engine, lab);
     await this.deps.trials?.refuseWhileRunning(deps, lab);
@@ -223,10 +225,11 @@ export class LiveRuns {
       stopObserving();
       releaseTerminals?.();
       this.subnets.forget(run.lab);
-      const removed = run.record.steps.flatMap(({ step, state }) =>
+      const removedNodes = run.record.steps.flatMap(({ step, state }) =>
         step.kind === 'remove-nodes' && state === 'done' ? step.nodes : [],
       );
-      labs.setRun(run.lab, null, { removed: run.kind === 'remove-node' ? removed : [] });
+      // Report that the lab has no run any more, and which members have left it.
+      labs.setRun(run.lab, null, { removed: run.kind === 'remove-node' ? removedNodes : [] });
     });
   }
 
@@ -270,6 +273,7 @@ export class LiveRuns {
     return run;
   }
 
+  /** Lists the runs that are active, or have failed and await the user's decision. */
   protected listOpenRuns(): readonly RunView[] {
     return [...this.#runs.values()].filter((run) => run.isBusy || run.state === 'failed').map((run) => run.view());
   }

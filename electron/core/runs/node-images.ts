@@ -17,8 +17,8 @@ export interface NodeImage {
 }
 
 /**
- * The images that a lab's nodes can run: the recipe's usual one, and the one that an upgrade switches to. `upgraded`
- * names the nodes that already run the latter.
+ * The images that a lab's nodes can run: the recipe's usual image, and the `next` image that an upgrade switches to.
+ * `upgraded` names the nodes that already run the `next` image.
  */
 export interface LabImages {
   readonly usual: NodeImage;
@@ -40,6 +40,7 @@ export async function getLabImages(
   return { usual, next, upgraded: listNodesWithImage(found.nodes, await engine.images.list(), next) };
 }
 
+/** Returns the part of an image tag before the last colon, e.g. `postgres` for `postgres:17`. */
 const getRepository = (tag: string) => tag.replace(/:[^:]*$/, '');
 
 /**
@@ -96,7 +97,8 @@ export async function findImageInUse(
   { version }: Pick<Recipe, 'version'>,
   lab: { readonly found: Pick<FoundResources, 'nodes'>; readonly image: string },
 ): Promise<string | null> {
-  if (version === undefined) return null;
+  const isBuiltInRecipe = version === undefined;
+  if (isBuiltInRecipe) return null;
   const builds = (await engine.images.list()).filter(({ tag }) => getRepository(tag) === getRepository(lab.image));
   return builds.find(({ usedBy }) => lab.found.nodes.some(({ name }) => usedBy.includes(name)))?.tag ?? null;
 }

@@ -22,11 +22,14 @@ export interface PlannedStepsDependencies extends ExecutionDeps {
  */
 export class PlannedSteps {
   /** The lab's nodes and networks at planning time, if known. Used once only, because the first step makes it stale. */
-  #found: FoundResources | undefined;
+  #resourcesAtPlanning: FoundResources | undefined;
   /** The number of follow-up actions that this run has completed. */
   #completedFollowUps = 0;
   /** Whether the steps of the current follow-up action have been appended to `record`, the run's list of steps. */
   #isFollowUpInRecord = false;
+  /**
+   * The promise of the plan's `nodesMade` hook, which stores data on new nodes. Null until the hook has been called.
+   */
   #nodesMadeHookResult: Promise<void> | null = null;
 
   constructor(
@@ -35,7 +38,7 @@ export class PlannedSteps {
     private readonly deps: PlannedStepsDependencies,
     private readonly hooks: { readonly changed: () => void; readonly onStep: (step: StepRecord) => void },
   ) {
-    this.#found = plan.found;
+    this.#resourcesAtPlanning = plan.found;
   }
 
   /** Runs all steps that are not done. @throws LabError of the failed step, or 'cancelled' */
@@ -92,6 +95,7 @@ export class PlannedSteps {
   /** Plans the remaining steps again from the lab's current state. @throws LabError */
   async replan(): Promise<void> {
     this.#nodesMadeHookResult = null;
+    // Null means that the user retries, rather than an error forcing a new plan.
     const steps = await this.plan.replan(null);
     this.#isFollowUpInRecord = false;
     if (steps !== null) this.record.replan(steps);
@@ -118,8 +122,8 @@ export class PlannedSteps {
 
   async #runPendingSteps(signal: AbortSignal): Promise<void> {
     await this.deps.approve?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
-    const found = this.#found;
-    this.#found = undefined;
+    const found = this.#resourcesAtPlanning;
+    this.#resourcesAtPlanning = undefined;
     return executeSteps(this.record, this.deps, {
       signal,
       changed: this.hooks.changed,

@@ -39,6 +39,12 @@ import { endReplacements } from './snapshots/replaced-disks.ts';
 /**
  * Creates the plan (`RunPlan`) for each kind of run, from the lab's current objects in the engine and, where needed, a
  * fresh view of the lab.
+ *
+ * Besides its steps, a plan has hooks that the run calls:
+ * - `replan` plans the remaining steps again, for a retry or after a subnet conflict.
+ * - `nodesMade` is called as soon as new nodes are running, to store records on them.
+ * - `ended` is called when all steps are done.
+ * - `closeTerminals` closes the terminals that the run makes unusable, and returns their number.
  */
 export class RunPlanner {
   constructor(
@@ -47,8 +53,9 @@ export class RunPlanner {
   ) {}
 
   /**
-   * Plans the deploy of a new lab, and its follow-up actions. If the run has to plan again, it chooses other subnets if
-   * nothing of the lab exists yet, and otherwise completes what exists.
+   * Plans the deploy of a new lab, and its follow-up actions. If the run has to plan again, there are two cases:
+   * - Nothing of the lab exists yet: the new plan uses other subnets.
+   * - Part of the lab exists: the new plan completes the lab.
    */
   async deploy(request: LabRequest): Promise<RunPlan> {
     const lab = request.name;
@@ -63,14 +70,15 @@ export class RunPlanner {
       ]);
       return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
     };
-    // `failed` is the error of a subnet conflict, or null if the user retries.
-    const replan = async (failed: LabError | null) => {
+    // `subnetConflict` is null if the user retries.
+    const replan = async (subnetConflict: LabError | null) => {
       const previousSubnets = this.subnets.getReserved(lab);
-      if (failed !== null && previousSubnets.length > 0) await this.subnets.waitUntilListed(previousSubnets);
+      if (subnetConflict !== null && previousSubnets.length > 0) await this.subnets.waitUntilListed(previousSubnets);
       if (!(await this.#isEmpty(lab))) {
         // This run has undone its own objects, so what exists belongs to another backend that is deploying a lab with
         // the same name.
-        if (failed !== null) throw new LabError('input/taken', `A lab named ${lab} already exists.`, { field: 'name' });
+        if (subnetConflict !== null)
+          throw new LabError('input/taken', `A lab named ${lab} already exists.`, { field: 'name' });
         return planFinishSteps(this.deps, this.subnets, lab, reusedVolumes);
       }
       subnetsToAvoid.push(...previousSubnets);
@@ -97,7 +105,7 @@ export class RunPlanner {
     await cleanUpInterruptedSnapshots(this.deps.engine, lab);
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
     const reusedVolumes = new Set<string>();
-    const steps = () => planFinishSteps(this.deps, this.subnets, lab, reusedVolumes);
+    const planSteps = () => planFinishSteps(this.deps, this.subnets, lab, reusedVolumes);
     const storedFollowUps = await readFollowUps(this.deps, lab);
     const followUpFields = this.#buildFollowUpFields(
       storedFollowUps.request,
@@ -108,8 +116,8 @@ export class RunPlanner {
       kind: 'finish',
       lab,
       title: `Finish ${lab}`,
-      steps: await steps(),
-      replan: steps,
+      steps: await planSteps(),
+      replan: planSteps,
       ...followUpFields,
       ended: () => endReplacements(this.deps, lab),
       closeTerminals: () => this.deps.closeTerminals(lab),
@@ -121,6 +129,7 @@ export class RunPlanner {
     return (await readFollowUps(this.deps, lab)).actions;
   }
 
+  /** Builds the fields of a plan that run the follow-up actions (`then`), starting at the index `from`. */
   #buildFollowUpFields(
     request: LabRequest,
     from: number,
@@ -128,13 +137,13 @@ export class RunPlanner {
   ): Pick<RunPlan, 'followUps' | 'nodesMade'> {
     const { name: lab, then = [] } = request;
     if (then.length === 0) return {};
-    const plan = async (index: number) => {
+    const planFollowUp = async (index: number) => {
       const action = then[index];
       if (action === undefined) throw new LabError('internal', `There is no action ${index}.`);
       const steps = await this.#followUpSteps(request, action, index);
       return steps.map((step) => ({ ...step, id: `then-${index + 1}:${step.id}` }));
     };
-    const followUps = new FollowUps(this.deps.engine, lab, from, storedFollowUps, plan);
+    const followUps = new FollowUps(this.deps.engine, lab, from, storedFollowUps, planFollowUp);
     return { followUps, nodesMade: () => followUps.storeInitialStates() };
   }
 
@@ -176,15 +185,15 @@ export class RunPlanner {
    * @param isSettling whether a member has just left, so that the cluster may first need time to recover
    */
   async addMember(lab: string, node: string, isSettling = false): Promise<RunPlan> {
-    const steps = () => this.#addSteps(lab, node, isSettling);
-    const planned = await steps();
+    const planSteps = () => this.#addSteps(lab, node, isSettling);
+    const joinSteps = await planSteps();
     return {
       kind: 'add-node',
       lab,
       title: `Add ${node} to ${lab}`,
-      steps: planned,
-      replan: steps,
-      nodesMade: await this.#preserveRecords(lab, planned),
+      steps: joinSteps,
+      replan: planSteps,
+      nodesMade: await this.#preserveRecords(lab, joinSteps),
       ended: () => endReplacements(this.deps, lab, node),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
@@ -193,13 +202,13 @@ export class RunPlanner {
   /** Plans removing a node from the cluster. @throws LabError 'input/invalid' if a database would lose its quorum */
   async removeMember(lab: string, leaving: RemovalRequest): Promise<RunPlan> {
     const { node } = leaving;
-    const steps = () => this.#removeSteps(lab, leaving);
+    const planSteps = () => this.#removeSteps(lab, leaving);
     return {
       kind: 'remove-node',
       lab,
       title: `Remove ${node} from ${lab}`,
-      steps: await steps(),
-      replan: steps,
+      steps: await planSteps(),
+      replan: planSteps,
       closeTerminals: () => this.deps.closeTerminals(lab, node),
     };
   }
@@ -296,10 +305,10 @@ export class RunPlanner {
   ): Promise<ReturnType<typeof resolveRecipeAction> & { readonly title: string }> {
     const found = await this.deps.labs.find(lab);
     const request = readLabRequest(lab, found);
-    const read = resolveRecipeAction(getLabRecipe(this.deps.recipes, request, found), found, input);
-    const { action, node, settings } = read;
+    const resolved = resolveRecipeAction(getLabRecipe(this.deps.recipes, request, found), found, input);
+    const { action, node, settings } = resolved;
     action.check?.({ request, settings });
-    return { ...read, title: actionTitle(action.info, node) };
+    return { ...resolved, title: actionTitle(action.info, node) };
   }
 
   /** Plans the removal of everything that carries the lab's label. */

@@ -21,9 +21,11 @@ export function planAction(action: RecipeAction, request: ActionRequest): readon
 
 /**
  * Whether an action could be started now and would have something to do. To find out, the action is planned but not
- * run, so that menus apply the same rules as the action itself. It counts as possible if planning succeeds with the
- * default settings, or with a single choice or switch changed. An error about a setting does not count as a failure,
- * because the user enters text and numbers later.
+ * run, so that menus apply the same rules as the action itself.
+ *
+ * The action counts as possible if planning succeeds with the default settings, or with a single choice or switch
+ * changed. It also counts as possible if planning only fails because of a setting, since the user enters text and
+ * numbers later.
  */
 export function isActionPossible(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
   if (isNeededDatabaseUnavailable(action, request)) return false;
@@ -45,7 +47,8 @@ export function isActionPossible(action: RecipeAction, request: Omit<ActionReque
  */
 export function isActionOffered(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
   const { node, view } = request;
-  if (action.info.on === (node === null ? 'lab' : 'node')) return isActionPossible(action, request);
+  const requestedScope = node === null ? 'lab' : 'node';
+  if (action.info.on === requestedScope) return isActionPossible(action, request);
   if (action.info.forAll === undefined || view === null || !canWrite(view, []).can) return false;
   return view.nodes.some(({ name }) => isActionPossible(action, { ...request, node: name }));
 }
@@ -54,14 +57,18 @@ export function isActionOffered(action: RecipeAction, request: Omit<ActionReques
  * Whether the database that the action needs is unavailable: it has no quorum, no replicas or no primary, or the lab
  * could not be observed.
  */
-function isNeededDatabaseUnavailable({ needs }: RecipeAction, { view }: Pick<ActionRequest, 'view'>): boolean {
-  const database = view?.databases.find(({ id }) => id === needs);
-  if (database === undefined) return needs !== undefined && view === null;
+function isNeededDatabaseUnavailable(
+  { needs: neededDatabaseId }: RecipeAction,
+  { view }: Pick<ActionRequest, 'view'>,
+): boolean {
+  const database = view?.databases.find(({ id }) => id === neededDatabaseId);
+  if (database === undefined) return neededDatabaseId !== undefined && view === null;
   const quorum = getQuorum(database);
   // A voting database without a leader does not count as unavailable, since an election ends by itself within seconds.
   return quorum.votes ? stopsWrites(database, quorum) || hasNoReplicas(database) : quorum.leaders.length === 0;
 }
 
+/** Lists the default settings, and each variation of them in which one switch or choice is changed. */
 function listSettingsToTry(parameters: readonly Parameter[]): readonly Settings[] {
   const defaults: Settings = Object.fromEntries(parameters.map(({ key, default: value }) => [key, value]));
   const variations = parameters.flatMap((parameter): readonly Settings[] => {

@@ -25,8 +25,8 @@ export function checkStepsAgainstCuts(
   alternative?: string,
 ): readonly Step[] {
   const nodes = [...new Set([...(subject === null ? [] : [subject]), ...steps.flatMap(listStepNodes)])];
-  const [first] = nodes;
-  if (view === null || first === undefined) return steps;
+  const [firstNode] = nodes;
+  if (view === null || firstNode === undefined) return steps;
   for (const node of nodes) {
     const database = findUnreachableQuorum(view, node);
     if (database !== undefined)
@@ -36,19 +36,20 @@ export function checkStepsAgainstCuts(
         alternative,
       );
   }
-  const unreachable = listNodesBeyondCut(view, first).filter((node) => nodes.includes(node));
+  const unreachable = listNodesBeyondCut(view, firstNode).filter((node) => nodes.includes(node));
   if (unreachable.length === 0) return steps;
   throw createCutLinkError(
     view.name,
-    `This needs ${first} and ${formatNodeList(unreachable)}, which are on different sides of a cut`,
+    `This needs ${firstNode} and ${formatNodeList(unreachable)}, which are on different sides of a cut`,
     alternative,
   );
 }
 
 /**
- * Like {@link checkStepsAgainstCuts}, for the removal of a node. With `force`, the other nodes remove it without
- * contacting it.
- * @throws LabError 'input/invalid' in the same cases, and if the remaining voters could not reach each other
+ * Like {@link checkStepsAgainstCuts}, for the removal of a node. With `force`, the other nodes remove the node without
+ * contacting it, so the node may be on the other side of a cut.
+ * @throws LabError 'input/invalid' if the nodes involved cannot reach each other or a quorum, or if too few of the
+ *   remaining voters could reach each other
  */
 export function checkRemovalAgainstCuts(
   view: LabView | null,
@@ -69,10 +70,11 @@ export function checkRemovalAgainstCuts(
         `Without ${node}, too few voters of ${database.short} would reach each other`,
       );
   }
-  const isContacted = !force && view.nodes.some(({ name, state }) => name === node && state === 'running');
+  const isLeavingNodeContacted = !force && view.nodes.some(({ name, state }) => name === node && state === 'running');
   const forceAdvice = `Or remove it without its help: ${quoteRemedy(view.name, { do: 'remove-member', node, force: true })}`;
-  const canForce = isContacted && findUnreachableQuorum(view, node) !== undefined;
-  return checkStepsAgainstCuts(view, steps, isContacted ? node : null, canForce ? forceAdvice : undefined);
+  // Force only helps if the leaving node is the one that is cut off from a quorum.
+  const canForce = isLeavingNodeContacted && findUnreachableQuorum(view, node) !== undefined;
+  return checkStepsAgainstCuts(view, steps, isLeavingNodeContacted ? node : null, canForce ? forceAdvice : undefined);
 }
 
 /**

@@ -19,12 +19,16 @@ import { buildRetainDiskSteps, getReplacementAdvice } from './snapshots/replaced
 /** Formats the title of the run that replaces a node. */
 export const formatReplaceTitle = (lab: string, node: string): string => `Replace ${node} in ${lab}`;
 
+/** Returns e.g. 3 for `node-3`, and NaN for any other kind of name. */
 const parseNodeNumber = (node: string) => Number(/^node-([1-9]\d*)$/.exec(node)?.[1]);
 
 /**
- * Plans the replacement of a node: it is removed, then an empty node with the same name joins. If the lab has lost the
- * node altogether, it is only added. The join is planned and checked before the removal, and the old disk is retained
- * until the new node works.
+ * Plans the replacement of a node by an empty node with the same name. The run has three phases:
+ * 1. Run the checks of the join and build its image, so that nothing is removed if the join would be refused.
+ * 2. Remove the old node. Its disk is retained until the new node works.
+ * 3. Plan and run the join.
+ *
+ * If the node has no container and the cluster no longer lists it, only the join is planned.
  * @throws LabError 'input/*' before anything is changed, even for problems that would only appear after the removal
  */
 export async function planReplace(
@@ -38,31 +42,35 @@ export async function planReplace(
   const { recipe, ...labState } = await readLabForJoin(deps, lab);
   const { found, view } = labState;
   const names = found.nodes.map((one) => one.node);
-  const isKnown = names.includes(node) || (view !== null && listMembersWithoutContainer(found, view).includes(node));
-  const isResumed = (await deps.openChanges?.findApplicable(lab, () => Promise.resolve(found)))?.title === title;
+  const hasContainerOrIsMember =
+    names.includes(node) || (view !== null && listMembersWithoutContainer(found, view).includes(node));
+  const interruptedChange = await deps.openChanges?.findApplicable(lab, () => Promise.resolve(found));
+  const isResumed = interruptedChange?.title === title;
   const highestNumber = Math.max(
     readLabRequest(lab, found).nodes,
     ...names.map(parseNodeNumber).filter(Number.isFinite),
   );
   // A lost node that the cluster has forgotten is recognised by its number. An invalid name gives NaN, and so false.
   const hasPlausibleNumber = parseNodeNumber(node) <= highestNumber;
-  if (!isKnown && !isResumed && !hasPlausibleNumber) throw unknownNode(lab, node, found.nodes);
+  if (!hasContainerOrIsMember && !isResumed && !hasPlausibleNumber) throw unknownNode(lab, node, found.nodes);
   refuseAnyCut(lab, found, 'A node cannot be replaced');
-  if (!isKnown) return planJoin(deps, plans, lab, node, { isSettling: false });
+  if (!hasContainerOrIsMember) return planJoin(deps, plans, lab, node, { isSettling: false });
   // Creating the new node needs the same approval as a deploy, so check that before anything is removed.
   await refuseUnapprovedSteps(deps.recipes, recipe.deploy({ ...labState, ...emptyLab }), () => Promise.resolve(found));
   const oldContainerId = found.nodes.find((one) => one.node === node)?.id;
   const removal = await plans.removeMember(lab, { ...leaving, isReplaced: true });
   // Puts the join's checks and image build before the removal's steps, and retains the disk before the container is
   // removed.
-  const withJoinChecks = async (currentLab: LabWithRecipe, steps: readonly Step[]): Promise<readonly Step[]> => [
-    ...(await buildJoinSteps(deps, predictAfterRemoval(currentLab, node), node))
+  const withJoinChecks = async (currentLab: LabWithRecipe, removalSteps: readonly Step[]): Promise<readonly Step[]> => {
+    const joinSteps = await buildJoinSteps(deps, predictAfterRemoval(currentLab, node), node);
+    const joinChecks = joinSteps
       .filter((step) => isCheckStep(step) || step.kind === 'image')
-      .map((step) => ({ ...step, id: `before:${step.id}` })),
-    ...steps.flatMap((step) =>
+      .map((step) => ({ ...step, id: `before:${step.id}` }));
+    const removalRetainingDisk = removalSteps.flatMap((step) =>
       step.kind === 'remove-nodes' ? [...buildRetainDiskSteps(deps, currentLab, node), step] : step,
-    ),
-  ];
+    );
+    return [...joinChecks, ...removalRetainingDisk];
+  };
   return {
     ...removal,
     title,
@@ -94,14 +102,17 @@ export async function planRestOfReplace(
   lab: string,
   node: string,
 ): Promise<RunPlan | null> {
-  const successor = (await deps.labs.find(lab)).nodes.find((one) => one.node === node);
-  if (successor === undefined) return planReplace(deps, plans, lab, { node, force: false });
-  if (successor.state !== 'running' && successor.state !== 'created') return null;
+  const newNode = (await deps.labs.find(lab)).nodes.find((one) => one.node === node);
+  if (newNode === undefined) return planReplace(deps, plans, lab, { node, force: false });
+  if (newNode.state !== 'running' && newNode.state !== 'created') return null;
   await waitForNodesToRespond(deps.labs, lab, (await readLab(deps, lab)).recipe);
   return planJoin(deps, plans, lab, node, { isSettling: true });
 }
 
-/** @param isSettling whether the old node has just left, so that the cluster may first need time to recover */
+/**
+ * Plans the join of the new node, under the title of the replacement.
+ * @param isSettling whether the old node has just left, so that the cluster may first need time to recover
+ */
 async function planJoin(
   deps: RunsDeps,
   plans: RunPlanner,

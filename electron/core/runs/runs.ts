@@ -41,8 +41,12 @@ import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.
 
 /**
  * The entry point for every change that a user can request for a lab: deploy, finish, membership changes, actions,
- * snapshots, disk faults and destroy. Most methods validate the request, start a run and return its id. `LiveRuns`
- * manages the runs once they have started.
+ * snapshots, disk faults and destroy. Most methods validate the request, start a run and return its id. The base class
+ * `LiveRuns` manages the runs once they have started.
+ *
+ * A run starts through the inherited `begin`, which locks the lab and creates the plan, or through `change`, which adds
+ * the checks for an existing lab. `asRemedy` describes a run in the form in which a warning would offer it.
+ * `trials.announce` tells the clients of Keep writing that a run is coming.
  */
 export class Runs extends LiveRuns {
   /**
@@ -65,15 +69,21 @@ export class Runs extends LiveRuns {
     const lab = request.name;
     const runId = await this.begin(lab, (plans) => plans.deploy(request), {
       at: this.#chooseEngine(request),
+      // A deploy does not depend on the lab's lock, because the engine itself refuses a second lab with the same name.
       always: true,
     });
     return { runId, lab };
   }
 
   /**
-   * Completes a lab after its backend was killed or a run failed, then runs the remaining follow-up actions of its
-   * deploy.
-   * @param from the number of the action to continue with, starting at 1. By default the first one that has not run
+   * Completes whatever was left unfinished after a backend was killed or a run failed. It uses the first of these plans
+   * that applies:
+   * 1. Clean up after an interrupted trial.
+   * 2. Roll back a snapshot.
+   * 3. Complete an interrupted change.
+   * 4. Complete the deploy, and run its remaining follow-up actions.
+   * @param from the number of the follow-up action to continue with, starting at 1. By default the first one that has
+   *   not run
    * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user must decide
    *   whether to repeat it
    */
@@ -83,22 +93,26 @@ export class Runs extends LiveRuns {
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announce(deps, lab, 'finish');
-      const run = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
+      const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
       // First removes any rows that Keep writing has left behind. The run then continues with the plan from `becomes`.
       const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
-        const step = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
+        const rowRemoval = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
         const becomes = () => plans.finish(lab, from);
-        if (step === null) return becomes();
-        return { ...run, steps: [step], replan: () => Promise.resolve(null), becomes, closeTerminals: () => 0 };
+        if (rowRemoval === null) return becomes();
+        return {
+          ...runIdentity,
+          steps: [rowRemoval],
+          replan: () => Promise.resolve(null),
+          becomes,
+          closeTerminals: () => 0,
+        };
       };
-      // Use the first plan that applies: clean up after a trial, roll back a snapshot, complete an interrupted change,
-      // or complete the deploy.
-      const plan = async () =>
+      const chooseFinishPlan = async () =>
         (await this.deps.trials?.planEnd(deps, plans, lab)) ??
         (await planSnapshotRollback(deps, lab)) ??
         (await planRestOfChange(deps, plans, lab)) ??
         planFinishAfterRowRemoval();
-      const planned = await planWhenIdle(deps, run, plan);
+      const planned = await planWhenIdle(deps, runIdentity, chooseFinishPlan);
       return { ...planned, asRemedy: { do: 'finish' } };
     });
     return { runId };
@@ -116,8 +130,8 @@ export class Runs extends LiveRuns {
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.refuseBusy(lab);
     const { found, view } = await inspectLab(this.deps, lab);
-    const max = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, found), found)?.info.maxNodes;
-    const node = chooseFreeNodeName(found, listMembersWithoutContainer(found, view), max);
+    const maxNodes = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, found), found)?.info.maxNodes;
+    const node = chooseFreeNodeName(found, listMembersWithoutContainer(found, view), maxNodes);
     const runId = await this.change(
       { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, asRemedy: { do: 'add-member' } },
       (plans) => plans.addMember(lab, node),
@@ -179,6 +193,7 @@ export class Runs extends LiveRuns {
       await this.deps.trials?.announce(deps, lab, 'destroy');
       return { ...(await plans.destroy(lab, keepSnapshots)), ended };
     };
+    // A destroy starts even while another process holds the lab's lock.
     return { runId: await this.begin(lab, plan, { always: true }) };
   }
 
@@ -232,8 +247,8 @@ export class Runs extends LiveRuns {
   async breakDisks(lab: string, input: DiskFaultRequest): Promise<{ readonly runId: string }> {
     const run = { kind: 'action', lab, title: formatDiskFaultTitle(input.fault, formatList(input.nodes)) } as const;
     const plan: PreparePlan = async (_plans, deps) => {
-      const steps = () => buildDiskFaultSteps(deps, lab, input);
-      return { ...run, steps: await steps(), replan: steps, closeTerminals: () => 0 };
+      const planSteps = () => buildDiskFaultSteps(deps, lab, input);
+      return { ...run, steps: await planSteps(), replan: planSteps, closeTerminals: () => 0 };
     };
     return { runId: await this.change(run, plan) };
   }

@@ -20,6 +20,7 @@ const maxValueLength = 600;
  */
 export function parseDataDescription(output: string): DataDescription {
   const lines = output.split('\n').flatMap((line) => {
+    // E.g. `has 12 keys` has the key `has` and the value `12 keys`.
     const [, key, value = ''] = /^([a-z-]+) (.*)/s.exec(line) ?? [];
     return key === undefined ? [] : [{ key, value: sanitiseAndTruncate(value.trim(), maxValueLength) }];
   });
@@ -29,6 +30,7 @@ export function parseDataDescription(output: string): DataDescription {
     format: getValues('format')[0] ?? 'file',
     has: getValues('has').flatMap(parseCount),
     replaces: getValues('replaces').flatMap(parseCount),
+    // Split `WHAT: WHY` at the first colon.
     leftOut: getValues('left-out').map((text) => ({
       what: text.split(': ', 1)[0] ?? '',
       why: text.replace(/^.*?: /, ''),
@@ -41,7 +43,9 @@ export function parseDataDescription(output: string): DataDescription {
   };
 }
 
-/** Appends what another script has left out, noted or reported as an error. */
+/**
+ * Returns the description `first`, extended by the findings (omissions, notes and errors) of a script that ran later.
+ */
 export const withFindings = <T extends Omit<DataPreview, 'database'>>(first: T, later: DataDescription): T => ({
   ...first,
   leftOut: [...first.leftOut, ...later.leftOut],

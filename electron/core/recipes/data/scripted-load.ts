@@ -52,6 +52,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   // Whether the present data may have been replaced, so that a failure needs a rollback.
   let mayBeReplaced = false;
   const loadFailurePrefix = `${name} could not be loaded`;
+  /** Builds a step that runs a function with the workspace of the checked files. The function may return a summary. */
   const step = (id: string, title: string, run: (server: DataServer) => Promise<string | void>): Step => ({
     kind: 'procedure',
     id,
@@ -61,25 +62,32 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   });
   const runScript = async (server: DataServer, call: ScriptCall, failurePrefix: string) =>
     requireSuccess(await attemptScript(scripts, server, call), failurePrefix, server);
+  /** The steps that make all members switch to the staged data, with prefixed ids. A direct load has none. */
   const switchSteps = (prefix: string) =>
     scripts.switchOver?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
 
   /** The servers on which `load` runs, each with the file that it gets. */
   let targets: readonly LoadTarget[] = [];
+  /** Sets `targets`. For a staged load, this copies the file to every member. */
   const distributeFile = async (server: DataServer) => {
     targets = isDirect ? [{ workspace: server.workspace }] : await copyToMembers(server, members, context);
   };
+  /**
+   * Runs the `load` script on all targets in parallel, and updates `mayBeReplaced`. Returns the first target's output.
+   */
   const loadOnTargets = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
     const call = { script: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
-    const wasReplaced = mayBeReplaced;
-    // A direct load starts to replace the data now, and a staged load only once all members have staged it.
+    const mayBeReplacedBefore = mayBeReplaced;
+    // `noteSwitch` stores whether the replacement has begun, in case Quorate is interrupted. A direct load starts to
+    // replace the data now. A staged load only starts once all members have staged the data.
     await context.noteSwitch(isDirect);
     mayBeReplaced ||= isDirect;
     const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
       const target = { ...server, workspace: targetWorkspace };
       const result = await attemptScript(scripts, target, { ...call, ...input });
-      // A script that exits with an error has changed nothing, but one killed by a signal may have replaced the data.
-      if (result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode) mayBeReplaced = wasReplaced;
+      // A script that exits with an error (codes 1 to 127) has changed nothing. A script that was killed by a signal
+      // (higher codes) may have replaced the data.
+      if (result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode) mayBeReplaced = mayBeReplacedBefore;
       return requireSuccess(result, failurePrefix, target);
     };
     const [output = ''] = await waitForAllResults(targets.map(loadOn));
@@ -88,22 +96,23 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     return output;
   };
 
-  const prepare = step('prepare', `Prepare ${name} beside the present data`, async (server) =>
+  const prepareStep = step('prepare', `Prepare ${name} beside the present data`, async (server) =>
     context.report(
       parseDataDescription(await runScript(server, { script: 'prepare', environment }, loadFailurePrefix)),
     ),
   );
-  const backUp = step('keep', 'Save the present data', async (server) => {
+  const backUpStep = step('keep', 'Save the present data', async (server) => {
     await distributeFile(server);
     await runScript(server, { script: 'save', environment }, 'The present data could not be saved');
     server.note('Copying it to this computer');
     await earlierData.write(workspace.read(`cat ${getScriptFilePath(server, 'save')}`, server.signal));
   });
-  const replace = step('load', isDirect ? `Load ${name}` : `Prepare ${name} on each member`, async (server) => {
+  const replaceStep = step('load', isDirect ? `Load ${name}` : `Prepare ${name} on each member`, async (server) => {
     context.report(parseDataDescription(await loadOnTargets(server, environment, loadFailurePrefix)));
     return formatDataCounts(counts);
   });
-  const rollBack = (node: string) =>
+  /** Builds the step that uploads the backup (`earlierData`) to a node, and loads it like a user's file. */
+  const rollbackStep = (node: string) =>
     step(rollbackStepId, 'Restore the earlier data', async (originalServer) => {
       const failurePrefix = 'The earlier data could not be loaded';
       const server = { ...originalServer, workspace: await context.openWorkspace(node) };
@@ -117,10 +126,10 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
       await loadOnTargets(server, {}, failurePrefix);
     });
   return {
-    prepare: scripts.prepare === null ? [backUp] : [prepare, backUp],
-    replace: [replace, ...switchSteps('switch')],
+    prepare: scripts.prepare === null ? [backUpStep] : [prepareStep, backUpStep],
+    replace: [replaceStep, ...switchSteps('switch')],
     confirm: [],
-    rollBack: (node) => (mayBeReplaced ? [rollBack(node), ...switchSteps('switch-back')] : []),
+    rollBack: (node) => (mayBeReplaced ? [rollbackStep(node), ...switchSteps('switch-back')] : []),
   };
 }
 
@@ -152,8 +161,10 @@ function copyToMembers(
 }
 
 /**
- * Whether the `check` script can leave files behind that the `load` script needs. If not, a rollback skips `check`,
- * which could refuse the lab's own backup, e.g. of an empty database.
+ * Whether the `load` script may need files that the `check` script has written. That is possible if the recipe accepts
+ * extra features such as archives, has a `prepare` script, or uses `$work` in `check`.
+ *
+ * Otherwise a rollback skips `check`, which could refuse the lab's own backup, e.g. of an empty database.
  */
 const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
   accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
@@ -166,8 +177,8 @@ function refuseIncomplete(output: string, failurePrefix: string): void {
 
 /**
  * Returns the names of all members.
- * @throws LabError 'input/invalid' if one is down or disconnected: it would come back with the old data, as another
- *   cluster
+ * @throws LabError 'input/invalid' if a member is down or disconnected, because that member would return with the old
+ *   data and form another cluster
  */
 export function requireAllMembers(lab: LabContext): readonly string[] {
   const members = requireView(lab).nodes.filter(

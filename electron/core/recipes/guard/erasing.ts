@@ -10,8 +10,12 @@ import type { ReplicaComparer, DataLoss, ReplicaPair } from './replica-comparer.
 import { wasPrimary } from './promotion.ts';
 
 /**
- * Returns the data that would be lost if the replica on one node were erased. A replica that cannot be compared with
- * another counts as a loss.
+ * Returns the data that would be lost if the replica on one node were erased. A survivor is another replica that
+ * remains. The cases, in order:
+ * 1. In a quorum-based database, only a replica of another cluster loses writes.
+ * 2. A replica that cannot be compared with the primary counts as a loss.
+ * 3. A replica that is known to have no writes of its own only loses the data that is never replicated.
+ * 4. Any other replica is compared with the survivors. If no comparison is possible, the replica counts as a loss.
  */
 export async function findEraseLosses(
   operator: Operator,
@@ -28,11 +32,12 @@ export async function findEraseLosses(
   // In a quorum-based database the majority has every acknowledged write, unless this replica belongs to another
   // cluster.
   if (hasVotes(database)) return listForeignReplicas(database).includes(replica) ? asLosses(foreignClusterMessage) : [];
-  const otherPrimaries = getTally(database).leaders.flatMap((one) =>
-    one === node ? [] : (findReplica(database, one) ?? []),
-  );
+  const otherPrimaries = getTally(database)
+    .leaders.filter((leader) => leader !== node)
+    .flatMap((leader) => findReplica(database, leader) ?? []);
   const [primary] = otherPrimaries;
-  // Without `compares`, the recipe can only compare a replica with the primary, so there must be exactly one.
+  // `comparer.compares` is only set if the recipe can compare any two replicas. Otherwise it can only compare a replica
+  // with the primary, so there must be exactly one primary.
   if (comparer.compares === undefined && otherPrimaries.length !== 1) {
     const why =
       primary === undefined
@@ -40,15 +45,17 @@ export async function findEraseLosses(
         : `${short} is split`;
     return asLosses(`${why}, so ${node} may have the newest copy`, 'Repair the cluster first.');
   }
-  if (replica.clusterId !== null && primary?.clusterId != null && replica.clusterId !== primary.clusterId)
-    return asLosses(foreignClusterMessage);
+  const isInOtherCluster =
+    replica.clusterId !== null && primary?.clusterId != null && replica.clusterId !== primary.clusterId;
+  if (isInOtherCluster) return asLosses(foreignClusterMessage);
   // Data that is never replicated, e.g. unlogged tables, is lost even if another replica has every write.
   const mayHaveUnreplicatedData = replica.answers
     ? replica.kind === 'active' || (replica.kind === 'standby' && !isNew)
     : wasPrimary(database, replica);
-  const unreplicated = [
-    (mayHaveUnreplicatedData ? await comparer.findUnreplicatedData?.(operator, database, node) : null) ?? [],
-  ].flat();
+  const unreplicatedLoss = mayHaveUnreplicatedData
+    ? await comparer.findUnreplicatedData?.(operator, database, node)
+    : null;
+  const unreplicated = [unreplicatedLoss ?? []].flat();
   // A follower that has never been a full member has no writes of its own.
   if (replica.leads !== true && isNew) return unreplicated;
   if (await hasNoUniqueWrites(operator, database, replica, primary, comparer)) return unreplicated;
@@ -80,8 +87,8 @@ export async function findEraseLosses(
 }
 
 /**
- * Compares the source with each survivor. Returns null if any of them has all its writes, and otherwise what the first
- * one is missing.
+ * Compares the source (the replica to be erased) with each survivor. Returns null if any survivor has all writes of the
+ * source. Otherwise returns a text that says what the first survivor is missing.
  */
 export async function findWritesMissingFromAll(
   operator: Operator,
@@ -120,6 +127,7 @@ function mayHaveOwnWrites(database: DatabaseView, replica: Replica, primary: Rep
   if (!replica.answers && replica.leads === false) return false;
   const isPromotedManually = database.promotedBy === undefined;
   if (isPromotedManually) return true;
-  // A failover manager makes every replica follow the primary, so only one that is still on an earlier term can differ.
+  // A failover manager makes every replica follow the primary. So only a replica that is still on an earlier term can
+  // differ. An unknown term counts as the first.
   return primary.term !== null && (replica.term ?? 1) < primary.term;
 }

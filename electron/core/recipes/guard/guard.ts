@@ -14,7 +14,10 @@ import { findStopLosses } from './stopping.ts';
 /** The input of the guard: the planned changes, and whether the user accepts losses. */
 export interface GuardRequest {
   readonly changes: readonly GuardedChange[];
-  /** The recipe's comparer. If there is none, no replica counts as up to date. */
+  /**
+   * The recipe's comparer, which tells whether one replica has the writes of another. Without a comparer, no replica
+   * counts as up to date.
+   */
   readonly copies: ReplicaComparer | undefined;
   readonly consent: LossConsent;
   /**
@@ -64,6 +67,10 @@ export function guardSteps(
   return [procedureStep(id, title, async (operator) => (await runGuard(operator, request)) ?? 'No write is at risk.')];
 }
 
+/**
+ * Returns the title of the guard step. If a change promotes or keeps a replica, the title says that this replica is
+ * checked for every write. Otherwise the title names the nodes whose data is at risk.
+ */
 function buildStepTitle(changes: readonly GuardedChange[]): string {
   // The nodes that must have every write. Undefined stands for a candidate that has not been chosen yet.
   const candidates = changes.flatMap((change) => {
@@ -71,12 +78,17 @@ function buildStepTitle(changes: readonly GuardedChange[]): string {
     return change.does === 'replace' ? [change.survivor] : [];
   });
   const [firstCandidate, secondCandidate] = new Set(candidates);
-  const subject = firstCandidate === undefined || secondCandidate !== undefined ? 'each successor' : firstCandidate;
+  const isOneKnownCandidate = firstCandidate !== undefined && secondCandidate === undefined;
+  const subject = isOneKnownCandidate ? firstCandidate : 'each successor';
   if (candidates.length > 0) return `Check that ${subject} has every write`;
   const affectedNodes = new Set(changes.flatMap((change) => ('node' in change ? change.node : [])));
   return `Check what only ${formatList([...affectedNodes])} has`;
 }
 
+/** Turns the result of an optional method of the comparer into a list of one loss or none. */
+const toLossList = (loss: DataLoss | null | undefined): readonly DataLoss[] => (loss == null ? [] : [loss]);
+
+/** Returns the data that one change would lose, by running the check for its kind (`does`). */
 async function findLosses(
   operator: Operator,
   change: GuardedChange,
@@ -89,19 +101,21 @@ async function findLosses(
       return findEraseLosses(operator, change, comparer);
     case 'start':
       return findStartLosses(operator, change, comparer);
+    // The cut links of a node are healed, so a failover manager could promote that node.
     case 'reunite':
       return findTakeoverLosses(operator, change, comparer);
     case 'stop':
       return findStopLosses(operator, change, comparer);
     case 'demote':
-      return [(await comparer.findUnreplicatedData?.(operator, change.database, change.node)) ?? []].flat();
+      return toLossList(await comparer.findUnreplicatedData?.(operator, change.database, change.node));
     case 'remove':
-      return [(await comparer.findNodeLocalData?.(operator, change.node)) ?? []].flat();
+      return toLossList(await comparer.findNodeLocalData?.(operator, change.node));
     case 'crash': {
       const { database, node, returnsAsItWas } = change;
       const unreplicated = await comparer.findUnreplicatedData?.(operator, database, node);
+      // A server that restarts in its old role also loses the data that it only had in memory.
       const unsaved = returnsAsItWas ? await comparer.findUnsavedData?.(operator, database, node) : null;
-      return [unreplicated ?? [], unsaved ?? []].flat();
+      return [...toLossList(unreplicated), ...toLossList(unsaved)];
     }
     case 'replace': {
       const missingWrites = await comparer.findMissingWrites(operator, change);

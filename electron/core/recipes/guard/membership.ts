@@ -39,6 +39,7 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
   if (state === 'split') return ['is split', 'Repair the cluster first.'];
   if (state === 'unknown') return ['does not respond', 'Start its nodes, or try again in a few seconds.'];
   if (!hasVotes(database)) {
+    // `promotedBy` is the name of the failover manager, if there is one. `backup` is the product's word for a standby.
     const { missing: primaryRole, backup } = getRolePhrases(database);
     const { promotedBy } = database;
     const waitAdvice = `Wait until ${promotedBy} has promoted a ${backup}. Repair it first if it cannot.`;
@@ -52,9 +53,12 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
 }
 
 /**
- * Checks whether a new node may be erased by a retry or an undo of its join. The node can already have a vote although
- * the join has not finished.
- * @returns why the cluster may not work without this node's disk, or null
+ * Checks whether a new node may be erased when its join is retried or undone. The node can already have a vote although
+ * the join has not finished. The node must stay in three cases:
+ * - The state of a database is unknown.
+ * - The node is the primary of a database without elections.
+ * - A database would have no quorum without the node's vote.
+ * @returns why the node must stay, or null
  */
 export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
   for (const database of listFormedDatabases(view)) {
@@ -63,7 +67,8 @@ export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: s
     if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
     if (!hasVotes(database) && leader === node)
       return `${node} is kept, because it is ${getRolePhrases(database).theActive} of ${database.short}`;
-    if (hasVotes(database) && members.includes(node) && voting.filter((one) => one !== node).length < needed)
+    const otherVoters = voting.filter((voter) => voter !== node);
+    if (hasVotes(database) && members.includes(node) && otherVoters.length < needed)
       return `${node} is kept, because ${database.short} has no quorum without its vote`;
   }
   return null;
@@ -74,8 +79,8 @@ export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: s
  * @returns why the remaining voters would have no quorum, or null
  */
 export function explainLeaveRefusal({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
-  const database = databases.filter(hasVotes).find((one) => {
-    const tally = getTally(one);
+  const database = databases.filter(hasVotes).find((votingDatabase) => {
+    const tally = getTally(votingDatabase);
     return tally.state !== 'unknown' && tally.members.includes(node) && !getQuorumAfterLeave(tally, node).hasQuorum;
   });
   return database === undefined ? null : `${node} is kept, because ${database.short} has no quorum without its vote`;

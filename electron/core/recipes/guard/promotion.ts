@@ -11,14 +11,22 @@ import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
 type Promotion = GuardedChangeOfKind<'promote'>;
 
 /**
- * Returns the data that would be lost if another replica became the primary. Nothing is lost in a quorum-based
- * database, because a majority only elects a server that has every acknowledged write.
+ * Returns the data that would be lost if another replica became the primary. A candidate is a replica that may be
+ * promoted: the node that the change names, or else any promotable replica. There are three kinds of loss:
+ * 1. Writes that a candidate lacks.
+ * 2. Data that the old primary never replicates.
+ * 3. The last writes of an old primary that does not respond.
+ *
+ * Nothing is lost in a quorum-based database, because a majority only elects a server that has every acknowledged
+ * write.
  */
 export async function findPromotionLosses(
   operator: Operator,
   change: Promotion,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
+  // `except` lists the nodes on the other side of a partition. `afterFaults` is set if faults can take the best replica
+  // away first.
   const { database, candidate: requestedNode, except = [], afterFaults } = change;
   if (hasVotes(database)) return [];
   const reachable = database.replicas.filter(({ node }) => !except.includes(node));
@@ -29,29 +37,30 @@ export async function findPromotionLosses(
       : reachable.filter(({ node, leads }) => node === requestedNode && leads !== true);
   if (candidates.length === 0) return [];
   const lossesByCandidate: (readonly DataLoss[])[] = [];
-  for (const one of candidates)
-    lossesByCandidate.push(
-      await findCandidateLosses(operator, change, { candidate: one, reachable, primaries }, comparer),
-    );
+  for (const candidate of candidates)
+    lossesByCandidate.push(await findCandidateLosses(operator, change, { candidate, reachable, primaries }, comparer));
   // A failover manager that only promotes replicas in sync needs just one safe candidate. Otherwise every candidate
   // must be safe, because any can be chosen.
-  const choosesInSync = database.promotesInSync === true && afterFaults !== true;
-  const losses =
-    choosesInSync && lossesByCandidate.some((candidateLosses) => candidateLosses.length === 0)
-      ? []
-      : lossesByCandidate.flat();
+  const promotesOnlyInSync = database.promotesInSync === true && afterFaults !== true;
+  const hasSafeCandidate = lossesByCandidate.some((candidateLosses) => candidateLosses.length === 0);
+  const losses = promotesOnlyInSync && hasSafeCandidate ? [] : lossesByCandidate.flat();
   // The old primary also loses its data that is never replicated, even if it does not respond.
   const unresponsivePrimaries = reachable
     .filter((one) => !one.answers && wasPrimary(database, one))
     .map(({ node }) => node);
-  for (const node of primaries.length > 0 ? primaries : unresponsivePrimaries)
-    losses.push(...[(await comparer.findUnreplicatedData?.(operator, database, node)) ?? []].flat());
-  return [...losses, ...(primaries.length === 0 ? findUnresponsivePrimaryLosses(database, reachable, candidates) : [])];
+  const hasPrimary = primaries.length > 0;
+  const oldPrimaries = hasPrimary ? primaries : unresponsivePrimaries;
+  for (const node of oldPrimaries) {
+    const unreplicated = await comparer.findUnreplicatedData?.(operator, database, node);
+    if (unreplicated != null) losses.push(unreplicated);
+  }
+  if (hasPrimary) return losses;
+  return [...losses, ...findUnresponsivePrimaryLosses(database, reachable, candidates)];
 }
 
 /**
- * Whether a replica that does not respond was the primary. If Quorate has not observed the replica's role, the answer
- * is yes when a follower still names the replica as its source.
+ * Whether a replica that does not respond was the primary. If Quorate has not observed the replica's role, the replica
+ * counts as the primary when a follower still names it as the node to replicate from (`sync.node`).
  */
 export const wasPrimary = ({ replicas }: DatabaseView, replica: Replica): boolean =>
   willReturnAsPrimary(replica) ?? replicas.some(({ sync }) => sync?.node === replica.node);
@@ -63,19 +72,25 @@ interface PromotionRoles {
   readonly primaries: readonly string[];
 }
 
-/** Returns the data that would be lost if this one candidate were promoted. */
+/**
+ * Returns the data that would be lost if this one candidate were promoted. There are three cases:
+ * - The candidate does not respond, so its writes are unknown.
+ * - The candidate lacks writes of a primary, or of another standby if there is no primary.
+ * - The candidate does not replicate from the primary.
+ */
 async function findCandidateLosses(
   operator: Operator,
   { database, candidate: requestedNode }: Promotion,
   { candidate, reachable, primaries }: PromotionRoles,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  const { node: survivor } = candidate;
-  const repairAdvice =
-    requestedNode === undefined && database.promotedBy !== undefined
-      ? `Repair the replication of ${survivor} first, or keep ${database.promotedBy} from promoting it.`
-      : `Repair the replication of ${survivor} first.`;
-  const subject = requestedNode === undefined ? `${survivor} could be promoted, but` : survivor;
+  const { node: candidateNode } = candidate;
+  // `promotedBy` is the name of the failover manager, if there is one.
+  const isChosenByManager = requestedNode === undefined && database.promotedBy !== undefined;
+  const repairAdvice = isChosenByManager
+    ? `Repair the replication of ${candidateNode} first, or keep ${database.promotedBy} from promoting it.`
+    : `Repair the replication of ${candidateNode} first.`;
+  const subject = requestedNode === undefined ? `${candidateNode} could be promoted, but` : candidateNode;
   if (!candidate.answers)
     return [
       {
@@ -89,7 +104,7 @@ async function findCandidateLosses(
     .map(({ node }) => node);
   const losses: DataLoss[] = [];
   for (const source of primaries.length > 0 ? primaries : otherStandbys) {
-    const what = await comparer.findMissingWrites(operator, { database, source, survivor });
+    const what = await comparer.findMissingWrites(operator, { database, source, survivor: candidateNode });
     if (what !== null)
       losses.push({ what, instead: primaries.length > 0 ? repairAdvice : `Promote the node with the newest copy.` });
   }

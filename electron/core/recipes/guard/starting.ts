@@ -12,7 +12,13 @@ type Start = GuardedChangeOfKind<'start'>;
 
 /**
  * Returns the data that would be lost if a server started with fewer writes than the others, and they then replicated
- * from it. Nothing is lost in a quorum-based database, because a majority never follows such a server.
+ * from it. There are three risks:
+ * 1. A takeover: the failover manager (Patroni, Sentinel, Pacemaker) promotes the returning node over the present
+ *    primary.
+ * 2. An empty start: the server has not stored its writes on disk, and comes back as the primary without them.
+ * 3. A pending failover: the manager already wants to replace the primary, and promotes the first replica that returns.
+ *
+ * Nothing is lost in a quorum-based database, because a majority never follows such a server.
  */
 export async function findStartLosses(
   operator: Operator,
@@ -26,15 +32,14 @@ export async function findStartLosses(
   const replica = findReplica(database, node);
   let emptyStartLoss: DataLoss | null = null;
   // A server that is only resumed or reconnected (`keepsMemory`) cannot start empty.
-  if (keepsMemory !== true && replica !== undefined)
-    emptyStartLoss = await (leaders.includes(node)
-      ? findRestartLoss(operator, change, comparer)
-      : findLossOnFollowers(operator, change, replica, comparer));
-  return [
-    takeoverLosses,
-    emptyStartLoss ?? [],
-    (await findPendingFailoverLoss(operator, change, comparer)) ?? [],
-  ].flat();
+  if (keepsMemory !== true && replica !== undefined) {
+    const isRunningPrimary = leaders.includes(node);
+    emptyStartLoss = isRunningPrimary
+      ? await findRestartLoss(operator, change, comparer)
+      : await findLossOnFollowers(operator, change, replica, comparer);
+  }
+  const pendingFailoverLoss = await findPendingFailoverLoss(operator, change, comparer);
+  return [...takeoverLosses, emptyStartLoss, pendingFailoverLoss].filter((loss) => loss !== null);
 }
 
 /**
@@ -57,9 +62,12 @@ async function findPendingFailoverLoss(
 }
 
 /**
- * Returns the data that would be lost if the failover manager promoted a node as soon as it is reachable again. `after`
- * is set if the node only returns when a timed fault ends, and lists the candidates that can take over during the
- * fault.
+ * Returns the data that would be lost if the failover manager promoted a node as soon as that node is reachable again.
+ * The returning node is compared with the primary that it would displace:
+ * - If the node only returns when a timed fault ends, `after` lists the candidates that can become the primary during
+ *   the fault. All of them are compared.
+ * - Otherwise, the present primary is compared.
+ * - If there is no primary, the node that the manager promoted last is compared.
  */
 export async function findTakeoverLosses(
   operator: Operator,
@@ -81,8 +89,12 @@ export async function findTakeoverLosses(
     ];
   }
   const { leaders } = getTally(database);
-  const source = leaders.find((one) => one !== returningNode);
-  if (leaders.length > 0) return source === undefined ? [] : [(await findLossAgainst(source)) ?? []].flat();
+  if (leaders.length > 0) {
+    const otherPrimary = leaders.find((leader) => leader !== returningNode);
+    if (otherPrimary === undefined) return [];
+    const loss = await findLossAgainst(otherPrimary);
+    return loss === null ? [] : [loss];
+  }
   // There is no primary, so compare with the node that the manager promoted last.
   for (const { node } of database.replicas) {
     if (node === returningNode || (await comparer.wasPromoted?.(operator, node)) !== true) continue;
@@ -110,7 +122,10 @@ async function findRestartLoss(
 
 /**
  * Returns what the other replicas would lose if a server that is down came back empty as their primary. They still have
- * the writes that this server has lost, and would discard those writes to follow it.
+ * the writes that this server has lost, and would discard those writes to follow it. Two groups of replicas are at
+ * risk:
+ * - Followers that still name this server as the node to replicate from (`sync.node`).
+ * - Unresponsive replicas that may hold writes, if this server may become the primary.
  */
 async function findLossOnFollowers(
   operator: Operator,
@@ -127,7 +142,8 @@ async function findLossOnFollowers(
     !others.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
   if (followers.length === 0 && !mayBecomePrimary) return null;
   const formatNodes = (replicas: readonly Replica[]) => formatList(replicas.map((one) => one.node));
-  // If the recipe does not say whether the server keeps its writes, only a start that the user asked for is allowed.
+  // If the recipe does not say whether the server keeps its writes (`isDiskUnknown`), refuse a start that is only a
+  // side effect of the user's request (`isImplied`).
   if (change.isImplied && comparer.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
     return {
       what: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
@@ -163,10 +179,10 @@ async function listReplicasWithData(
   comparer: ReplicaComparer,
 ): Promise<readonly Replica[]> {
   const replicasWithData: Replica[] = [];
-  for (const one of replicas.filter(({ answers }) => !answers)) {
-    const hasExited = one.kind === 'gone' || one.kind === 'stopped';
-    if (!hasExited || (await comparer.explainEmptyStart?.(operator, database, one.node)) == null)
-      replicasWithData.push(one);
+  for (const replica of replicas.filter(({ answers }) => !answers)) {
+    const hasExited = replica.kind === 'gone' || replica.kind === 'stopped';
+    const startsEmpty = hasExited && (await comparer.explainEmptyStart?.(operator, database, replica.node)) != null;
+    if (!startsEmpty) replicasWithData.push(replica);
   }
   return replicasWithData;
 }

@@ -12,8 +12,12 @@ type Stop = GuardedChangeOfKind<'stop'>;
 const hasExited = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
 
 /**
- * Returns the data that would be lost by shutting down servers whose writes are only in memory. Nothing is lost if a
- * replica that keeps running has them all.
+ * Returns the data that would be lost by shutting down servers whose writes are only in memory. For each stopping
+ * replica that may have the newest writes:
+ * 1. Skip the replica if it is empty, or has stored its writes on disk.
+ * 2. Otherwise check whether the survivors (the replicas that keep running) have those writes.
+ *
+ * Only the first replica with a loss is reported. A quorum-based database loses nothing.
  */
 export async function findStopLosses(
   operator: Operator,
@@ -48,8 +52,11 @@ async function listNewestReplicas(
     (one) => nodes.includes(one.node) && one.kind !== 'none' && !hasExited(one),
   );
   if (leaders.length > 0) return stopping.filter(({ node }) => leaders.includes(node));
-  for (const one of database.replicas.filter((one) => hasExited(one) && wasPrimary(database, one)))
-    if ((await comparer.explainEmptyStart?.(operator, database, one.node)) == null) return [];
+  const exitedPrimaries = database.replicas.filter((replica) => hasExited(replica) && wasPrimary(database, replica));
+  for (const { node } of exitedPrimaries) {
+    const hasWritesOnDisk = (await comparer.explainEmptyStart?.(operator, database, node)) == null;
+    if (hasWritesOnDisk) return [];
+  }
   return stopping;
 }
 
@@ -71,8 +78,11 @@ async function findMemoryOnlyData(
 }
 
 /**
- * Returns the writes of a stopping replica that the survivors (the replicas that keep running) lack. Null if no
- * survivor responds.
+ * Returns the writes of a stopping replica that the survivors lack. The cases:
+ * - No survivor responds: returns null.
+ * - The stopping replica does not respond: it only counts as a loss if it was the primary.
+ * - It is the primary, and a failover manager (`promotedBy`) will replace it: returns the losses of that promotion.
+ * - Otherwise, nothing is lost if any survivor has all its writes.
  */
 async function findLossesOnSurvivors(
   operator: Operator,
@@ -80,6 +90,7 @@ async function findLossesOnSurvivors(
   replica: Replica,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[] | null> {
+  // `leads` is null if the role of a replica is unknown.
   const survivors = database.replicas.filter((one) => !nodes.includes(one.node) && one.answers && one.leads !== null);
   if (survivors.length === 0) return null;
   if (!replica.answers) {
@@ -88,8 +99,8 @@ async function findLossesOnSurvivors(
   }
   const candidates = listPromotableReplicas(database).filter(({ node }) => !nodes.includes(node));
   if (replica.leads === true && database.promotedBy !== undefined && candidates.length > 0) {
-    // The failover manager will promote another replica. If it only promotes replicas in sync, exclude those that stop,
-    // too, by marking them as `passedOver`.
+    // A failover manager that only promotes replicas in sync cannot choose a replica that stops too. `passedOver`
+    // excludes a replica from the promotion, and gives the reason.
     const replicas = database.replicas.map((one) =>
       database.promotesInSync === true && nodes.includes(one.node) ? { ...one, passedOver: `${one.node} stops` } : one,
     );

@@ -2,7 +2,11 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { ReplicaComparer, ReplicaDigester, ReplicaPair } from './replica-comparer.ts';
 
-/** Returns the digest of a replica's data, or null if the replica cannot be read. @throws LabError 'cancelled' */
+/**
+ * Returns a replica's digest (a checksum of its data without the rows of test clients), or null if the replica cannot
+ * be read.
+ * @throws LabError 'cancelled'
+ */
 export async function tryReadDigest(
   readDigest: ReplicaDigester,
   operator: Operator,
@@ -17,9 +21,11 @@ export async function tryReadDigest(
 }
 
 /**
- * Whether the only unique data on `source` is rows of Quorate's test clients, which may be discarded. A digest is a
- * checksum of a replica's data without those rows. So the answer is yes if the source's digest equals the survivor's
- * digest, or `digestBeforeFault`. Returns null if the source cannot be read.
+ * Whether the replica on `source`, which is about to be replaced, has no unique data apart from the rows of test
+ * clients. Those rows may be discarded. The result is:
+ * - true if the source's digest equals `digestBeforeFault`, or the digest of the `survivor` (the replica that stays)
+ * - null if the source cannot be read
+ * - false otherwise
  * @param digestBeforeFault the digest of what the primary had replicated before the fault; null if it is not known
  */
 export async function hasOnlyTestRows(
@@ -37,9 +43,9 @@ export async function hasOnlyTestRows(
 }
 
 /**
- * Checks whether other clients are writing, for an old primary (`source`) that cannot be made read-only. They are if
- * the digests of the source and the survivor differ. Their next write could then reach the old primary after the
- * comparison, and be lost.
+ * Checks whether clients other than Quorate's are writing to an old primary (`source`) that cannot be made read-only.
+ * Different digests of the source and the survivor show that other clients write. Their next write could reach the old
+ * primary after the comparison, and be lost.
  * @returns the risk in a sentence without its full stop; null if no other client has written
  */
 export async function explainConcurrentWriteRisk(

@@ -9,7 +9,9 @@ export const nodeLosses = [
 ] as const;
 
 /**
- * Builds the troubles that apply to every recipe: the leader's node is killed, paused or disconnected.
+ * Builds the troubles that apply to every recipe: the leader's node is killed, paused or disconnected. In a trouble,
+ * `stage` lists the steps that cause it, and `says` describes the expected warning. `leavesNoTrace` means that the next
+ * test case can reuse the lab.
  * @param roleNames null if no node leads; a follower is used then
  */
 export function nodeTroubles(roleNames: Pick<ProductRoleNames, 'leader'> | null): readonly Trouble[] {
@@ -19,7 +21,8 @@ export function nodeTroubles(roleNames: Pick<ProductRoleNames, 'leader'> | null)
     title: `${roleNames === null ? 'A node' : `The ${roleNames.leader}'s node`} is ${state}`,
     stage: [{ on, act }],
     says: { about: on },
-    // A replica that was paused or disconnected can have writes that no other replica has, so the repair may lose them.
+    // A replica that was paused or disconnected can have writes that no other replica has, so the repair may lose them
+    // (`loses`).
     ...(act === 'kill' ? {} : { loses: true }),
     leavesNoTrace: true,
   }));

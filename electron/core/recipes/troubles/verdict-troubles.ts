@@ -11,8 +11,11 @@ import {
 } from './claims.ts';
 import type { FaultStep, Trouble, NodeSelector } from './trouble.ts';
 
-// Building blocks for troubles that test the verdict rather than the advice. Instead of being repaired, they run a
-// `sequel` of further kills that confirms what the verdict predicted.
+// Building blocks for troubles that test the verdict rather than the advice. Such a trouble is not repaired. Instead,
+// its `sequel` of further kills confirms what the verdict predicted.
+//
+// `expect` is the expected verdict: a margin as a number, `followers` if only a follower can be lost, or `no-writes`.
+// `claims` are assertions that must eventually hold, and `invariants` are assertions that must hold all the time.
 
 /** The verdict that a trouble must cause, and the kills that confirm it. */
 export type MarginExpectation = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
@@ -32,7 +35,7 @@ export const dependsOnNodes = (...remaining: readonly NodeSelector[]): MarginExp
   expect: 0,
   claims: [cannotLose(...remaining)],
   // If only the leader is left, killing it would leave no node for the client to run on.
-  sequel: remaining.join() === 'leader' ? [] : [{ kill: 'leader', survives: false }],
+  sequel: remaining.length === 1 && remaining[0] === 'leader' ? [] : [{ kill: 'leader', survives: false }],
 });
 
 /** Writes fail already. */
