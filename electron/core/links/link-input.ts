@@ -56,30 +56,32 @@ export const parseFaultDuration = (options: CommonOptions): { readonly seconds?:
   options.for === undefined ? {} : { seconds: parseOptionAmount('for', options.for, linkAmounts.for) };
 
 /**
- * Parses the arguments of `quorate partition`.
- * @throws LabError 'input/invalid' unless they describe exactly one partition
+ * Parses the arguments of `quorate partition`. The user either lists the sides, or selects one shape with an option.
+ * @param sides one comma-separated list of nodes for each side, e.g. `['node-1', 'node-2,node-3']`
+ * @throws LabError 'input/invalid' unless the arguments describe exactly one partition
  */
 export function parsePartitionArguments(
   sides: readonly string[],
   { isolate, bridge, oneWay, ring }: PartitionOptions,
 ): Partition {
+  // Returns a list with the partition that an option selects, or an empty list if the option is absent.
   const shapeAroundNode = (shape: 'isolate' | 'bridge' | 'one-way', node: string | true | undefined): Partition[] =>
     node === undefined ? [] : [node === true ? { shape } : { shape, node }];
   const groups = sides.map((side) => side.split(',').filter((name) => name !== ''));
   const hasNoOtherShape = [isolate, bridge, ring].every((option) => option === undefined);
   // Together with sides, a bare `--one-way` is not a shape of its own: it cuts the sides in one direction only.
   if (sides.length > 0 && oneWay === true && hasNoOtherShape) return { shape: 'groups', groups, oneWay };
-  const partitions: readonly Partition[] = [
+  const requestedPartitions: readonly Partition[] = [
     ...(sides.length === 0 ? [] : [{ shape: 'groups' as const, groups }]),
     ...shapeAroundNode('isolate', isolate),
     ...shapeAroundNode('bridge', bridge),
     ...shapeAroundNode('one-way', oneWay),
     ...(ring === true ? [{ shape: 'ring' as const }] : []),
   ];
-  if (partitions[0] !== undefined && partitions.length === 1) return partitions[0];
+  if (requestedPartitions[0] !== undefined && requestedPartitions.length === 1) return requestedPartitions[0];
   throw new LabError(
     'input/invalid',
-    `Name either the sides or one shape${partitions.length > 1 ? ', not several' : ''}.`,
+    `Name either the sides or one shape${requestedPartitions.length > 1 ? ', not several' : ''}.`,
     {
       field: 'shape',
       fix: 'E.g. `node-1 node-2,node-3`, `--isolate leader`, `--bridge node-2`, `--one-way node-1` or `--ring`.',

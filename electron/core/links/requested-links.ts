@@ -17,7 +17,7 @@ export function resolveRequestedLinks(
   { skipsUnlinked = false } = {},
 ): readonly LabLink[] {
   // For each node, its addresses by the name of the network.
-  const addresses = new Map(resources.nodes.map((node) => [node.node, getLabelledAddresses(node)]));
+  const addressesByNode = new Map(resources.nodes.map((node) => [node.node, getLabelledAddresses(node)]));
   // Users refer to a network by its role, such as `mgmt`, rather than by its name on the engine.
   const networkNamesByRole = new Map(
     resources.networks.map(({ name, labels }) => [labels[labelKeys.role] ?? '', name]),
@@ -29,13 +29,13 @@ export function resolveRequestedLinks(
   };
   return links.flatMap((link) => {
     const { from, to, network } = link;
-    requireKnown('node', 'from', from, addresses);
-    requireKnown('node', 'to', to, addresses);
+    requireKnown('node', 'from', from, addressesByNode);
+    requireKnown('node', 'to', to, addressesByNode);
     if (network !== undefined) requireKnown('network', 'network', network, networkNamesByRole);
     if (from === to)
       throw new LabError('input/invalid', `A link needs two nodes, but both are ${to}.`, { field: 'to' });
-    const isRequested = (role: string) => (network ?? role) === role;
-    const hasBothNodes = (name: string) => [from, to].every((end) => addresses.get(end)?.has(name));
+    const isRequested = (role: string) => network === undefined || network === role;
+    const hasBothNodes = (name: string) => [from, to].every((end) => addressesByNode.get(end)?.has(name));
     const sharedRoles = [...networkNamesByRole]
       .filter(([role, name]) => isRequested(role) && hasBothNodes(name))
       .map(([role]) => role);
@@ -45,6 +45,10 @@ export function resolveRequestedLinks(
   });
 }
 
+/**
+ * Builds the fault of a link on one network, without the fields that are not set.
+ * @throws LabError 'input/invalid' if the jitter exceeds the delay
+ */
 function toLabLink({ from, to, delayMs, loss, jitterMs = 0, rateKbit, port }: LinkInput, network: string): LabLink {
   if (jitterMs > delayMs)
     throw new LabError('input/invalid', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`, {

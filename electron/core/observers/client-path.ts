@@ -43,8 +43,10 @@ export interface PathOptions {
 }
 
 /**
- * Periodically checks that clients can connect to one server. A failure is only reported once it has persisted, and,
- * where possible, a second client has failed too.
+ * A path: the periodic check that clients can connect to one server. A client is named by the node that it runs on.
+ * Each check tries up to two clients, so that a broken client is not taken for a broken server. A success becomes the
+ * `result` at once. A failure is first only pending, and becomes the `result` (is confirmed) when it has persisted for
+ * `pathTimesMs.confirm`.
  */
 export class ClientPath {
   /** The last confirmed result. Null until the path has worked, or has failed for long enough. */
@@ -75,25 +77,29 @@ export class ClientPath {
     this.#stopTimer();
   }
 
+  /** Runs one check, updates `result`, schedules the next check, and calls the callbacks. */
   async #check(): Promise<void> {
     const { now, frequency, onChange, onFirstFailure } = this.options;
     const startedAt = now();
     this.#isChecking = true;
-    const latest = await this.#tryClients();
+    const latestResult = await this.#tryClients();
     this.#isChecking = false;
     if (this.#closed) return;
-    const before = this.#summary();
+    const summaryBefore = this.#summary();
     const wasWorking = this.#failingSince === null;
-    this.#failingSince = latest === null || latest.error === null ? null : (this.#failingSince ?? startedAt);
-    if (this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.confirm) this.result = latest;
-    const settledIntervalMs = this.#failingSince === null ? pathTimesMs[frequency] : pathTimesMs.failing;
+    const hasFailed = latestResult !== null && latestResult.error !== null;
+    this.#failingSince = hasFailed ? (this.#failingSince ?? startedAt) : null;
+    const isConfirmed = this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.confirm;
+    if (isConfirmed) this.result = latestResult;
+    const regularIntervalMs = this.#failingSince === null ? pathTimesMs[frequency] : pathTimesMs.failing;
     // While the result is pending, check again after the shortest delay.
-    const delayMs = this.isPending ? pathTimesMs.secondClient : settledIntervalMs;
+    const delayMs = this.isPending ? pathTimesMs.secondClient : regularIntervalMs;
     this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
     if (wasWorking && this.#failingSince !== null) onFirstFailure?.();
-    if (this.#summary() !== before) onChange();
+    if (this.#summary() !== summaryBefore) onChange();
   }
 
+  /** Returns the state that callers can see as a string, to detect changes. */
   #summary(): string {
     return JSON.stringify([this.isPending, this.result?.from, this.result?.error?.message]);
   }
@@ -111,21 +117,26 @@ export class ClientPath {
     if (firstClient === undefined) return null;
     const firstAttempt = this.#tryFrom(firstClient);
     if (secondClient === undefined) return this.#confirmRefusal(await firstAttempt);
+    // The first client gets a head start. `earlyResult` is null if its attempt has not finished by then.
     const earlyResult = await withFallback(firstAttempt, pathTimesMs.secondClient, null, { ref: false });
     if (earlyResult?.error === null || this.#closed) return earlyResult;
     const secondAttempt = this.#tryFrom(secondClient);
     const fasterResult = await Promise.race([firstAttempt, secondAttempt]);
     if (fasterResult.error === null) return fasterResult;
-    const both = await Promise.all([firstAttempt, secondAttempt]);
-    return both.find(({ error }) => error === null) ?? both[0];
+    const bothResults = await Promise.all([firstAttempt, secondAttempt]);
+    return bothResults.find(({ error }) => error === null) ?? bothResults[0];
   }
 
-  /** Repeats a refused attempt from the `witness` node, to tell a bad login from a server that refuses everyone. */
+  /**
+   * If the server has refused an attempt, repeats the attempt from the `witness` node, to tell a bad login from a
+   * server that refuses everyone. Returns the witness's result if the witness gets through, and otherwise `result`.
+   */
   async #confirmRefusal(result: PathResult): Promise<PathResult> {
     const { witness = result.from } = this.options;
-    if (result.error?.code !== 'source/unreadable' || witness === result.from) return result;
-    const second = await this.#tryFrom(witness);
-    return second.error === null ? second : result;
+    const wasRefused = result.error?.code === 'source/unreadable';
+    if (!wasRefused || witness === result.from) return result;
+    const witnessResult = await this.#tryFrom(witness);
+    return witnessResult.error === null ? witnessResult : result;
   }
 
   async #tryFrom(from: string): Promise<PathResult> {

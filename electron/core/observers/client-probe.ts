@@ -16,7 +16,7 @@ import type { ObservedLab, ObserverPart } from './observed-lab.ts';
  */
 const attemptTimeoutMs = 8000;
 
-/** A server, and the address by which clients reach it. */
+/** A target: a server, and an address by which clients reach that server. */
 export interface ClientTarget {
   readonly node: string;
   /** E.g. `tcp:172.28.31.11:6641`. */
@@ -102,8 +102,13 @@ interface ProbedPath {
 }
 
 /**
- * Maintains one {@link ClientPath} (a periodic connection check) for each target, and turns the results into warnings
- * and outages. A target is shared by several clients, unless it tests the login of a single one.
+ * Checks whether clients can connect to the servers of one database, and turns failures into warnings and outages.
+ * A path ({@link ClientPath}) is the periodic connection check of one target. There are three kinds of target:
+ * - usual: a server at the address that `ClientProbe.getAddress` returns;
+ * - configured (has `configuredOn`): a server at another address, with which some clients are configured;
+ * - login (has `loginOf`): a server at its usual address, tried by one client with its own login.
+ * Usual and configured targets are shared: one client that gets through stands for all their clients. A client is named
+ * by the node that it runs on.
  */
 class ClientPaths implements ObserverPart {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
@@ -132,7 +137,12 @@ class ClientPaths implements ObserverPart {
     for (const path of this.#paths.values()) path.close();
   }
 
-  /** Updates the set of paths for a database, and adds their latest results to it. */
+  /**
+   * Updates the set of paths for a database, and adds their latest results to the database:
+   * - `refusesClients`, on each server that no client gets through to;
+   * - `clientCheck`, the result for the writer, which is the server that clients would write to;
+   * - `outage`, if no client gets through to the writer. The outage is `initial` if writes have never worked.
+   */
   annotate(database: DatabaseView): ProbedDatabase {
     this.#replicas = database.replicas;
     this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
@@ -141,22 +151,22 @@ class ClientPaths implements ObserverPart {
     const failures = listFailures(sharedPaths);
     // A single client's login is only to blame if other clients get through to the same address.
     const loginFailures = listFailures(allPaths.filter(({ target }) => target.loginOf !== undefined)).filter(
-      ({ address }) =>
-        sharedPaths.some(({ target, path }) => target.address === address && path.result?.error === null),
+      ({ address }) => sharedPaths.some(({ target, path }) => target.address === address && isWorking(path)),
     );
-    // Writes work if any server that accepts or forwards them is reachable, preferably the leader.
-    const forwards = database.traits.forwardsWrites === true;
+    // The writer is the first server that accepts or forwards writes and is not known to fail, with the leader first.
+    // If all such servers fail, the writer is the first of them.
+    const forwardsWrites = database.traits.forwardsWrites === true;
     const writers = sharedPaths
-      .filter(({ target }) => target.writes || forwards)
+      .filter(({ target }) => target.writes || forwardsWrites)
       .toSorted((a, b) => Number(b.target.writes) - Number(a.target.writes));
-    const writer = writers.find(({ path }) => path.result === null || path.result.error === null) ?? writers[0];
-    const result = writer?.path.result ?? null;
-    this.#hasEverWorked ||= result?.error === null;
+    const writer = writers.find(({ path }) => !isFailing(path)) ?? writers[0];
+    const writerResult = writer?.path.result ?? null;
+    this.#hasEverWorked ||= writerResult?.error === null;
     // A server only counts as refusing clients if attempts fail at each of its addresses.
-    const findServerFailure = (node: string | undefined) =>
-      sharedPaths.every(({ target, path }) => target.node !== node || (path.result?.error ?? null) !== null)
-        ? failures.find((one) => one.node === node)
-        : undefined;
+    const findServerFailure = (node: string | undefined) => {
+      const failsAtEachAddress = sharedPaths.every(({ target, path }) => target.node !== node || isFailing(path));
+      return failsAtEachAddress ? failures.find((failure) => failure.node === node) : undefined;
+    };
     const writerFailure = findServerFailure(writer?.target.node);
     const replicas = database.replicas.map((replica) => {
       const failure = findServerFailure(replica.node);
@@ -166,9 +176,15 @@ class ClientPaths implements ObserverPart {
       database: {
         ...database,
         replicas,
-        ...(writer === undefined || result === null
+        ...(writer === undefined || writerResult === null
           ? {}
-          : { clientCheck: { from: result.from, address: writer.target.address, works: result.error === null } }),
+          : {
+              clientCheck: {
+                from: writerResult.from,
+                address: writer.target.address,
+                works: writerResult.error === null,
+              },
+            }),
         ...(writerFailure === undefined || database.outage !== undefined
           ? {}
           : { outage: { why: describeFailure(writerFailure), ...(this.#hasEverWorked ? {} : { initial: true }) } }),
@@ -183,11 +199,13 @@ class ClientPaths implements ObserverPart {
    */
   #listTargets(database: DatabaseView): readonly ClientTarget[] {
     const { state, leader, voting } = getQuorum(database);
-    if (state !== 'quorum' || (database.outage !== undefined && database.outage.partly !== true)) return [];
+    const hasTotalOutage = database.outage !== undefined && database.outage.partly !== true;
+    if (state !== 'quorum' || hasTotalOutage) return [];
     return database.replicas.flatMap((replica) => {
       const { node, cut, impaired } = replica;
       const writes = node === leader;
-      if (!voting.includes(node) || cut === true || (impaired !== undefined && !writes)) return [];
+      const isImpairedFollower = impaired !== undefined && !writes;
+      if (!voting.includes(node) || cut === true || isImpairedFollower) return [];
       const address = this.probe.getAddress(replica, writes);
       return address === null || this.#listPreferredClients(node).length === 0
         ? []
@@ -201,9 +219,10 @@ class ClientPaths implements ObserverPart {
    */
   #expandTarget(usual: ClientTarget): readonly ClientTarget[] {
     const possibleClients = this.#listPossibleClients(usual.node);
-    const configuredTargets = [
-      ...new Set(possibleClients.flatMap((from) => this.#getConfiguredAddress(from, usual) ?? [])),
-    ].map((address) => ({
+    const configuredAddresses = new Set(
+      possibleClients.flatMap((from) => this.#getConfiguredAddress(from, usual) ?? []),
+    );
+    const configuredTargets = [...configuredAddresses].map((address) => ({
       ...usual,
       address,
       configuredOn: possibleClients.filter((from) => this.#getConfiguredAddress(from, usual) === address),
@@ -211,24 +230,32 @@ class ClientPaths implements ObserverPart {
     const { hasOwnLogin = false, sharesLogins = false } = this.probe;
     const loginTargets =
       usual.writes && hasOwnLogin && !sharesLogins ? possibleClients.map((loginOf) => ({ ...usual, loginOf })) : [];
-    return [...(this.#listTargetClients(usual).length > 0 ? [usual] : []), ...configuredTargets, ...loginTargets];
+    const isUsualAddressUsed = this.#listTargetClients(usual).length > 0;
+    return [...(isUsualAddressUsed ? [usual] : []), ...configuredTargets, ...loginTargets];
   }
 
   #getConfiguredAddress(from: string, target: ClientTarget): string | undefined {
     return target.writes ? this.probe.configured?.(from, target) : undefined;
   }
 
+  /**
+   * Lists the clients that try a target. A usual target is tried by clients that are not configured with another
+   * address.
+   */
   #listTargetClients(target: ClientTarget): readonly string[] {
     if (target.loginOf !== undefined) return [target.loginOf];
     if (target.configuredOn !== undefined) return target.configuredOn;
-    const isUsual = (from: string) => this.#getConfiguredAddress(from, target) === undefined;
-    const usual = this.#listPreferredClients(target.node).filter(isUsual);
-    return usual.length > 0 ? usual : this.#listPossibleClients(target.node).filter(isUsual);
+    const usesUsualAddress = (from: string) => this.#getConfiguredAddress(from, target) === undefined;
+    const preferredClients = this.#listPreferredClients(target.node).filter(usesUsualAddress);
+    return preferredClients.length > 0
+      ? preferredClients
+      : this.#listPossibleClients(target.node).filter(usesUsualAddress);
   }
 
   /**
-   * Opens a path for each new target, and closes those that are no longer needed. A path's result only holds for one
-   * start of a node in one role, and for the same cut links, so these are part of its key.
+   * Opens a path for each new target, and closes the paths that are no longer needed. A result is only valid until the
+   * server restarts, changes its role, or has other links cut. These facts are therefore part of a path's key, so that
+   * a change opens a new path.
    */
   #updatePaths(targets: readonly ClientTarget[]): readonly ProbedPath[] {
     const entries = targets.map((target) => {
@@ -247,12 +274,14 @@ class ClientPaths implements ObserverPart {
     return entries;
   }
 
+  /** Starts the periodic check of a target. */
   #open(key: string, target: ClientTarget): ClientPath {
     const { lab, probe } = this;
+    const isUsualTarget = (target.loginOf ?? target.configuredOn) === undefined;
     return new ClientPath({
       frequency: target.writes && target.loginOf === undefined ? 'often' : 'rarely',
-      witness:
-        probe.hasOwnLogin === true && (target.loginOf ?? target.configuredOn) === undefined ? target.node : undefined,
+      // A refusal may be due to one client's login, so the client on the server's own node then repeats the attempt.
+      witness: probe.hasOwnLogin === true && isUsualTarget ? target.node : undefined,
       clients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
       attempt: (from) => {
         const sockets = lab.sockets(lab.nodes.findByName(from)?.id ?? '');
@@ -266,8 +295,9 @@ class ClientPaths implements ObserverPart {
   }
 
   /**
-   * Lists the clients to use for a server: those on other nodes if there are any, because its own node does not use the
-   * network.
+   * Lists the clients to use for a server. Clients on other nodes are preferred, because a client on the server's own
+   * node does not use the network. That local client is only used if there is no other client, and no link to the
+   * server is cut.
    */
   #listPreferredClients(server: string): readonly string[] {
     const possibleClients = this.#listPossibleClients(server);
@@ -287,6 +317,9 @@ class ClientPaths implements ObserverPart {
       .filter((name) => name === server || reachedBy?.includes(name) !== false);
   }
 
+  /**
+   * Returns the nodes that can still reach a server despite cut links. Undefined if no node is cut off from the server.
+   */
   #reachedBy(server: string): readonly string[] | undefined {
     return this.#replicas.find(({ node }) => node === server)?.reachedBy;
   }
@@ -307,6 +340,10 @@ class ClientPaths implements ObserverPart {
     };
   }
 }
+
+// A path without a result yet is neither working nor failing.
+const isWorking = ({ result }: ClientPath): boolean => result?.error === null;
+const isFailing = ({ result }: ClientPath): boolean => result !== null && result.error !== null;
 
 const listFailures = (paths: readonly ProbedPath[]): readonly ClientFailure[] =>
   paths.flatMap(({ target, path: { result } }) =>

@@ -10,27 +10,27 @@ export function withDisconnectedFollowers(
   database: DatabaseView,
   areDisconnected: (a: Replica, b: Replica) => boolean,
 ): DatabaseView {
-  const { leader, voting, needed } = getQuorum(database);
+  const { leader, voting, needed: votesNeeded } = getQuorum(database);
   const followers = database.replicas.filter(({ node }) => node !== leader && voting.includes(node));
   const [examplePair] = followers.flatMap((a) =>
     followers.filter((b) => areDisconnected(a, b)).map((b) => `${a.node} and ${b.node}`),
   );
   if (leader === null || examplePair === undefined) return database;
-  const fails = `${examplePair} cannot reach each other, so they could not elect a leader of ${database.short}`;
-  const names = followers.map(({ node }) => node);
+  const failureReason = `${examplePair} cannot reach each other, so they could not elect a leader of ${database.short}`;
+  const followerNames = followers.map(({ node }) => node);
   // Losing more followers than this breaks the quorum anyway, which needs no prediction.
-  const maxLostFollowers = followers.length - needed;
+  const maxLostFollowers = followers.length - votesNeeded;
+  // Every set of 0 to `maxLostFollowers` followers that could be lost together with the leader.
   const lostSets = Array.from({ length: Math.max(0, maxLostFollowers + 1) }, (_, size) =>
-    listNodeCombinations(names, size),
+    listNodeCombinations(followerNames, size),
   ).flat();
   const predictions = lostSets
     .filter((lost) => {
       const survivors = followers.filter(({ node }) => !lost.includes(node));
-      return survivors.every(
-        (candidate) => survivors.filter((voter) => !areDisconnected(candidate, voter)).length < needed,
-      );
+      const countVotes = (candidate: Replica) => survivors.filter((voter) => !areDisconnected(candidate, voter)).length;
+      return survivors.every((candidate) => countVotes(candidate) < votesNeeded);
     })
-    .map((lost) => ({ without: [leader, ...lost], fails }));
+    .map((lost) => ({ without: [leader, ...lost], fails: failureReason }));
   return predictions.length === 0
     ? database
     : { ...database, predictions: [...(database.predictions ?? []), ...predictions] };

@@ -30,8 +30,11 @@ export function watchDisks(lab: ObservedLab): (observations: Observations) => Ob
 }
 
 /**
- * Adds injected disk faults to the observations. Probes never commit a write, so they cannot notice that a disk is full
- * or failing. A leader on such a disk is marked as an outage, and any other server as impaired.
+ * Adds injected disk faults to the observations, because probes never commit a write, and so cannot notice them. Each
+ * disk with a fault gets a warning. If the disk is full or fails to sync, its database is marked too:
+ * - a leader on that disk causes a partial outage;
+ * - any other server on that disk is impaired.
+ * @param disks the faults by node
  */
 export function withDiskFaults(
   lab: string,
@@ -43,19 +46,21 @@ export function withDiskFaults(
     return full || errors ? `the disk of ${node} ${errors ? 'fails each sync' : 'is full'}` : null;
   };
   const markDatabase = (database: DatabaseView): DatabaseView => {
-    const why = database.replicas.flatMap(({ node, answers, leads }) =>
+    const [leaderDiskProblem] = database.replicas.flatMap(({ node, answers, leads }) =>
       answers && leads === true ? (describeFailingDisk(node) ?? []) : [],
-    )[0];
+    );
     const { clientCheck, ...withoutClientCheck } = database;
-    // A successful client check is dropped, since it would contradict the outage. An outage or impairment that was
-    // observed wins over the one that is added here.
+    // A successful client check is dropped, since it would contradict the outage. The observed values are spread last,
+    // so that an observed outage or impairment wins over the one that is added here.
     return {
-      ...(why === undefined ? {} : { outage: { why, partly: true } }),
-      ...(why !== undefined && clientCheck?.works === true ? withoutClientCheck : database),
-      replicas: database.replicas.map((one) => {
-        if (one.answers && one.leads === true) return { ...one, status: describeFailingDisk(one.node) ?? one.status };
-        const message = one.answers && one.leads !== true && one.kind !== 'none' ? describeFailingDisk(one.node) : null;
-        return message === null ? one : { impaired: { cause: 'cannot-write', message }, ...one };
+      ...(leaderDiskProblem === undefined ? {} : { outage: { why: leaderDiskProblem, partly: true } }),
+      ...(leaderDiskProblem !== undefined && clientCheck?.works === true ? withoutClientCheck : database),
+      replicas: database.replicas.map((replica) => {
+        const { node, answers, leads, kind } = replica;
+        if (answers && leads === true) return { ...replica, status: describeFailingDisk(node) ?? replica.status };
+        const isRespondingFollower = answers && leads !== true && kind !== 'none';
+        const message = isRespondingFollower ? describeFailingDisk(node) : null;
+        return message === null ? replica : { impaired: { cause: 'cannot-write', message }, ...replica };
       }),
     };
   };
@@ -73,6 +78,7 @@ export function withDiskFaults(
   };
 }
 
+/** Polls the file in which a node lists the faults of its disk. */
 class DiskSource extends PolledSource {
   #faults: DiskFaults | null = null;
 

@@ -27,30 +27,32 @@ import type {
 const confirmDelayMs = 1500;
 
 /**
- * Builds a recipe's `observe` function from its watch (the product-specific part of an observer). It adds the life
- * cycle of the sources, disk faults and peer probes.
+ * Builds a recipe's `observe` function from its watch, which is the product-specific part of an observer. The result
+ * opens and closes the watch's sources as nodes start and stop, and adds disk faults and peer probes to the watch's
+ * observations.
+ * @param open creates the watch
  * @param probesPeers also probe the connections between followers; for products that elect a leader, on nodes that can
  *   have firewalls
  */
 export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
     const sockets = new LabSockets(context.engine);
-    const cycle = new LifeCycle(context, sockets, open);
+    const lifeCycle = new LifeCycle(context, sockets, open);
     const decorators = [
-      ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(cycle)] : []),
-      ...(probesPeers ? [probePeers(cycle)] : []),
+      ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(lifeCycle)] : []),
+      ...(probesPeers ? [probePeers(lifeCycle)] : []),
     ];
     return {
       nodes: (nodes) => {
         sockets.setTimeoutFactors(nodes);
-        cycle.follow(nodes);
+        lifeCycle.follow(nodes);
         sockets.retainOnly(nodes);
       },
-      current: () => decorators.reduce((observations, add) => add(observations), cycle.current()),
-      settled: () => cycle.settled,
-      awaitsWarnings: () => cycle.waiting,
+      current: () => decorators.reduce((observations, decorate) => decorate(observations), lifeCycle.current()),
+      settled: () => lifeCycle.settled,
+      awaitsWarnings: () => lifeCycle.waiting,
       close: () => {
-        cycle.close();
+        lifeCycle.close();
         sockets.close();
       },
     };
@@ -58,8 +60,10 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
 }
 
 /**
- * Runs one watch and its parts (helpers such as sources and probes): passes node changes to them, reports their
- * changes, and closes them. `ObservedLab` documents the methods that they call.
+ * Runs one watch and its parts, which are helpers such as sources and probes. The watch registers parts through `add`,
+ * `sources` and `nest`. This class then passes each new list of nodes to the parts (`follow`), reports their changes
+ * (`changed`), and closes them. It is `settled` when all parts have their first results, and `waiting` while any part
+ * may soon raise a warning.
  */
 class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
@@ -91,10 +95,12 @@ class LifeCycle implements ObservedLab {
     return this.context.links?.() ?? noLinks;
   }
 
+  /** Returns the milliseconds since all parts had their first results, and 0 until then. */
   readonly settledFor = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
 
   readonly sockets = (id: string): NodeSockets => this.shared.getForNode(id);
 
+  /** Lets each part react to a change, and then requests a new view at once, in place of any delayed view. */
   readonly changed = (): void => {
     this.#cancelDelayedView?.();
     this.#cancelDelayedView = null;
@@ -114,6 +120,10 @@ class LifeCycle implements ObservedLab {
     return part;
   }
 
+  /**
+   * Maintains one source on each node that `includes` accepts. A source is frozen (stops polling) while its node is
+   * paused.
+   */
   sources<S extends ObserverSource>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
     const { now, changed: onChange } = this;
     const sources = new NodeSources((node) =>

@@ -54,7 +54,12 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
     return this.#entries.get(node)?.source;
   }
 
-  /** Opens and closes sources to match these nodes. The source of a stopped node keeps its last known values. */
+  /**
+   * Opens and closes sources to match these nodes:
+   * - The source of a node that no longer exists is closed and forgotten.
+   * - The source of a node that has stopped or restarted is closed, but keeps its last known values.
+   * - A running or paused node without an open source gets a new source.
+   */
   set(nodes: readonly WatchedNode[]): void {
     this.#nodes = nodes;
     this.#runningSinceStart ??= new Set(nodes.filter((node) => node.state === 'running').map((node) => node.name));
@@ -68,9 +73,9 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
       const isUp = node.state === 'running' || node.state === 'paused';
       // The engine cannot be reached, so the state of the node is unknown, and its source may still work.
       if (node.state === 'unreachable') continue;
-      const restarted =
+      const hasRestarted =
         entry !== undefined && (entry.node.id !== node.id || (node.since !== null && entry.node.since !== node.since));
-      if (entry !== undefined && (!isUp || restarted)) {
+      if (entry !== undefined && (!isUp || hasRestarted)) {
         entry.source.close();
         entry.isClosed = true;
         this.#runningSinceStart.delete(node.name);

@@ -44,8 +44,10 @@ const handshakeCheck: PeerCheck = {
   isCheap: true,
   findBlockage: async ({ address }, sockets) => {
     const seconds = Math.ceil(handshakeTimeoutSeconds * sockets.timeoutFactor);
+    // The request has a longer timeout than the handshake, so that the node has time to report a failure.
+    const requestTimeoutMs = (seconds + 3) * 1000;
     // The `knock:` request makes the node try a handshake. The output is the error, and is empty on success.
-    const output = await readNodeFile(sockets, `knock:${address} ${seconds}`, (seconds + 3) * 1000).catch(
+    const output = await readNodeFile(sockets, `knock:${address} ${seconds}`, requestTimeoutMs).catch(
       ignoreUnresponsive,
     );
     return output === null || output.length === 0 ? null : `${address}: ${output.toString()}`;
@@ -86,23 +88,29 @@ class PeerProbe implements ObserverPart {
     this.#updatePaths([]);
   }
 
+  /**
+   * Updates the routes to test. For blocked routes, adds warnings and predictions of failed elections to the
+   * observations.
+   */
   annotate<S extends DatabaseObservations>(observations: S): S {
-    const blocked = this.#updatePaths(
+    const blockedRoutes = this.#updatePaths(
       this.#closed ? [] : observations.databases.flatMap((one) => this.#listRoutes(one)),
     );
-    if (blocked.length === 0) return observations;
-    // One blocked direction is enough to break an election: a server with one dead and one good connection to a peer
-    // can send its vote over either.
-    const databases = observations.databases.map((one) =>
-      withDisconnectedFollowers(one, (a, b) =>
-        blocked.some(
-          ({ database, from, to }) => database === one && [from, to].every((end) => end === a.node || end === b.node),
-        ),
-      ),
+    if (blockedRoutes.length === 0) return observations;
+    // Two followers count as disconnected even if only one direction is blocked. That is enough to break an election,
+    // because a server may send its vote over the dead connection rather than the good one.
+    const areDisconnected = (database: DatabaseView, a: string, b: string) =>
+      blockedRoutes.some(
+        (route) => route.database === database && [route.from, route.to].every((end) => end === a || end === b),
+      );
+    const databases = observations.databases.map((database) =>
+      withDisconnectedFollowers(database, (a, b) => areDisconnected(database, a.node, b.node)),
     );
-    const newWarnings = blocked.map((route) => buildWarning(this.check.code, route));
+    const newWarnings = blockedRoutes.map((route) => buildWarning(this.check.code, route));
     const isReplaced = (old: Warning) =>
-      newWarnings.some((one) => one.code === old.code && one.node === old.node && one.database === old.database);
+      newWarnings.some(
+        ({ code, node, database }) => code === old.code && node === old.node && database === old.database,
+      );
     return {
       ...observations,
       databases,
@@ -139,7 +147,7 @@ class PeerProbe implements ObserverPart {
   /** Tests exactly these routes from now on. @returns those that are blocked */
   #updatePaths(routes: readonly PeerRoute[]): readonly (PeerRoute & { readonly why: string })[] {
     const currentPaths = new Map<string, ClientPath>();
-    const blocked = routes.flatMap((route) => {
+    const blockedRoutes = routes.flatMap((route) => {
       const key = `${route.database.id} ${route.from} ${route.address}`;
       const path = this.#paths.get(key) ?? this.#open(route);
       currentPaths.set(key, path);
@@ -148,18 +156,22 @@ class PeerProbe implements ObserverPart {
     });
     for (const [key, path] of this.#paths) if (!currentPaths.has(key)) path.close();
     this.#paths = currentPaths;
-    return blocked;
+    return blockedRoutes;
   }
 
+  /**
+   * Starts the periodic check of a route. A blockage is thrown as an error, which `ClientPath` counts as a failed
+   * attempt.
+   */
   #open(route: PeerRoute): ClientPath {
     const { lab, check } = this;
     const attempt = async (from: string) => {
       const why = await check.findBlockage(route, lab.sockets(lab.nodes.findByName(from)?.id ?? ''));
       if (why !== null) throw new LabError('source/silent', why);
     };
-    const pace = check.isCheap ? 'often' : 'rarely';
+    const frequency = check.isCheap ? 'often' : 'rarely';
     return new ClientPath({
-      frequency: pace,
+      frequency: frequency,
       clients: () => [route.from],
       attempt,
       now: lab.now,

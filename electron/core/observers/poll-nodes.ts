@@ -51,6 +51,7 @@ export function toObserved(
   return { source, observedAt: lastAnswerAt, answers, ...(asking ? { asking } : {}) };
 }
 
+/** The source on one node: runs the query at regular intervals, and keeps the last report. */
 class ProbeSource<Report> extends PolledSource {
   report: Report | null = null;
 

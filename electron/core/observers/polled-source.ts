@@ -5,8 +5,9 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 const slowResponseMs = 10_000;
 
 /**
- * The base class for sources that poll a server in a node, because it does not push everything it knows. There is at
- * most one poll at a time, and none while the node is paused or after `close`.
+ * The base class for sources that poll a server in a node. A subclass starts the loop by calling `poll`. Each round
+ * runs `pollOnce`, then `afterPoll`, and then waits for `getPollIntervalMs`. There is at most one poll at a time, and
+ * none while the source is frozen (its node is paused) or closed.
  */
 export abstract class PolledSource {
   #answers = false;
@@ -85,9 +86,13 @@ export abstract class PolledSource {
     return !this.#frozen && !this.#closed;
   }
 
-  /** True if the server does not respond, but not for so long that it must be down. */
+  /**
+   * True if the server does not respond, but may merely be slow: less than `slowResponseMs` has passed since its last
+   * response, or since the source was opened.
+   */
   protected get mayBeSlow(): boolean {
-    return this.open && !this.#answers && this.now() - (this.#lastAnswerAt ?? this.#openedAt) < slowResponseMs;
+    const unresponsiveSince = this.#lastAnswerAt ?? this.#openedAt;
+    return this.open && !this.#answers && this.now() - unresponsiveSince < slowResponseMs;
   }
 
   /** True while a poll is in progress. */
@@ -104,6 +109,7 @@ export abstract class PolledSource {
 
   /** Records that the server has responded. */
   protected recordResponse(): void {
+    // A response that arrives after the node was paused or stopped does not mean that the server responds now.
     this.#answers = this.open;
     this.#lastAnswerAt = this.now();
   }

@@ -15,7 +15,7 @@ export interface RoundOptions {
 
 /** Debounces warnings: tracks how long each problem has persisted, so that a short interruption causes no warning. */
 export class ProblemDebouncer {
-  #since: ReadonlyMap<string, Millis> = new Map();
+  #sinceByProblem: ReadonlyMap<string, Millis> = new Map();
   #wasComplete = false;
   #waiting = false;
   #stopTimer: () => void = () => {};
@@ -34,16 +34,17 @@ export class ProblemDebouncer {
    */
   round<T>(now: Millis, check: (hasPersisted: HasPersisted) => T, { isComplete = false }: RoundOptions = {}): T {
     const skipsDebounce = isComplete && !this.#wasComplete;
-    const current = new Map<string, Millis>();
+    const currentSinceByProblem = new Map<string, Millis>();
     let nextDueMs = Number.POSITIVE_INFINITY;
     const result = check((key, durationMs) => {
-      const since = skipsDebounce ? Number.NEGATIVE_INFINITY : (this.#since.get(key) ?? now);
-      current.set(key, since);
+      // A problem that has existed since minus infinity has persisted for any duration.
+      const since = skipsDebounce ? Number.NEGATIVE_INFINITY : (this.#sinceByProblem.get(key) ?? now);
+      currentSinceByProblem.set(key, since);
       const remainingMs = since + durationMs - now;
       if (remainingMs > 0) nextDueMs = Math.min(nextDueMs, remainingMs);
       return remainingMs <= 0;
     });
-    this.#since = current;
+    this.#sinceByProblem = currentSinceByProblem;
     this.#wasComplete ||= isComplete;
     this.#waiting = Number.isFinite(nextDueMs);
     this.#stopTimer();

@@ -58,6 +58,7 @@ export function describeMissingVoterRepairs(database: DatabaseView, quorum: Quor
   return missingVoters.flatMap((node) => describeVoterRepair(node, database) ?? []).join(' · ');
 }
 
+/** Says how to bring back one missing voter. Null if no repair is known. */
 function describeVoterRepair(node: string, { replicas }: DatabaseView): string | null {
   const replica = replicas.find((one) => one.node === node);
   if (replica === undefined) return null;

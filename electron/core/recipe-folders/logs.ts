@@ -4,7 +4,11 @@ import type { RecipeFile } from './format/recipe-file.ts';
 const levelWords = 'debug|info|notice|log|warn|warning|error|fatal|panic|critical';
 
 /**
- * Recognises the common ways to write a log level: `"level":"warn"`, `level=warn`, `[warn]`, and a word in capitals.
+ * Recognises the common ways to write a log level. The level word must follow one of these:
+ * - `"level":"`, as in `"level":"warn"`;
+ * - `level=`, as in `level=warn`;
+ * - `[`, as in `[warn]`;
+ * - a word boundary, if the word is in capitals, as in `WARN`.
  */
 const levelFormat: LogFormat = {
   level: new RegExp(`(?:"level": ?"|\\blevel=|\\[|\\b(?=[A-Z]{3}))(${levelWords}|${levelWords.toUpperCase()})\\b`),

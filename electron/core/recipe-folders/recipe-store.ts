@@ -32,8 +32,11 @@ export interface RecipeStoreOptions {
 }
 
 /**
- * The catalogue of all recipes: the built-in ones, and the recipe folders that are shipped with Quorate, added by the
- * user, named by their path, or embedded in the labels of a lab. It also reviews, approves and removes recipe folders.
+ * The catalogue of all recipes: the built-in ones, and the recipe folders. A recipe folder is shipped with Quorate,
+ * added by the user, named by its path, or embedded in the labels of a lab.
+ * A version is the content of a recipe folder at one time, and is identified by its hash; `Recipe.version` holds that
+ * hash. A lab keeps the version that it was deployed with. A review shows the user what a version would do, and an
+ * approval records the user's consent to run that version.
  */
 export class RecipeStore implements Catalogue {
   readonly #builtIn: ReadonlyMap<string, Recipe>;
@@ -50,12 +53,18 @@ export class RecipeStore implements Catalogue {
     this.#approvals = new RecipeApprovals(this.#versions);
   }
 
+  /** Looks up recipe folders by hash or by path, and refuses versions that are not approved. */
   readonly folders: RecipeFolders = {
     withHash: (...args) => this.#versions.getLabVersion(...args).recipe,
     inFolder: (path) => this.#versions.requireValidFolder(path).recipe,
     refuseUnapproved: (...args) => this.#approvals.refuseUnapproved(...args),
   };
 
+  /**
+   * The node images of recipe folders. `find` returns what an image is built from. `listCurrentNames` lists the images
+   * of the catalogue's recipes and of each recipe's last approved version, each with the image of the product's
+   * previous release.
+   */
   readonly images: ExternalImageSources = {
     find: (name) => findRecipeImageSource(name, (...args) => this.#approvals.getFilesToBuild(...args)),
     listCurrentNames: () => {
@@ -88,7 +97,7 @@ export class RecipeStore implements Catalogue {
     const unsubscribers = [this.#versions.approvalStore.watch(listener), this.#testResults.watch(listener)];
     this.#listeners.add(listener);
     return () => {
-      for (const stop of unsubscribers) stop();
+      for (const unsubscribe of unsubscribers) unsubscribe();
       this.#listeners.delete(listener);
     };
   }
@@ -103,7 +112,10 @@ export class RecipeStore implements Catalogue {
     return version === undefined ? null : this.#requireByHash(version).file;
   }
 
-  /** Describes how a lab's recipe has changed since the lab was deployed. Returns undefined if it has not. */
+  /**
+   * Describes how a lab's recipe has changed since the lab was deployed: new labs get another version, or the recipe's
+   * folder is missing or has been edited. Returns undefined if nothing has changed.
+   */
   describeChangeSinceDeploy(recipe: Pick<Recipe, 'version'>): string | undefined {
     if (recipe.version === undefined) return undefined;
     const labVersion = this.#requireByHash(recipe.version);
@@ -111,10 +123,12 @@ export class RecipeStore implements Catalogue {
     const { origin, folder } = this.#versions.describe(labVersion);
     const keepsVersionText = `This lab keeps version ${shortHash(labVersion.hash)}.`;
     const versionForNewLabs = this.#versions.findByName(name);
-    // A shipped recipe does not replace a user's folder that merely has the same name.
+    // A user's folder is not replaced by a shipped recipe that merely has the same name.
     const hasOtherVersion = versionForNewLabs !== undefined && versionForNewLabs !== labVersion;
-    const isReplaced = hasOtherVersion && !(folder && this.#versions.isShipped(versionForNewLabs));
+    const isShippedNamesake = hasOtherVersion && Boolean(folder) && this.#versions.isShipped(versionForNewLabs);
+    const isReplaced = hasOtherVersion && !isShippedNamesake;
     if (isReplaced) return `New labs of ${name} get another version of the recipe. ${keepsVersionText}`;
+    // The origin `lab` means that the version is only known from the labels of a lab.
     if (folder === undefined)
       return origin === 'lab' ? `Its recipe is not on this machine. ${keepsVersionText}` : undefined;
     const folderHash = this.#versions.hashFolder(folder);

@@ -31,6 +31,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
   const canResize = file.join.length > 0;
   const canary = buildCanaryClientSpec(file);
   const { upgrade, recoverQuorum, data } = file;
+  // The data folders that disk faults can be applied to. `writtenBy` is the program that writes to a folder.
   const diskParts = file.databases.flatMap(({ data: dataFolder, writtenBy }): readonly DiskPart[] =>
     dataFolder === null
       ? []
@@ -75,7 +76,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     ports: () => listKnownPorts(file),
     // Matches exactly the name of one of the recipe's programs, or of Quorate's own helpers in the node.
     programs: new RegExp(`^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`),
-    // A node is idle once no script of a step runs in it.
+    // A node is idle once no script of a step runs in it. The timeout is in seconds.
     waitUntilIdle: waitForExitCommand('run-script', 180),
     respondsUnformed: true,
     formsCluster: shouldFormCluster,
@@ -94,7 +95,7 @@ function listKnownPorts({ ports, databases }: RecipeFile): readonly KnownPort[] 
     ];
   });
   const unlisted = fromDatabases.filter(
-    ({ port }) => !ports.some((one) => one.port === port && one.transport === 'TCP'),
+    ({ port }) => !ports.some((listed) => listed.port === port && listed.transport === 'TCP'),
   );
   return [...ports, ...unlisted.map((one): KnownPort => ({ ...one, transport: 'TCP' }))];
 }

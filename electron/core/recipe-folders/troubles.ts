@@ -5,8 +5,12 @@ import { getMainDatabase, type FileDatabase, type RecipeFile } from './format/re
 /**
  * Lists the troubles of a recipe folder: the generic ones derived from its services, data and membership, followed by
  * those that it declares. A declared trouble replaces a generic one of the same name.
- * In a trouble, `stage` causes the fault, `says` is the expected warning, and `mend` repairs the fault. `mayHeal`
- * allows the lab to recover without a warning.
+ * The fields of a trouble:
+ * - `stage`: the steps that cause the fault;
+ * - `says`: the expected warning;
+ * - `mend`: the steps that repair the fault;
+ * - `mayHeal`: the lab may recover without a warning;
+ * - `challenge`: offers the trouble as a challenge, with `look` as the hint.
  */
 export function listRecipeTroubles(file: RecipeFile): readonly Trouble[] {
   const mainDatabase = getMainDatabase(file);
@@ -26,8 +30,8 @@ export function listRecipeTroubles(file: RecipeFile): readonly Trouble[] {
 }
 
 /**
- * If the recipe marks none of its troubles as a challenge, marks all suitable ones. They are rated easy, because it is
- * unknown whether a mere restart repairs them.
+ * If the recipe marks none of its troubles as a challenge, marks all suitable troubles. These challenges are rated
+ * easy, because a mere restart might solve them.
  */
 function markAsChallenges(declared: readonly Trouble[]): readonly Trouble[] {
   if (declared.some(({ challenge }) => challenge !== undefined)) return declared;
@@ -37,8 +41,10 @@ function markAsChallenges(declared: readonly Trouble[]): readonly Trouble[] {
   );
 }
 
+/** Builds the troubles of one service on a follower: the service is stopped, is frozen, or crashes at each start. */
 function buildServiceTroubles(name: string): readonly Trouble[] {
   const script = `/etc/service/${name}/script`;
+  // Inserts a failing command as the first line of the service's script. The repair deletes that line.
   const crashes: Trouble = {
     name: `${name}-crashes`,
     title: `${name} ends at each start on a node`,
@@ -52,10 +58,11 @@ function buildServiceTroubles(name: string): readonly Trouble[] {
     leavesNoTrace: true,
   };
   const service = { name, stop: `systemctl stop ${name}`, freeze: `systemctl kill --signal=STOP ${name}` };
-  // The server may be unharmed by these faults, since the service may merely have launched it.
+  // These faults may leave the database server unharmed, because the service may only be a launcher of the server.
   return [...serviceTroubles(service), crashes].map((trouble) => ({ ...trouble, mayHeal: true }));
 }
 
+/** Builds the troubles of a follower's data folder: the folder is wiped, or its disk is full. */
 function buildDataTroubles({ data, service }: FileDatabase): readonly Trouble[] {
   if (data === null || service === null) return [];
   // Stops the follower's service, runs a script there, and starts the service again.
@@ -68,34 +75,35 @@ function buildDataTroubles({ data, service }: FileDatabase): readonly Trouble[] 
   // The small disk is /dev/shm, which is quick to fill. Data of 50 MiB or more is not moved there.
   const moveToSmallDisk = `[ "$(du -sm ${data.path} | cut -f1)" -lt 50 ] || exit ${cannotStageExitCode}
 mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
-  const says = { about: 'follower' } as const;
+  const warningAboutFollower = { about: 'follower' } as const;
   return [
     {
       name: 'data-wiped',
       title: 'A node has lost its data',
       stage: whileStopped(`find ${data.path} -mindepth 1 -delete`, data.user),
-      says,
+      says: warningAboutFollower,
       mayHeal: true,
     },
     {
       name: 'disk-full',
       title: 'The disk of a node is full',
       stage: [...whileStopped(moveToSmallDisk, data.user), { on: 'follower', run: fillSmallDisk }],
-      says,
+      says: warningAboutFollower,
       mayHeal: true,
       mend: [{ on: 'follower', run: freeSmallDisk }],
     },
   ];
 }
 
+/** Builds the troubles that separate a follower from the cluster: it is removed, or its replication port is blocked. */
 function buildMembershipTroubles({ leave, nodes }: RecipeFile, { ports }: FileDatabase): readonly Trouble[] {
-  const removed: Trouble = {
+  const removedByHand: Trouble = {
     name: 'removed-by-hand',
     title: 'A member was removed by hand',
     stage: [{ on: 'follower', leave: true }],
     says: { about: 'follower' },
   };
-  const blocked = (port: number): Trouble => ({
+  const buildBlockedPortTrouble = (port: number): Trouble => ({
     name: 'replication-blocked',
     title: 'The port for replication is blocked on a node',
     stage: [{ on: 'follower', linkTo: 'all', fault: { delayMs: 0, loss: 100, port } }],
@@ -103,5 +111,8 @@ function buildMembershipTroubles({ leave, nodes }: RecipeFile, { ports }: FileDa
     leavesNoTrace: true,
   });
   const canRemoveMember = leave.length > 0 && nodes.default !== nodes.min;
-  return [...(canRemoveMember ? [removed] : []), ...(ports === null ? [] : [blocked(ports.peers)])];
+  return [
+    ...(canRemoveMember ? [removedByHand] : []),
+    ...(ports === null ? [] : [buildBlockedPortTrouble(ports.peers)]),
+  ];
 }

@@ -18,31 +18,41 @@ export function buildCanaryClientSpec(file: RecipeFile): CanarySpec | null {
   const { canary } = file;
   if (canary === null) return null;
   const database = getMainDatabase(file);
-  const promote = file.actions.find(({ id }) => id === database.promote);
+  const promoteAction = file.actions.find(({ id }) => id === database.promote);
   return {
     database: database.id,
     client: (from) => createScriptClient(canary, from),
     killServer: (node) => killCommand(database, node),
-    ...(promote === undefined ? {} : buildManualFailover(file, promote)),
+    ...(promoteAction === undefined ? {} : buildManualFailover(file, promoteAction)),
   };
 }
 
+/**
+ * Builds the command that kills the database server: the recipe's `kill` script, or else SIGKILL to the server's
+ * service.
+ */
 function killCommand({ kill, user, service }: FileDatabase, node: string): NodeCommand {
   if (kill === null) return on(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
   return scriptCommand(node, kill, user);
 }
 
 /**
- * For a database with manual failover: lets drills and experiments promote a standby and rejoin the old primary through
- * the recipe's own actions.
+ * Builds the failover of a database that has no failover manager, from the recipe's own actions:
+ * - `chooseCandidate` names the standby to promote;
+ * - `promote` lists the commands that promote that standby;
+ * - `rejoin` lists the commands that make the old primary follow the new one;
+ * - `byHand` describes the same actions for repairing a lab after a manual promotion.
+ * In a drill, `target` is the node that the fault breaks.
  */
 function buildManualFailover(
   file: RecipeFile,
-  promote: FileAction,
+  promoteAction: FileAction,
 ): Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin' | 'byHand'> {
-  const demote = file.actions.find(({ repairs }) => repairs === 'old primary');
-  // Builds the commands that block and unblock writes on a node. Undefined if the recipe has no such scripts.
+  const demoteAction = file.actions.find(({ repairs }) => repairs === 'old primary');
+  // `holdWrites(node)` returns the commands that block and unblock writes on a node. Undefined if the recipe has no
+  // such scripts.
   const holdWrites = getWriteHold(file);
+  // Plans an action on `node` with its default settings, and returns all its commands in order.
   const listActionCommands = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = {
       force: false,
@@ -59,24 +69,24 @@ function buildManualFailover(
       // The view predates the fault, so the action may plan commands on the broken node. Drop those.
       return candidate === null
         ? []
-        : listActionCommands(promote, drill, candidate, drill.target).filter(({ node }) => node !== drill.target);
+        : listActionCommands(promoteAction, drill, candidate, drill.target).filter(({ node }) => node !== drill.target);
     },
     rejoin: (drill, promoteCommands) => {
       const candidate = findPromotionCandidate(file, drill);
-      if (demote === undefined || candidate === null || promoteCommands.length === 0) return [];
-      const demoteCommands = listActionCommands(demote, drill, drill.target, candidate);
+      if (demoteAction === undefined || candidate === null || promoteCommands.length === 0) return [];
+      const demoteCommands = listActionCommands(demoteAction, drill, drill.target, candidate);
       const unblockWrites = holdWrites?.(drill.target).release ?? [];
       return [...demoteCommands, ...unblockWrites];
     },
   };
-  if (demote === undefined) return failover;
+  if (demoteAction === undefined) return failover;
+  // The digest is a checksum of a replica, without the canary's writes.
   const digest = getCanaryDigest(file);
   return {
     ...failover,
-    // What is needed to repair a lab after a manual promotion.
     byHand: {
-      promote: promote.id,
-      follow: (node) => ({ action: demote.id, node }),
+      promote: promoteAction.id,
+      follow: (node) => ({ action: demoteAction.id, node }),
       replaceCopies: [],
       ...(digest === undefined ? {} : { digest }),
       ...(holdWrites === undefined ? {} : { holdWrites }),

@@ -22,7 +22,10 @@ import { findCauseLine } from '../../../../shared/text/cause-line.ts';
  */
 const firstMarkerNumber = 1_000_000_000;
 
-/** The factor by which the other scripts, and the writes of a slow client, may exceed the usual timeout. */
+/**
+ * How much slower than normal a script may be. It is the ratio of the maximum timeout to the usual timeout, and of a
+ * write's timeout to the median duration of writes.
+ */
 const slowdownFactor = 4;
 
 /**
@@ -46,6 +49,7 @@ class AdaptiveTimeouts {
     const sortedMs = this.#durationsMs.toSorted((a, b) => a - b);
     // Before the first write, `Infinity` selects the maximum timeout.
     const medianMs = sortedMs[Math.floor(sortedMs.length / 2)] ?? Infinity;
+    // Rounded up to whole seconds.
     const adaptedMs = Math.ceil((slowdownFactor * medianMs) / 1000) * 1000;
     return Math.min(this.maxMs, Math.max(this.usualMs, adaptedMs));
   }
@@ -60,41 +64,54 @@ class AdaptiveTimeouts {
 }
 
 /**
- * Creates a test client that runs the scripts of a recipe's canary. It holds no connection. It has two kinds of
- * endpoint.
- * The entry endpoint makes the writes: each is a process on the client's node, which finds the server by itself.
- * A replica endpoint is only read, by a script on the replica's own node.
+ * Creates a test client that runs the scripts of a recipe's canary. An endpoint is something that the client can
+ * connect to, and there are two kinds:
+ * - The entry endpoint makes the writes. Each write is a script on the client's node, which finds the server by itself.
+ * - A replica endpoint is only read, by a script on the replica's own node.
+ * @param clientNode the node on which the client runs, with the lab's details
  */
-export function createScriptClient(canary: FileCanary, from: ClientNode): TestClient {
-  const entry: ServerEndpoint = { address: `the recipe's client on ${from.node}`, node: null };
-  const replicas = from.nodes.map((node): ServerEndpoint => ({
-    address: getFolderNodeAddress(node, from.subnets),
+export function createScriptClient(canary: FileCanary, clientNode: ClientNode): TestClient {
+  const entry: ServerEndpoint = { address: `the recipe's client on ${clientNode.node}`, node: null };
+  const replicas = clientNode.nodes.map((node): ServerEndpoint => ({
+    address: getFolderNodeAddress(node, clientNode.subnets),
     node,
   }));
-  const timeouts = new AdaptiveTimeouts(getClientTimeouts(from).request);
+  const timeouts = new AdaptiveTimeouts(getClientTimeouts(clientNode).request);
   return {
     remotes: [entry, ...replicas],
     local: entry,
     isCostly: true,
     connect: ({ node }, events) => {
       const isEntry = node === null;
+      // Report the endpoint's role: a `forwarder` passes writes on to the leader, and a `copy` is only read.
       queueMicrotask(() => events.serves(isEntry ? 'forwarder' : 'copy'));
-      return createConnection(node ?? from.node, canary, from, timeouts);
+      return createConnection(node ?? clientNode.node, canary, clientNode, timeouts);
     },
   };
 }
 
+/**
+ * Creates a stateless connection, each of whose methods runs one of the canary's scripts on `node`. A script gets the
+ * name of the series as `$drill`, and the sequence number as `$n`.
+ * A failure is thrown as 'source/unreadable' if the request certainly had no effect, and as 'source/silent' if its
+ * outcome is unknown.
+ */
 function createConnection(
   node: string,
   canary: FileCanary,
-  from: ClientNode,
+  clientNode: ClientNode,
   timeouts: AdaptiveTimeouts,
 ): TestConnection {
-  const run = async (script: BashScript, values: Record<string, string>, timeoutMs: number): Promise<ExecResult> => {
-    const environment = { ...buildNodeListVariables(from.nodes, from.subnets), ...values };
+  const runScript = async (
+    script: BashScript,
+    values: Record<string, string>,
+    timeoutMs: number,
+  ): Promise<ExecResult> => {
+    const environment = { ...buildNodeListVariables(clientNode.nodes, clientNode.subnets), ...values };
     // The caller's timeout is extended for emulated virtual machines, so extend the timeout inside the node as well.
-    const argv = buildScriptArgv(script, canary.user, timeoutMs * (usesVirtualMachines(from.request) ? 10 : 1));
-    const result = await from.exec(node, argv, { timeout: timeoutMs, environment }).catch((error: unknown) => {
+    const timeoutFactor = usesVirtualMachines(clientNode.request) ? 10 : 1;
+    const argv = buildScriptArgv(script, canary.user, timeoutMs * timeoutFactor);
+    const result = await clientNode.exec(node, argv, { timeout: timeoutMs, environment }).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
       throw new LabError(error.code === 'node/not-running' ? 'source/unreadable' : 'source/silent', error.message, {
         cause: error,
@@ -104,7 +121,7 @@ function createConnection(
     return result;
   };
   const runOrThrow = async (script: BashScript, values: Record<string, string>, timeoutMs = timeouts.maxMs) => {
-    const result = await run(script, values, timeoutMs);
+    const result = await runScript(script, values, timeoutMs);
     if (result.exitCode !== 0) throw toClientError(result, canary.refused);
     return result.stdout;
   };
@@ -120,7 +137,7 @@ function createConnection(
       return true;
     },
     read: async (drill, n) => {
-      const result = await run(canary.has, { drill, n: String(n) }, timeouts.writeMs);
+      const result = await runScript(canary.has, { drill, n: String(n) }, timeouts.writeMs);
       // A failure with empty stderr means "not found", as with `grep`. A client that cannot connect prints an error.
       if (result.exitCode !== 0 && result.stderr.trim() !== '') throw toClientError(result, []);
       return result.exitCode === 0;
@@ -146,9 +163,9 @@ function toClientError({ exitCode, stdout, stderr }: ExecResult, refusals: reado
 
 /**
  * Parses the output of the canary's `list` script, with lines such as `3fa2b1c09d4e.1/17`, into the sequence numbers of
- * each series. Other lines are taken to be the user's own rows with the same prefix.
- * @throws LabError 'source/unreadable' if such a line contains the name of a series, because an overlooked write would
- *   count as lost
+ * each series. Lines of another form are ignored as the user's own rows.
+ * @throws LabError 'source/unreadable' if a line of another form contains the name of a series, because an overlooked
+ *   write would count as lost
  */
 export function parseCanaryList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
   const numbersBySeries = new Map<string, Set<number>>();

@@ -12,14 +12,17 @@ const stampFile = '/run/quorate-stamp';
  * A script that prints the first file changed since the stamp. It skips logs, which change whether or not a write is
  * stored, and other file systems such as `/run`, which are empty after a restart.
  */
-const changedFiles = `find / -xdev -path /var/log -prune -o -type f -newer ${stampFile} -print -quit 2>/dev/null || true`;
+const printChangedFile = `find / -xdev -path /var/log -prune -o -type f -newer ${stampFile} -print -quit 2>/dev/null || true`;
 
 /** How long a server has to write to its files. Some do so up to a second after they have responded. */
 const flushTimeoutMicroseconds = 1_200_000;
 
-/** A script that polls for a changed file, and exits as soon as there is one or the time is up. */
+/**
+ * A script that polls for a changed file, and exits as soon as there is one or the time is up. `EPOCHREALTIME` without
+ * its decimal separator is the time in microseconds.
+ */
 const awaitChangedFile = `end=$((\${EPOCHREALTIME/[.,]/} + ${flushTimeoutMicroseconds}))
-until file=$(${changedFiles}); [ -n "$file" ] || [ \${EPOCHREALTIME/[.,]/} -gt $end ]; do sleep 0.05; done
+until file=$(${printChangedFile}); [ -n "$file" ] || [ \${EPOCHREALTIME/[.,]/} -gt $end ]; do sleep 0.05; done
 echo "$file"`;
 
 /**
@@ -28,7 +31,7 @@ echo "$file"`;
  */
 export class TestWrite {
   readonly #series = createSeriesName();
-  #count = 0;
+  #writeCount = 0;
 
   constructor(
     private readonly canary: FileCanary,
@@ -36,20 +39,24 @@ export class TestWrite {
   ) {}
 
   /**
-   * Whether a write made on `from` reaches the replica on `node` within `seconds`. If so, that replica has all earlier
-   * writes too.
+   * Whether a write made on the node `from` reaches the replica on `node` within `seconds`. If so, that replica has all
+   * earlier writes too.
    */
   isReplicated(operator: Operator, from: string, node: string, seconds: number): Promise<boolean | null> {
     return this.#withTestRows(operator, from, async () => {
       if (!(await this.#write(operator, from))) return null;
-      const has = this.#command(node, this.canary.has);
-      return (await operator.attempt({ ...has, words: [...has.words, '--retry', String(seconds)] })).exitCode === 0;
+      const lookUpCommand = this.#command(node, this.canary.has);
+      return (
+        (await operator.attempt({ ...lookUpCommand, words: [...lookUpCommand.words, '--retry', String(seconds)] }))
+          .exitCode === 0
+      );
     });
   }
 
   /** Whether a write changes any file of a node. @param users the users who may own the files; null for root */
   changesFile(operator: Operator, node: string, users: readonly (string | null)[]): Promise<boolean | null> {
-    const isChanged = async (script: BashScript) => {
+    // Whether the script prints a file for any of the users.
+    const findsChangedFile = async (script: BashScript) => {
       for (const user of new Set(users))
         if ((await operator.run(scriptCommand(node, script, user))) !== '') return true;
       return false;
@@ -60,12 +67,16 @@ export class TestWrite {
         // Sleep briefly, because file times advance only with each kernel tick.
         await operator.run(on(node, 'sh', '-c', `touch ${stampFile} && sleep 0.02`));
         if (!(await this.#write(operator, node))) return null;
-        if (!(await isChanged(changedFiles)) && !(await isChanged(awaitChangedFile))) return false;
+        if (!(await findsChangedFile(printChangedFile)) && !(await findsChangedFile(awaitChangedFile))) return false;
       }
       return true;
     });
   }
 
+  /**
+   * Runs `work` between the canary's `prepare` script and the removal of the test writes. Returns null if `prepare`
+   * fails.
+   */
   async #withTestRows<T>(operator: Operator, node: string, work: () => Promise<T | null>): Promise<T | null> {
     const { prepare, remove } = this.canary;
     if (prepare !== null && (await operator.attempt(this.#commandWithTimeout(node, prepare))).exitCode !== 0)
@@ -77,7 +88,7 @@ export class TestWrite {
   }
 
   async #write(operator: Operator, node: string): Promise<boolean> {
-    this.#count++;
+    this.#writeCount++;
     return (await operator.attempt(this.#commandWithTimeout(node, this.canary.write))).exitCode === 0;
   }
 
@@ -87,10 +98,14 @@ export class TestWrite {
     return { ...command, words: ['timeout', '20', ...command.words] };
   }
 
+  /**
+   * Builds the command for a canary script. It gets the lab's members, the series as `$drill`, and the number of the
+   * latest write as `$n`.
+   */
   #command(node: string, script: BashScript): NodeCommand {
-    const { found, subnets } = this.lab;
-    const members = buildNodeListVariables(found.nodes.map((one) => one.node).toSorted(), subnets);
-    const environment = { ...members, drill: this.#series, n: String(this.#count) };
+    const { found: resources, subnets } = this.lab;
+    const members = buildNodeListVariables(resources.nodes.map((one) => one.node).toSorted(), subnets);
+    const environment = { ...members, drill: this.#series, n: String(this.#writeCount) };
     return { ...scriptCommand(node, script, this.canary.user), environment };
   }
 }

@@ -37,6 +37,7 @@ interface Context extends Pick<VariableUse, 'arithmetic' | 'into'> {
   readonly quoted: boolean;
 }
 
+/** The context of ordinary command text: not arithmetic, not assigned to a variable, and not quoted. */
 const plainContext = { arithmetic: false, into: null, quoted: false } as const;
 const identifier = /^[A-Za-z_]\w*/;
 /** The builtins that set the variables whose names are passed to them. */
@@ -46,22 +47,28 @@ const assigningBuiltins = 'read mapfile readarray getopts local declare typeset 
 
 /**
  * Parses a Bash script without running it, and collects its syntax errors, variable reads and writes, and commands.
- * @throws RangeError if it is nested too deeply
+ * `visit` walks the syntax tree. It passes a `Context` down, which says whether the current text is quoted, is
+ * evaluated as arithmetic, or is assigned to a variable.
+ * @throws RangeError if the script is nested too deeply
  */
 export function outlineScript(script: string): ScriptOutline {
   const errors: ScriptFragment[] = [];
   const uses: VariableUse[] = [];
-  const sets = new Set<string>();
+  const assignedVariables = new Set<string>();
   const commands: ScriptFragment[][] = [];
-  const bare: ScriptFragment[] = [];
+  const unquotedFragments: ScriptFragment[] = [];
   // Array indexes are evaluated as arithmetic, unless the script declares an associative array, whose keys are strings.
   const areIndexesArithmetic = !/\b(?:declare|local|typeset) +-\w*A/.test(script);
 
+  /**
+   * Records a read of the variable with whose name `text` begins. Special parameters such as `$1` and `$@` are ignored.
+   */
   function recordUse(text: string, pos: number, { arithmetic, into, at }: Context, guarded = false): void {
     const [name] = identifier.exec(text) ?? [];
     if (name !== undefined) uses.push({ text: name, at: at ?? pos, guarded, arithmetic, into });
   }
 
+  /** Visits `${…}`: records the read of the variable, and visits the array index and the operands. */
   function visitExpansion(node: ParameterExpansionPart, context: Context): void {
     const { parameter, prefix, index, operation } = node;
     // The operator of `${name:-value}`, `${name:=value}` and the like. Those that end in `=` assign the value.
@@ -71,7 +78,7 @@ export function outlineScript(script: string): ScriptOutline {
     const useContext = prefix === '#' ? { ...context, ...plainContext } : context;
     // `${!prefix*}` lists variable names, and reads no value.
     const listsNames = operation?.type === 'Names';
-    if (operator.endsWith('=')) sets.add(parameter);
+    if (operator.endsWith('=')) assignedVariables.add(parameter);
     if (operation?.type === 'Unknown') errors.push({ text: 'bad substitution', at: context.at ?? node.pos });
     else if (!listsNames) recordUse(parameter, node.pos, useContext, isGuarded);
     if (index !== undefined) visit(index, { ...context, into: null, arithmetic: areIndexesArithmetic });
@@ -80,6 +87,7 @@ export function outlineScript(script: string): ScriptOutline {
       visit(operation, operation.type === 'Slice' ? { ...context, into: null, arithmetic: true } : context);
   }
 
+  /** Records a simple command, and the variables that it sets if it is a builtin such as `read`. */
   function visitCommand(node: Command, context: Context): void {
     const words = [node.name, ...node.args].flatMap((word) =>
       word?.type === 'Word' ? [{ text: word.value, at: context.at ?? word.pos }] : [],
@@ -88,19 +96,21 @@ export function outlineScript(script: string): ScriptOutline {
     commands.push(words);
     // `printf` sets only the variable after `-v`.
     const assignedNames = name === 'printf' ? args.filter((_, index) => args[index - 1] === '-v') : args;
-    if (assigningBuiltins.includes(name)) for (const word of assignedNames) sets.add(identifier.exec(word)?.[0] ?? '');
+    if (assigningBuiltins.includes(name))
+      for (const word of assignedNames) assignedVariables.add(identifier.exec(word)?.[0] ?? '');
     // The arguments of `let` are arithmetic.
     forEachChild(node, (child) => visit(child, { ...context, arithmetic: name === 'let' && child !== node.name }));
   }
 
   /** Records literal text. In an arithmetic context, a variable name needs no `$`. */
   function visitLiteral(text: string, pos: number, context: Context): void {
-    if (!context.quoted) bare.push({ text, at: context.at ?? pos });
+    if (!context.quoted) unquotedFragments.push({ text, at: context.at ?? pos });
     if (!context.arithmetic) return;
     // Matches identifiers, but not the letters of a number such as `0xff` or `16#ff`.
     for (const name of text.matchAll(/(?<![\w#])[A-Za-z_]\w*/g)) recordUse(name[0], pos + name.index, context);
   }
 
+  /** Dispatches on the type of a syntax node. The last branch handles all types without a rule of their own. */
   function visit(node: SyntaxNode, context: Context): void {
     const visitChildren = (change: Partial<Context> = {}) =>
       forEachChild(node, (child) => visit(child, { ...context, ...change }));
@@ -119,25 +129,27 @@ export function outlineScript(script: string): ScriptOutline {
     else if (node.type === 'Assignment') {
       if (node.index !== undefined) visit(node.index, { ...context, arithmetic: areIndexesArithmetic });
       visit(node.value, { ...context, into: node.name });
-      sets.add(node.name);
+      assignedVariables.add(node.name);
     } else if (node.type === 'For' || node.type === 'Select') {
+      // In `for name in words`, each word is assigned to `name`.
       for (const word of node.wordlist ?? []) visit(word, { ...context, into: node.name.value });
       visit(node.body, context);
-      sets.add(node.name.value);
+      assignedVariables.add(node.name.value);
     } else {
       if (node.type === 'HereDoc' && node.closing === undefined)
         errors.push({ text: 'no line ends this here-document', at: context.at ?? node.pos });
-      sets.add(getAssignedVariable(node));
+      assignedVariables.add(getAssignedVariable(node));
       visitChildren(getContextChange(node));
     }
   }
 
   visit(parse(script), { ...plainContext, at: null });
-  return { errors, uses, sets, commands, bare };
+  return { errors, uses, sets: assignedVariables, commands, bare: unquotedFragments };
 }
 
 /** Returns the variable that a syntax node sets, or the empty string. */
 function getAssignedVariable(node: SyntaxNode): string {
+  // The cases are `{name}>file`, `coproc name …` and `(( name = … ))`.
   if (node.type === 'FileDescriptorVariable') return node.name;
   if (node.type === 'Coproc') return node.name?.value ?? '';
   if (node.type !== 'ArithmeticBinary' || node.operator !== '=' || node.left.type !== 'ArithmeticWord') return '';
@@ -148,6 +160,7 @@ function getAssignedVariable(node: SyntaxNode): string {
 function getContextChange(node: SyntaxNode): Partial<Context> {
   if (['ArithmeticExpansion', 'ArithmeticCommand', 'ArithmeticFor'].includes(node.type))
     return { arithmetic: true, into: null };
+  // In `[[ a -eq b ]]`, Bash evaluates both operands as arithmetic.
   if (node.type === 'TestBinary') return { arithmetic: /^-(?:eq|ne|lt|le|gt|ge)$/.test(node.operator) };
   if (node.type === 'CompoundList') return plainContext;
   return ['DoubleQuoted', 'HereDocBody'].includes(node.type) ? { quoted: true } : {};

@@ -17,6 +17,12 @@ export function checkRecipeFile(text: string, options: Pick<ReadRecipeOptions, '
   return readRecipeFile(text, { ...options, check: checkForAuthor });
 }
 
+/**
+ * Runs the author's checks: first on each script, then on services, `connect` and `causes`. A script is checked through
+ * its outline, which lists its syntax errors, commands and variables. `findings` collects the results under a path of
+ * YAML keys: `refuse` adds a validation error and `warn` a warning, each as `[message, fix]` with an optional offset
+ * into the value.
+ */
 function checkForAuthor(recipe: RecipeFile, findings: ValidationFindings): void {
   const scripts = listRecipeScripts(recipe);
   // Cache the outlines, because YAML aliases can repeat a long script many times.
@@ -31,26 +37,31 @@ function checkForAuthor(recipe: RecipeFile, findings: ValidationFindings): void 
   warnAboutCausePatterns(recipe, findings);
 }
 
+/**
+ * Checks the `causes` (known error messages of the product): their wildcard patterns, and the syntax of their repair
+ * commands.
+ */
 function warnAboutCausePatterns({ causes }: RecipeFile, findings: ValidationFindings): void {
   for (const [index, { pattern, command }] of causes.entries()) {
-    const at = (key: string) => ['causes', index, key];
+    const pathOf = (key: string) => ['causes', index, key];
     const hasOnlyWildcards = pattern.some((text) => /^[*\s]*$/.test(text));
     // A leading `^`, a `.*`, a class such as `\d`, or a trailing `$`.
     const looksLikeRegex = pattern.some((text) => /^\^|\.\*|\\[dsw]|\$$/.test(text));
-    if (hasOnlyWildcards) findings.warn(at('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
+    if (hasOnlyWildcards)
+      findings.warn(pathOf('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
     else if (looksLikeRegex)
-      findings.warn(at('pattern'), [
+      findings.warn(pathOf('pattern'), [
         'A pattern is not a regular expression.',
         'Only `*` is special: it stands for any characters.',
       ]);
     if (command !== null && parseScript(command).errors.length > 0)
-      findings.warn(at('command'), ['Bash cannot read this command.', 'Check its quotes and brackets.']);
+      findings.warn(pathOf('command'), ['Bash cannot read this command.', 'Check its quotes and brackets.']);
   }
 }
 
 /**
- * Checks one script. Returns its outline (the commands and variables that parsing has found), or null if the script
- * could not be read or parsed.
+ * Checks one script. Returns its outline, or null if the script's YAML value was invalid or the script has a syntax
+ * error.
  */
 function checkScript(
   script: RecipeScript,
@@ -63,12 +74,14 @@ function checkScript(
   checkYamlPitfalls(script, recipe, findings);
   const [error] = outline.errors.toSorted((a, b) => a.at - b.at);
   if (error !== undefined) {
+    // `PLAIN` is YAML's name for a value without quotes or a block indicator.
     const mayBeTruncated = findings.findLeaf(path)?.scalar?.type === 'PLAIN';
     const fix = mayBeTruncated
       ? 'Without quotes, YAML ends a value at ` #`, and between braces at a comma. Write `|` after the colon, and the script below it.'
       : 'Check its quotes and brackets, and that each `if`, loop and here-document is closed.';
     findings.refuse(
       path,
+      // Characters other than printable ASCII are shown as `?`.
       [`Bash cannot read this script: ${error.text.replaceAll(/[^ -~]/g, '?').slice(0, 100)}.`, fix],
       error.at,
     );
@@ -79,6 +92,7 @@ function checkScript(
   return outline;
 }
 
+/** Outlines a script. Excessive nesting becomes a syntax error rather than an exception. */
 function parseScript(text: string): ScriptOutline {
   try {
     return outlineScript(text);
@@ -94,7 +108,7 @@ function parseScript(text: string): ScriptOutline {
  */
 function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: ValidationFindings): void {
   const { path, text } = script;
-  const asBlock = 'Write `|` after the colon, and the script in the lines below it.';
+  const useBlockFix = 'Write `|` after the colon, and the script in the lines below it.';
   const hiddenCharacterAt = findHiddenCharacter(text);
   if (hiddenCharacterAt !== -1)
     findings.refuse(
@@ -106,7 +120,7 @@ function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: V
       hiddenCharacterAt,
     );
   const { type, tag } = findings.findLeaf(path)?.scalar ?? {};
-  if (tag === '!') findings.refuse(path, ['YAML drops the `!` at the start of this script.', asBlock]);
+  if (tag === '!') findings.refuse(path, ['YAML drops the `!` at the start of this script.', useBlockFix]);
   // The lines as written in the YAML file. The first line of a folded block is only its `>`.
   const lines = findings
     .getSource(path)
@@ -117,10 +131,11 @@ function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: V
   const beginsCommand = (line: string, index: number) =>
     index > 0 && /^[\w[]/.test(line) && !/[|&;]$/.test(lines[index - 1] ?? '');
   if ((type === 'PLAIN' || type === 'BLOCK_FOLDED') && lines.some(beginsCommand))
-    findings.warn(path, ['YAML joins the lines of this script into one.', asBlock]);
-  const { all } = listScriptVariables(script, recipe);
+    findings.warn(path, ['YAML joins the lines of this script into one.', useBlockFix]);
+  const { all: availableVariables } = listScriptVariables(script, recipe);
+  // Matches `{{name}}` and `{{ name }}`.
   for (const { 1: name = '', index } of text.matchAll(/\{\{ ?(\w+) ?\}\}/g))
-    if (all.includes(name))
+    if (availableVariables.includes(name))
       findings.warn(path, ['Quorate never changes the text of a script.', `Write \`$${name}\`.`], index);
 }
 
@@ -132,11 +147,11 @@ const installers = ['apt', 'apt-get', 'pip', 'pip3'];
  */
 function checkCommands(
   { path }: RecipeScript,
-  { commands, bare }: ScriptOutline,
+  { commands, bare: unquotedFragments }: ScriptOutline,
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  for (const { text, at } of bare) {
+  for (const { text, at } of unquotedFragments) {
     // Matches typographic quotes, non-breaking spaces, and a leading typographic dash.
     const { 0: character, index = 0 } = /[“”„‘’‚\u00a0\u202f]|^[–—]/.exec(text) ?? {};
     if (character === undefined) continue;
@@ -162,8 +177,11 @@ function checkCommands(
       findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], name.at);
   }
   const checkReference = createReferenceChecker(recipe, findings);
-  for (const { name, at } of listServiceCommands(commands))
-    if (/^[\w-]+$/.test(name)) checkReference(path, name, 'service', at);
+  for (const { name, at } of listServiceCommands(commands)) {
+    // A name such as `$service` is only known when the script runs.
+    const isLiteralName = /^[\w-]+$/.test(name);
+    if (isLiteralName) checkReference(path, name, 'service', at);
+  }
 }
 
 /** Lists each service that a `systemctl` command names, with the verb. */
@@ -182,6 +200,7 @@ function describeTypographicCharacter(character: string) {
   return { intended: 'a quote', replacement: 'quote' };
 }
 
+/** Warns about each service that no script enables with `systemctl enable`. */
 function warnAboutUnusedServices(
   outlines: readonly ScriptOutline[],
   { services }: RecipeFile,
@@ -202,17 +221,21 @@ function warnAboutUnusedServices(
     );
 }
 
+/**
+ * Warns if a client command under `connect` uses a variable that is not substituted there, such as `$host` or a
+ * setting.
+ */
 function warnAboutConnectVariables({ connect, settings }: RecipeFile, findings: ValidationFindings): void {
   const replaced: readonly string[] = connectVariables;
   const unreplaced = ['host', ...variablesByScriptKind.step, ...settings.map(({ key }) => key)].filter(
     (name) => !replaced.includes(name),
   );
-  for (const [entry, { commands }] of connect.entries())
-    for (const [line, command] of commands.entries())
+  for (const [connectionIndex, { commands }] of connect.entries())
+    for (const [commandIndex, command] of commands.entries())
       for (const { 1: name = '', index } of command.matchAll(/\$\{?(\w+)/g))
         if (unreplaced.includes(name))
           findings.warn(
-            ['connect', entry, 'commands', line],
+            ['connect', connectionIndex, 'commands', commandIndex],
             [`\`$${name}\` is not replaced here.`, 'Only `$port`, `$lab` and `$node` are. The address is 127.0.0.1.'],
             index,
           );

@@ -23,8 +23,10 @@ export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): v
 }
 
 /**
- * Checks the `troubles` of a `recipe.yaml` (scripted faults) against the rest of the recipe, and returns them with
- * their setting values converted from text to the declared types.
+ * Checks the `troubles` of a `recipe.yaml` against the rest of the recipe. A trouble lists the steps that cause its
+ * fault under `stage`, and the steps that repair it under `mend`. A step can run an action (`do`) with settings
+ * (`with`).
+ * @returns the troubles, with their setting values converted from text to the declared types
  */
 export function validateTroubles(recipe: RecipeFile, findings: ValidationFindings): readonly Trouble[] {
   if (recipe.troubles.length > 0 && recipe.canary === null)

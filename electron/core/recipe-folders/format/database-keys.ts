@@ -26,7 +26,10 @@ const words = section('`words`', {
   id: optional(roleWord, null, 'The heading for the id of a server. Default: `Server ID`.'),
 });
 
-/** Completes the role names that a recipe gives with the defaults for its kind of database. */
+/**
+ * Completes the role names that a recipe gives with the defaults for its kind of database. `blank` is the value of a
+ * section in which no key is set.
+ */
 function completeRoleWords(kind: FileDatabase['kind'], given: typeof words.blank): ProductRoleNames {
   const leader = given.leader ?? (kind === 'primary' ? 'primary' : raftRoleNames.leader);
   const term = given.term ?? raftRoleNames.term;
@@ -60,7 +63,10 @@ const promotedBy = section('`promotedBy`', {
   ),
 });
 
-/** The schema of one entry under `databases` in `recipe.yaml`. The help texts become the reference manual. */
+/**
+ * The schema of one entry under `databases` in `recipe.yaml`. A section is a YAML map with fixed keys, each declared as
+ * `required(shape, help)` or `optional(shape, default, help)`. The help texts become the reference manual.
+ */
 export const databaseShape = section(
   'a database',
   {
@@ -98,8 +104,9 @@ export const databaseShape = section(
     user: userKey('the scripts of this database, and the owner of `data`'),
     words: optional(words, words.blank, 'What the product calls its roles.'),
     ports: optional(
+      // Accepts a single number as the short form of the map.
       shortOrLong(
-        transformShape(portShape, (one) => ({ peers: one, clients: one })),
+        transformShape(portShape, (port) => ({ peers: port, clients: port })),
         { ...ports, what: 'a map' },
       ),
       null,

@@ -31,6 +31,11 @@ import { causesShape, troublesShape } from './trouble-keys.ts';
 import { dataScriptsShape, recoveryShape, upgradeShape } from './operation-keys.ts';
 import { stepListShape } from './step-keys.ts';
 
+/**
+ * An entry of `services`. Like the other sections of `recipe.yaml` below, it is a YAML map with fixed keys, each
+ * declared as `required(shape, help)` or `optional(shape, default, help)`. `shortOrLong` accepts a single value as the
+ * short form of a map. {@link recipeShape} at the end combines all sections.
+ */
 const service = section(
   'a service',
   {
@@ -318,7 +323,7 @@ const recipe = section(
       mapShape(
         nameShape,
         shortOrLong(
-          transformShape(nodePathShape, (one) => ({ path: one, user: null })),
+          transformShape(nodePathShape, (path) => ({ path, user: null })),
           log,
         ),
         'paths by name',
@@ -354,21 +359,22 @@ export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (writte
   const findServiceNamed = (id: string) => (written.services.some(([name]) => name === id) ? id : null);
   const databases = written.databases
     .map(toFileDatabase)
-    .map((one) => ({ ...one, service: one.service ?? findServiceNamed(one.id) }));
+    .map((database) => ({ ...database, service: database.service ?? findServiceNamed(database.id) }));
   const { min, max } = written.nodes;
   return {
     ...written,
     format: 1,
     title,
     summary: written.summary ?? `A cluster of ${title}.`,
+    // The default size is 3, clamped to the recipe's limits.
     nodes: { default: written.nodes.default ?? Math.max(min, Math.min(3, max)), min, max },
     needs: written.needs.map(([need, reason]) => ({ need, reason })),
-    services: written.services.map(([name, one]) => ({ name, ...one })),
+    services: written.services.map(([name, fields]) => ({ name, ...fields })),
     databases,
     ports: written.ports.map(toFilePort),
-    logs: written.logs.map(([name, one]) => ({ name, ...one })),
+    logs: written.logs.map(([name, fields]) => ({ name, ...fields })),
     founders: written.founders ?? (written.join.length === 0 ? 'all' : 'first'),
-    actions: written.actions.map(([id, one]): FileAction => ({ id, ...one })),
+    actions: written.actions.map(([id, fields]): FileAction => ({ id, ...fields })),
     canary: written.canary && { ...written.canary, database: written.canary.database ?? databases[0]?.id ?? '' },
   };
 });

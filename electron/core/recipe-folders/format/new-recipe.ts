@@ -46,9 +46,10 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
   try {
     await mkdir(folder, { recursive: true });
     const existing = await readdir(folder);
+    // Matches `recipe.yaml`, `recipe.yml` and `Dockerfile`, in any case.
     const conflicting = existing.find((one) => /^(?:recipe\.ya?ml|dockerfile)$/i.test(one));
     if (conflicting !== undefined)
-      throw invalid(`${join(path, conflicting)} exists already. Nothing was written.`, 'Choose another name.');
+      throw invalidNameError(`${join(path, conflicting)} exists already. Nothing was written.`, 'Choose another name.');
     for (const file of files) await writeFile(join(folder, file), texts[file], { flag: 'wx' });
     if (!existing.includes(schemaFile))
       await writeFile(join(folder, schemaFile), await readFile(join(packageRoot, 'resources/recipe.schema.json')), {
@@ -57,7 +58,10 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
   } catch (error) {
     if (error instanceof LabError) throw error;
     const { code = '', message } = error as NodeJS.ErrnoException;
-    throw invalid(`Cannot write to ${path}: ${errnoReasons[code] ?? message}.`, 'Choose another name or place.');
+    throw invalidNameError(
+      `Cannot write to ${path}: ${errnoReasons[code] ?? message}.`,
+      'Choose another name or place.',
+    );
   }
   return { name, folder, files };
 }
@@ -68,15 +72,17 @@ const errnoReasons: Readonly<Record<string, string>> = {
   EACCES: 'you have no permission',
 };
 
-const invalid = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'name', fix });
+const invalidNameError = (message: string, fix: string) =>
+  new LabError('input/invalid', message, { field: 'name', fix });
 
 /** Quotes the names that YAML would otherwise read as null or a boolean. */
 const quoteIfNeeded = (name: string) => (['null', 'true', 'false'].includes(name) ? `'${name}'` : name);
 
+/** Refuses a reserved or malformed name, and suggests a valid one. */
 function requireValidName(name: string, reserved: readonly string[]): void {
-  if (reserved.includes(name)) throw invalid(`Quorate has a recipe "${name}" itself.`, `Use my-${name}`);
+  if (reserved.includes(name)) throw invalidNameError(`Quorate has a recipe "${name}" itself.`, `Use my-${name}`);
   if (namePattern.test(name)) return;
   const suggestion = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
   const fix = namePattern.test(suggestion) && !reserved.includes(suggestion) ? `Use ${suggestion}` : `Use ${nameRule}.`;
-  throw invalid(`"${sanitiseInput(name)}" is not a valid name of a recipe.`, fix);
+  throw invalidNameError(`"${sanitiseInput(name)}" is not a valid name of a recipe.`, fix);
 }

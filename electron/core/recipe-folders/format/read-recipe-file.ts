@@ -46,8 +46,8 @@ const fileStart = { line: 1, column: 1 };
  * not throw. Existing labs store such texts in their labels, so whatever this function accepts must stay accepted.
  * Stricter checks belong in `check-recipe-file.ts`.
  */
-export function readRecipeFile(given: string, { reserved = [], check }: ReadRecipeOptions = {}): RecipeFileResult {
-  const text = normaliseLineEnds(given);
+export function readRecipeFile(fileText: string, { reserved = [], check }: ReadRecipeOptions = {}): RecipeFileResult {
+  const text = normaliseLineEnds(fileText);
   const bytes = Buffer.byteLength(text);
   if (bytes > maxRecipeFileBytes) {
     const message = `The file has ${Math.ceil(bytes / 1024)} KiB, but at most ${maxRecipeFileBytes / 1024} are allowed.`;
@@ -59,18 +59,18 @@ export function readRecipeFile(given: string, { reserved = [], check }: ReadReci
   const wrongFileError = detectWrongFile(yaml);
   if (wrongFileError !== null) return toFailedResult([wrongFileError]);
   // `findings` collects the validation errors (`mistakes`) and warnings of all checks below.
-  const { value: written, found: findings } = checkYaml(yaml, recipeShape);
-  if (written === null) return toFailedResult(findings.mistakes);
+  const { value: parsed, found: findings } = checkYaml(yaml, recipeShape);
+  if (parsed === null) return toFailedResult(findings.mistakes);
   const startOfValue = 0;
-  if (reserved.includes(written.name))
+  if (reserved.includes(parsed.name))
     findings.refuse(
       ['name'],
-      [`Quorate has a recipe "${written.name}" itself.`, `Choose another name, e.g. \`my-${written.name}\`.`],
+      [`Quorate has a recipe "${parsed.name}" itself.`, `Choose another name, e.g. \`my-${parsed.name}\`.`],
       startOfValue,
     );
-  checkReferences(written, findings);
-  checkCauses(written, findings);
-  const recipe = { ...written, tests: validateTests(written, findings), troubles: validateTroubles(written, findings) };
+  checkReferences(parsed, findings);
+  checkCauses(parsed, findings);
+  const recipe = { ...parsed, tests: validateTests(parsed, findings), troubles: validateTroubles(parsed, findings) };
   check?.(recipe, findings);
   return {
     recipe: findings.mistakes.length === 0 ? recipe : null,
@@ -106,8 +106,8 @@ function detectWrongFile(yaml: YamlText): ValidationError | null {
       'Update Quorate.',
     );
   if (yaml.map === null || ['format', 'databases', 'bootstrap'].some(has)) return null;
-  const what = has('recipe')
+  const fileDescription = has('recipe')
     ? 'a lab file, not a recipe'
     : 'not a recipe: it has no `format`, `databases` or `bootstrap`';
-  return createValidationError(yaml.getPosition(yaml.map), '', `This is ${what}.`, example);
+  return createValidationError(yaml.getPosition(yaml.map), '', `This is ${fileDescription}.`, example);
 }

@@ -40,11 +40,13 @@ const canaryScriptKinds = {
 } as const;
 
 /**
- * Lists every script in a `recipe.yaml`, i.e. everything of it that runs in nodes, for validation and for the user's
- * review.
+ * Lists every script in a `recipe.yaml`, i.e. all the code in it that runs in nodes, for validation and for the user's
+ * review. The result has one group of entries for each top-level key that can hold scripts. A script's `kind`
+ * determines the environment variables that it gets.
  */
 export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
   const { services, databases, actions, canary, tests, troubles, upgrade, recoverQuorum, data } = recipe;
+  // Returns a list with the entry for a script, or an empty list if the recipe does not have that script.
   const entryIfPresent = (
     path: YamlPath,
     title: string,
@@ -98,7 +100,8 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
     ...tests.flatMap(({ title, run }, index) =>
       entryIfPresent(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
     ),
-    // `stage` causes a trouble and `mend` repairs it. The scripts of both are of the kind `move`.
+    // `stage` causes a trouble and `mend` repairs it. Both are lists of fault steps, whose scripts have the kind
+    // `move`.
     ...troubles.flatMap((trouble) =>
       (['stage', 'mend'] as const).flatMap((key) =>
         (trouble[key] ?? []).flatMap((faultStep, index) =>

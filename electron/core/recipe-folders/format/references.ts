@@ -62,8 +62,11 @@ export function createReferenceChecker(
 
 /**
  * Checks that the parts of a parsed `recipe.yaml` are consistent: every name refers to something that exists, and no
- * keys contradict each other. `findings.refuse` adds an error, as a message and a fix. A value that could not be parsed
- * is a placeholder here, so checks that depend on a value first test `findings.wasRead`.
+ * keys contradict each other.
+ * All checks in this file report to `findings`, under a path of YAML keys such as `['nodes', 'max']`:
+ * - `findings.refuse(path, [message, fix])` adds a validation error.
+ * - `findings.wasRead(path)` is false if that value could not be parsed, and `recipe` only has a placeholder for it.
+ *   Checks that depend on such a value are skipped, so that one error does not cause others.
  */
 export function checkReferences(recipe: RecipeFile, findings: ValidationFindings): void {
   const { nodes, settings, databases, actions } = recipe;
@@ -89,6 +92,7 @@ export function checkReferences(recipe: RecipeFile, findings: ValidationFindings
   checkPortsAndLogs(recipe, findings);
 }
 
+/** Refuses the name of a new variable if Quorate or one of `settings` already uses that name. */
 function refuseTakenName(
   name: string,
   path: YamlPath,
@@ -100,13 +104,14 @@ function refuseTakenName(
   else if (settings.some(({ key }) => key === name)) findings.refuse(path, [`"${name}" is a setting already.`, fix]);
 }
 
+/** Refuses each setting in `parameters` whose name is reserved, or is already used by one of `takenSettings`. */
 function checkNames(
   parameters: readonly Parameter[],
   path: YamlPath,
-  taken: readonly Parameter[],
+  takenSettings: readonly Parameter[],
   findings: ValidationFindings,
 ): void {
-  for (const { key } of parameters) refuseTakenName(key, [...path, key], taken, findings);
+  for (const { key } of parameters) refuseTakenName(key, [...path, key], takenSettings, findings);
 }
 
 const keysOnlyForKind = {
@@ -114,6 +119,10 @@ const keysOnlyForKind = {
   primary: ['promotedBy', 'promote', 'holdWrites', 'releaseWrites', 'unreplicated', 'onDisk', 'empty', 'givenUp'],
 } as const;
 
+/**
+ * Checks one database: it only has the keys of its kind, its references exist, and its failover is either managed or
+ * manual.
+ */
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: ValidationFindings): void {
   const { databases, actions } = recipe;
   const { id, kind, service, promotedBy, promote } = database;
@@ -130,11 +139,11 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Val
     ]);
   if (kind === 'majority') return;
 
-  const needs = promotedBy?.needs ?? null;
-  checkReference(pathOf('promotedBy', 'needs'), needs, 'database');
-  if (databases.some((one) => one.id === needs && one.kind === 'primary'))
+  const neededDatabaseId = promotedBy?.needs ?? null;
+  checkReference(pathOf('promotedBy', 'needs'), neededDatabaseId, 'database');
+  if (databases.some((one) => one.id === neededDatabaseId && one.kind === 'primary'))
     findings.refuse(pathOf('promotedBy', 'needs'), [
-      `"${needs}" has no quorum that a promotion could need.`,
+      `"${neededDatabaseId}" has no quorum that a promotion could need.`,
       'Name a database of the kind `majority`.',
     ]);
   checkReference(pathOf('promote'), promote, 'action');
@@ -157,12 +166,12 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Val
 /** Checks that `holdWrites` and `releaseWrites` are only used together, and only with `promote`. */
 function checkWriteHold(database: FileDatabase, findings: ValidationFindings): void {
   const keys = ['holdWrites', 'releaseWrites', 'promote'] as const;
-  const given = (['holdWrites', 'releaseWrites'] as const).find((key) => database[key] !== null);
-  const missing = keys.find((key) => database[key] === null);
-  if (given === undefined || missing === undefined) return;
+  const givenKey = (['holdWrites', 'releaseWrites'] as const).find((key) => database[key] !== null);
+  const missingKey = keys.find((key) => database[key] === null);
+  if (givenKey === undefined || missingKey === undefined) return;
   findings.refuse(
-    ['databases', database.id, given],
-    [`\`${given}\` needs \`${missing}\`.`, 'Add that key, or remove this one.'],
+    ['databases', database.id, givenKey],
+    [`\`${givenKey}\` needs \`${missingKey}\`.`, 'Add that key, or remove this one.'],
   );
 }
 
@@ -173,6 +182,10 @@ const allowedTargets: Readonly<Record<string, readonly [allowed: readonly FileSt
   forget: [['peer', 'leader', 'others', 'all'], 'the node is gone by then'],
 };
 
+/**
+ * Checks the keys `on`, `check` and `save` of each step in a list.
+ * @param settings the settings that the steps get as variables, whose names `save` must not reuse
+ */
 function checkSteps(
   steps: readonly FileStep[],
   path: YamlPath,
@@ -181,7 +194,7 @@ function checkSteps(
   findings: ValidationFindings,
 ): void {
   const [allowed, why] = allowedTargets[path.join('.')] ?? [];
-  const main = recipe.databases.length === 0 ? null : getMainDatabase(recipe);
+  const mainDatabase = recipe.databases.length === 0 ? null : getMainDatabase(recipe);
   for (const [index, { on, save }] of steps.entries()) {
     const pathOf = (key: string) => [...path, index, key];
     if (allowed?.includes(on) === false)
@@ -189,8 +202,8 @@ function checkSteps(
         `A step of \`${path[0]}\` cannot run \`on: ${on}\`: ${why}.`,
         `Use ${allowed.map((one) => `\`on: ${one}\``).join(' or ')}.`,
       ]);
-    else if (on === 'leader' && main?.leaderless === true)
-      findings.refuse(pathOf('on'), [`The database "${main.id}" has no leader.`, 'Use `on: peer`.']);
+    else if (on === 'leader' && mainDatabase?.leaderless === true)
+      findings.refuse(pathOf('on'), [`The database "${mainDatabase.id}" has no leader.`, 'Use `on: peer`.']);
     const checkError = findCheckStepError(steps, index, path);
     if (checkError !== null) findings.refuse(pathOf('check'), checkError);
     if (save === null) continue;
@@ -207,19 +220,23 @@ function checkSteps(
  * Returns why a step cannot be a check (`check: true`), or null if it can. Checks run separately from the other steps
  * of their list, and before them.
  */
-function findCheckStepError(steps: readonly FileStep[], index: number, [list]: YamlPath): FindingText | null {
+function findCheckStepError(steps: readonly FileStep[], index: number, [listKey]: YamlPath): FindingText | null {
   const step = steps[index];
   if (step?.check !== true) return null;
-  if (list !== 'join' && list !== 'recoverQuorum' && list !== 'upgrade')
+  if (listKey !== 'join' && listKey !== 'recoverQuorum' && listKey !== 'upgrade')
     return ['Only `join`, `recoverQuorum` and `upgrade` can have checks.', 'Remove it.'];
   if (steps[index - 1]?.check === false) return ['A check runs before all other steps.', 'Move it to the top.'];
   if (steps.every(({ check }) => check)) return ['This list only has checks.', 'Add the steps that do the work.'];
   if (step.save !== null) return ['A check cannot save a value.', 'Save it in another step.'];
-  if (list === 'join' && (step.on === 'node' || step.on === 'all'))
+  if (listKey === 'join' && (step.on === 'node' || step.on === 'all'))
     return ['The new node does not exist yet when a check runs.', 'Use `on: peer`, `on: leader` or `on: others`.'];
   return null;
 }
 
+/**
+ * Checks one action: its id, settings and steps, and that `on`, `effect`, `repairs`, `loses` and `onlyReads` fit
+ * together.
+ */
 function checkAction(action: FileAction, recipe: RecipeFile, findings: ValidationFindings): void {
   const { id, on, repairs, settings } = action;
   const pathOf = (...keys: YamlPath) => ['actions', id, ...keys];
@@ -231,7 +248,9 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
   for (const key of ['whichNode', 'repairs'] as const)
     if (action[key] !== null && on === 'lab' && findings.wasRead(pathOf('on')))
       findings.refuse(pathOf(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
-  if (action.effect?.endsWith(' node') === true && on === 'lab' && findings.wasRead(pathOf('on')))
+  // These effects are `promotes node` and `replaces node`.
+  const isEffectOnNode = action.effect?.endsWith(' node') === true;
+  if (isEffectOnNode && on === 'lab' && findings.wasRead(pathOf('on')))
     findings.refuse(pathOf('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
   if (
     repairs === 'quorum' &&
@@ -296,6 +315,7 @@ function checkOperations(
     findings.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
+/** If the recipe has no `join`, refuses the keys that only make sense with it. */
 function checkMembers(recipe: RecipeFile, findings: ValidationFindings): void {
   if (recipe.join.length > 0 || !findings.wasRead(['join'])) return;
   if (recipe.founders === 'first')
@@ -311,6 +331,7 @@ function checkMembers(recipe: RecipeFile, findings: ValidationFindings): void {
       );
 }
 
+/** Checks that the canary's database exists, and that a drill has a way to kill its server. */
 function checkCanary(recipe: RecipeFile, findings: ValidationFindings): void {
   const { canary, databases } = recipe;
   if (canary === null || databases.length === 0) return;
@@ -331,28 +352,33 @@ function checkCanary(recipe: RecipeFile, findings: ValidationFindings): void {
  * capabilities by default, so even root cannot switch users.
  */
 function checkUsers(recipe: RecipeFile, findings: ValidationFindings): void {
-  const has = (name: string) => recipe.needs.some(({ need }) => need === name);
-  if (has('other-users') || !findings.wasRead(['needs'])) return;
+  const declaresNeed = (name: string) => recipe.needs.some(({ need }) => need === name);
+  if (declaresNeed('other-users') || !findings.wasRead(['needs'])) return;
   const nonRootScripts = listRecipeScripts(recipe).filter(({ user }) => user !== null);
   // A service needs `other-users`. For any other script, the weaker `become-users` is enough.
-  const service = nonRootScripts.find(({ path }) => path[0] === 'services');
-  const offender = service ?? (has('become-users') ? undefined : nonRootScripts[0]);
+  const nonRootService = nonRootScripts.find(({ path }) => path[0] === 'services');
+  const offender = nonRootService ?? (declaresNeed('become-users') ? undefined : nonRootScripts[0]);
   if (offender === undefined) return;
-  const need = service === undefined ? 'become-users' : 'other-users';
+  const need = nonRootService === undefined ? 'become-users' : 'other-users';
   findings.refuse(
     [...offender.path.slice(0, -1), 'user'],
     [
-      `To ${service === undefined ? 'run a script' : 'start and stop a service'} as "${sanitiseInput(offender.user ?? '')}", the nodes need the privilege \`${need}\`.`,
+      `To ${nonRootService === undefined ? 'run a script' : 'start and stop a service'} as "${sanitiseInput(offender.user ?? '')}", the nodes need the privilege \`${need}\`.`,
       `Add \`needs: { ${need}: YOUR REASON }\`, or run it as root.`,
     ],
   );
 }
 
+/**
+ * Checks the range of port numbers, the settings that `connect` names as ports, and that no log has the name of a
+ * service.
+ */
 function checkPortsAndLogs(recipe: RecipeFile, findings: ValidationFindings): void {
   const { ports, connect, settings, logs, services } = recipe;
   for (const { port } of ports.filter((one) => one.port > 65535))
     findings.refuse(['ports'], [`${port} is not a port.`, 'Use a number up to 65535.']);
   for (const [index, { port }] of connect.entries()) {
+    // A port that is not a number is the name of a setting.
     if (typeof port === 'number') continue;
     const path = ['connect', index, 'port'];
     createReferenceChecker(recipe, findings)(path, port, 'setting');

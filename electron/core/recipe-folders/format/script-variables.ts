@@ -20,8 +20,10 @@ const precedingPhase: Readonly<Record<string, 'prepare' | 'leave'>> = {
 const listSavedVariables = (steps: readonly FileStep[]) => steps.flatMap(({ save }) => save ?? []);
 
 /**
- * Lists the variables that a recipe's script gets: Quorate's own, the settings, and the values saved by earlier steps.
- * `texts` are those that can hold arbitrary text.
+ * Lists the variables that a recipe's script gets: Quorate's own, the settings, and the values that earlier steps have
+ * stored with `save`. A step belongs to one list: that of an action, of a life-cycle phase such as `join`, or of an
+ * operation such as `upgrade`.
+ * @returns `all` variables, and as `texts` those among them that can hold arbitrary text
  */
 export function listScriptVariables(
   { path, kind }: RecipeScript,
@@ -32,7 +34,8 @@ export function listScriptVariables(
   const earlierPhase = precedingPhase[phase ?? ''];
   const operation = listOperationSteps(recipe).find((one) => one.path[0] === path[0] && one.path[1] === path[1]);
   const steps = action?.steps ?? operation?.steps ?? (phase === undefined ? [] : recipe[phase]);
-  // The path of a step's script ends in the step's index and `run`, e.g. `['join', 0, 'run']`.
+  // The path of a step's script ends in the step's index and `run`, e.g. `['join', 0, 'run']`. For any other script,
+  // `steps` is empty.
   const stepIndex = Number(path.at(-2));
   // A check runs before all other steps, even those of the preceding phase.
   const isCheck = steps[stepIndex]?.check === true;
@@ -41,6 +44,7 @@ export function listScriptVariables(
     ...steps.slice(0, stepIndex),
   ]);
   const settings = [...recipe.settings, ...(action?.settings ?? [])];
+  // The steps of changes that can lose data also get `$force`, the user's consent to that loss.
   const getsForce =
     phase === 'leave' ||
     (path[0] === 'upgrade' && kind === 'step') ||
@@ -52,8 +56,11 @@ export function listScriptVariables(
 }
 
 /**
- * Reports variables that a script reads but does not get, and arbitrary text that Bash would evaluate as arithmetic,
- * which can run commands.
+ * Reports two problems of a script:
+ * - It reads a variable that it neither gets nor sets.
+ * - It evaluates a tainted variable as arithmetic, which can run commands. A variable is tainted if it can hold
+ *   arbitrary text.
+ * @param outline what parsing has found in the script; `uses` are its reads of variables
  */
 export function checkScriptVariables(
   script: RecipeScript,
@@ -61,23 +68,25 @@ export function checkScriptVariables(
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  const { all, texts } = listScriptVariables(script, recipe);
-  const tainted = propagateTaint(texts, outline.uses);
+  const { all: availableVariables, texts: textVariables } = listScriptVariables(script, recipe);
+  const tainted = propagateTaint(textVariables, outline.uses);
   // Code that the script loads may set any variable, so an unknown one is then only a warning.
   const sourcesOtherCode = outline.commands.some(([name]) => ['source', '.', 'eval'].includes(name?.text ?? ''));
   const reported = new Set<string>();
   for (const { text: name, at, guarded, arithmetic } of outline.uses) {
     if (arithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), at);
     // `guarded` means that the use allows for an unset variable, as in `${name:-default}`.
-    if (guarded || all.includes(name) || outline.sets.has(name) || reported.has(name)) continue;
+    if (guarded || availableVariables.includes(name) || outline.sets.has(name) || reported.has(name)) continue;
     reported.add(name);
-    if (/^[a-z]/.test(name)) {
+    const isLowerCaseName = /^[a-z]/.test(name);
+    if (isLowerCaseName) {
+      const severity = sourcesOtherCode ? 'warn' : 'refuse';
       if (findings.wasRead(['settings']))
-        findings[sourcesOtherCode ? 'warn' : 'refuse'](script.path, unknownVariableFinding(name, all, recipe), at);
+        findings[severity](script.path, unknownVariableFinding(name, availableVariables, recipe), at);
       continue;
     }
     // Names in capitals usually come from the image or from Bash, so only warn if one resembles a variable of Quorate.
-    const similar = all.find((one) => one.toLowerCase() === name.toLowerCase().replaceAll('_', ''));
+    const similar = availableVariables.find((one) => one.toLowerCase() === name.toLowerCase().replaceAll('_', ''));
     if (similar !== undefined)
       findings.warn(script.path, [`Quorate does not set \`$${name}\`.`, `Did you mean \`$${similar}\`?`], at);
   }

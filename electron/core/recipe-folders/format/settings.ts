@@ -72,6 +72,7 @@ const settingKeys = section(
   { synonyms: { description: 'help', minimum: 'min', maximum: 'max', options: 'choices', enum: 'choices' } },
 );
 
+/** The shape of `choices`, which yields `[value, title]` pairs. In a plain list, each value is its own title. */
 function choicesShape(): YamlShape<readonly (readonly [string, string])[]> {
   const valueList = transformShape(listShape(choiceValue, 'a list', choiceCountLimits), (all) =>
     all.map((one) => [one, one] as const),
@@ -90,6 +91,7 @@ type WrittenSetting = Omit<typeof settingKeys.blank, 'min' | 'max'> & {
   readonly max: number | null;
 };
 
+/** For each key that only some settings can have, the types of setting that allow it. */
 const typesAllowingKey = {
   min: ['integer'],
   max: ['integer', 'text'],
@@ -106,6 +108,7 @@ function toParameter(key: string, written: WrittenSetting): Parameter {
     case 'integer': {
       const limits = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
       const parsed = parseAmount(text, limits);
+      // An invalid default falls back to the minimum here; `checkSetting` reports it.
       return { ...common, type, default: 'value' in parsed ? parsed.value : limits.min, ...limits };
     }
     case 'boolean':
@@ -122,9 +125,13 @@ function toParameter(key: string, written: WrittenSetting): Parameter {
   }
 }
 
-function checkSetting(written: WrittenSetting, { path, found }: ValueLocation): void {
+/**
+ * Checks the keys of a setting against each other: its type allows them, the required ones exist, and the default is
+ * valid. `findings` collects the validation errors.
+ */
+function checkSetting(written: WrittenSetting, { path, found: findings }: ValueLocation): void {
   const refuse = (key: string, message: string, fix: string) =>
-    found.reportUnreadable([...path, key], found.getPosition([...path, key]), [message, fix]);
+    findings.reportUnreadable([...path, key], findings.getPosition([...path, key]), [message, fix]);
   const { type, min, max, choices } = written;
   for (const [key, types] of Object.entries(typesAllowingKey))
     if (written[key as keyof typeof typesAllowingKey] !== null && !types.includes(type))
@@ -142,7 +149,9 @@ function checkSetting(written: WrittenSetting, { path, found }: ValueLocation): 
 }
 
 /**
- * The shape of one setting. It parses `min` and `max` in the setting's unit, then checks the keys against each other.
+ * The shape (parser and schema) of one setting. It reads the keys, parses `min` and `max` in the setting's unit, and
+ * then checks the keys against each other. The second argument is the placeholder for a setting that cannot be read,
+ * and `location.found` collects the validation errors.
  */
 const setting = refineShape<typeof settingKeys.blank, WrittenSetting>(
   settingKeys,

@@ -9,7 +9,10 @@ import type { YamlPath } from '../../../lib/files/shape/tree.ts';
 
 /**
  * Checks the `tests` of a `recipe.yaml` against the rest of the recipe, and returns them with their setting values
- * converted from text to the declared types.
+ * converted from text to the declared types. A test deploys a lab with the settings under `set`, and then runs either a
+ * script (`run`) or an action (`do`, with the settings under `with`).
+ * `findings.refuse(path, [message, fix])` adds a validation error. `findings.wasRead(path)` is false for a value that
+ * could not be parsed, and which therefore cannot be checked against.
  */
 export function validateTests(recipe: RecipeFile, findings: ValidationFindings): readonly FileTest[] {
   const { tests } = recipe;
@@ -38,6 +41,7 @@ export function validateTests(recipe: RecipeFile, findings: ValidationFindings):
       createReferenceChecker(recipe, findings)(pathOf(key), test[key], 'action');
     return {
       ...test,
+      // There is no action id, because the settings under `set` are those of the recipe.
       set: convertSettingValues(recipe, null, test.set, pathOf('set'), findings),
       with: test.do === null ? {} : convertSettingValues(recipe, test.do, test.with, pathOf('with'), findings),
     };

@@ -25,6 +25,7 @@ import type { FileCause } from './recipe-file.ts';
 
 const pattern = lineShape(200);
 
+/** A single pattern or a list of patterns. Both forms yield a list. */
 const patterns = shortOrLong(
   transformShape(pattern, (one): readonly string[] => [one]),
   textListShape,
@@ -63,6 +64,10 @@ export const causesShape = listShape(cause, 'a list of causes', { most: 60 });
 
 const roleShape = withRoleWords('leader', 'follower', 'other', 'followers', 'all');
 
+/**
+ * A fault step as its author writes it: one step that causes or repairs a trouble. A section is a YAML map with fixed
+ * keys, each declared as `required(shape, help)` or `optional(shape, default, help)`.
+ */
 const writtenFaultStep = section(
   'a fault step',
   {
@@ -84,15 +89,21 @@ const writtenFaultStep = section(
   { synonyms: { command: 'run', script: 'run', action: 'do' } },
 );
 
-/** The shape of a fault step. The second argument is the placeholder for a step that cannot be read. */
+/**
+ * The shape of a fault step, which must be exactly one of: a script (`run`), an action of the recipe (`do`), or an
+ * operation of the engine (`act`). The second argument is the placeholder for a step that cannot be read.
+ */
 const faultStep = refineShape(
   writtenFaultStep,
   { on: 'leader', run: '' } as FaultStep,
-  (written, { path, found }): FaultStep => {
+  (written, { path, found: findings }): FaultStep => {
     const { on, run, user: runAs, act } = written;
     const hasExactlyOneKind = [run, written.do, act].filter((value) => value !== null).length === 1;
-    if (!hasExactlyOneKind && found.wasRead(path))
-      found.refuse(path, ['A fault step has exactly one of `run`, `do` and `act`.', 'Write a separate step for each.']);
+    if (!hasExactlyOneKind && findings.wasRead(path))
+      findings.refuse(path, [
+        'A fault step has exactly one of `run`, `do` and `act`.',
+        'Write a separate step for each.',
+      ]);
     if (written.do !== null) return { on, do: written.do, with: written.with };
     return act === null ? { on, run: run ?? '', user: runAs } : { on, act };
   },
@@ -174,7 +185,8 @@ const trouble = section(
 export const troublesShape = transformShape(mapShape(nameShape, trouble, 'troubles by name', { most: 40 }), (all) =>
   all.map(([id, written]): Trouble => {
     const { about, says, quotes, mend } = written;
-    const warning = {
+    // The warning that the trouble must cause. `Trouble` holds it as `says`.
+    const expectedWarning = {
       texts: says,
       ...(about === null ? {} : { about }),
       ...(quotes === null ? {} : { quote: quotes }),
@@ -185,7 +197,7 @@ export const troublesShape = transformShape(mapShape(nameShape, trouble, 'troubl
       nodes: written.nodes,
       settings: written.set,
       stage: written.stage,
-      says: written.harmless ? null : warning,
+      says: written.harmless ? null : expectedWarning,
       expect: written.expect,
       ...(mend === null ? {} : { mend }),
       ...(written.challenge === null ? {} : { challenge: written.challenge }),

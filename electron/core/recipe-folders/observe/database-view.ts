@@ -37,7 +37,13 @@ export interface NodeStatusReport extends NodePollResult<StatusLine> {
   readonly hasWorked: boolean;
 }
 
-/** Combines the status lines of all nodes into the view of one database of a recipe folder. */
+/**
+ * Combines the status lines of all nodes into the view of one database of a recipe folder. A status line is the JSON
+ * that the recipe's status script prints on one node. The database has the kind `majority` (its members vote) or
+ * `primary` (one server accepts writes, and standbys replicate from it).
+ * Each node first becomes a replica. Then the facts about the whole database are added: the quorum size, an outage, and
+ * the standbys that writes and failovers need.
+ */
 export function buildFolderDatabaseView(
   file: Pick<RecipeFile, 'databases' | 'founders'>,
   database: FileDatabase,
@@ -68,7 +74,7 @@ export function buildFolderDatabaseView(
   const followersNeeded = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
   // How many promotable standbys the failover manager requires before it fails over.
   const successorsNeeded = promotedBy === null ? 1 : Math.max(1, ...statuses.map((one) => one.needsCandidates ?? 1));
-  const complete = {
+  const completeView = {
     ...withQuorumSize,
     ...(successorsNeeded === 1 ? {} : { successorsNeeded }),
     // Report an outage once for the database, not per replica. Otherwise the headline would repeat the reason for each
@@ -76,14 +82,14 @@ export function buildFolderDatabaseView(
     ...(outage === undefined ? {} : { outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) }),
     ...(followersNeeded === 0 ? {} : { needsFollowers: { count: followersNeeded } }),
   };
-  return database.kind === 'primary' ? markStricterStandbys(complete, reports) : complete;
+  return database.kind === 'primary' ? markStricterStandbys(completeView, reports) : completeView;
 }
 
 /**
  * Returns the quorum size from the sizes that the servers report, or 0 if none reports one.
- * If the sizes differ, the largest counts, since its server may be the next to lead.
- * A size above the number of voters is unattainable: its server can vote, but never lead. The quorum must then
- * outnumber such servers, so that it includes a server that can lead.
+ * - If the sizes differ, the largest attainable size counts, since the server that reports it may be the next leader.
+ * - A size above the number of voters is unattainable, so a server that reports such a size can vote, but never lead.
+ *   The quorum must outnumber these servers, so that it includes a server that can lead.
  */
 function computeQuorumSize(reported: readonly number[], view: DatabaseView): number {
   const attainable = reported.filter((votes) => votes <= getTally(view).voters);
@@ -112,8 +118,8 @@ function markStricterStandbys(view: DatabaseView, reports: readonly NodeStatusRe
 }
 
 /**
- * If no member is a leader or follower, treats established members that report `joining` as candidates: they have lost
- * their quorum. A joining member lacks a vote only while there is a group to join.
+ * If no member is a leader or follower, treats established members that report `joining` as candidates. There is no
+ * group for them to join, so they are really voters that have lost their quorum.
  */
 function treatJoiningAsCandidates(reports: readonly NodeStatusReport[]): readonly NodeStatusReport[] {
   const mayHaveGroup = reports.some(
@@ -127,6 +133,7 @@ function treatJoiningAsCandidates(reports: readonly NodeStatusReport[]): readonl
   );
 }
 
+/** Returns the kind of a replica whose server is stopped or unresponsive. */
 function getAbsentKind(nodeState: NodeStatusReport['state'], isServerStopped: boolean): ReplicaKind {
   if (nodeState === 'paused') return 'frozen';
   if (isServerStopped) return 'stopped';
@@ -138,6 +145,11 @@ function withoutRefusal(replica: Replica): Replica {
   return refusesClients === undefined ? replica : otherFields;
 }
 
+/**
+ * Builds one node's replica. The server is either absent (stopped, crashing or unresponsive), not set up (role `none`),
+ * or working.
+ * @param reports those of all nodes, to resolve the ids and addresses in this node's status line
+ */
 function buildReplica(
   database: FileDatabase,
   nodeReport: NodeStatusReport,
@@ -186,14 +198,17 @@ function describeAbsentReplica(
   reports: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { state, report: lastStatus, failure, logged } = nodeReport;
-  // A status script that responds for an absent server has reported it as stopped.
+  // The script's response cannot be from a working server here, so a response means that the server is stopped.
   const isStopped = nodeReport.answers || nodeReport.isCrashing;
   const kind = getAbsentKind(state, isStopped);
+  // If a connected follower names this node as its leader, the node still leads, even if its own status is unknown.
   const isFollowed = reports.some(
     ({ answers, report }) =>
       answers && report?.connected === true && findLeaderNode(report, reports) === nodeReport.name,
   );
+  // Null if the last role is not known.
   const wasLeader = lastStatus === null || lastStatus.role === 'stopped' ? null : lastStatus.role === 'leader';
+  const leads = kind === 'unknown' && isFollowed ? true : wasLeader;
   const logSuffix = logged === null ? '' : `. Its log: ${sanitiseScriptText(logged.text)}`;
   const errorSuffix = failure === null || failure.error === '' ? '' : `: ${failure.error}`;
   const failureStatus = failure === null ? null : `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
@@ -210,7 +225,7 @@ function describeAbsentReplica(
     serverId: lastStatus?.id ?? null,
     ...(database.kind === 'majority'
       ? { votes: state !== 'created' && lastStatus?.role !== 'none' && lastStatus?.role !== 'learner' }
-      : { leads: kind === 'unknown' && isFollowed ? true : wasLeader, term: lastStatus?.term ?? null }),
+      : { leads, term: lastStatus?.term ?? null }),
   };
 }
 
@@ -244,6 +259,7 @@ function describeVoter(
       : { passedOver: `${node} is not elected: ${status.passedOver}` }),
     // A server outside a leaderless group may list only itself, so ignore its member list.
     servers: leaderless && role === 'candidate' ? [] : servers,
+    // `peers` are the ids of the members that this server reaches, if its status line reports that.
     ...(members.some(({ reachable }) => reachable !== undefined)
       ? { peers: servers.filter((_, index) => members[index]?.reachable !== false).map(({ id }) => id) }
       : {}),
@@ -260,6 +276,7 @@ function describePrimaryOrStandby(
   if (role === 'leader') return { kind: 'active', leader: node };
   if (role === 'joining' || role === 'candidate') return { kind: role, connected: false };
   const leader = findLeaderNode(status, reports);
+  // The reason why a failover would not promote this standby, if there is one.
   const passedOver = status.passedOver ?? (role === 'learner' ? 'it is a learner' : undefined);
   const followsUnknownNode = status.leader !== undefined && leader === null;
   return {
@@ -293,9 +310,10 @@ function findLeaderNode({ leader, members = [] }: StatusLine, reports: readonly 
  * the node's container is gone, because the last byte of an address is 10 + the number of the node.
  */
 function findNodeByAddress(address: string, reports: readonly NodeStatusReport[]): string | null {
+  // Matches an IPv4 address, split into its first three bytes and its last byte, or else a node name.
   const [, subnet, lastByte, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
   if (name !== undefined) return name;
-  const number = Number(lastByte) - 10;
+  const nodeNumber = Number(lastByte) - 10;
   const isInLabSubnet = reports.some((one) => one.address.startsWith(`${subnet}.`));
-  return isInLabSubnet && number >= nodeLimits.min && number <= nodeLimits.max ? `node-${number}` : null;
+  return isInLabSubnet && nodeNumber >= nodeLimits.min && nodeNumber <= nodeLimits.max ? `node-${nodeNumber}` : null;
 }

@@ -92,6 +92,10 @@ export class CauseMatcher {
     return advise(lab, action.title, actionRemedy(action.id, action.on === 'node' ? node : undefined));
   }
 
+  /**
+   * Returns the advice of the first cause in the recipe's table that matches any of the quotes, together with that
+   * quote.
+   */
   #adviseOnFirstMatch(quotes: readonly Quote[], node: string): Advice | null {
     for (const cause of this.file.causes) {
       const quote = quotes.find(({ text }) => matchesCause(cause, text));
@@ -100,6 +104,10 @@ export class CauseMatcher {
     return null;
   }
 
+  /**
+   * Builds the advice for a cause: its explanation with exactly one full stop, followed by its repair or command, if it
+   * has one.
+   */
   #buildAdvice({ sentence, repair, command }: FileCause, node: string): Advice {
     const repairAdvice =
       command === null ? this.findRepairAdvice(repair, node) : advise(this.lab, 'Run', { do: 'type', node, command });
@@ -110,27 +118,34 @@ export class CauseMatcher {
 
 const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one) => containsPattern(text, one));
 
-function listRecentLines({ look, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
-  if (look === null) return [];
-  const state = look.services.get(service ?? '');
-  const isStable = state !== undefined && state.pid !== null && !state.isCrashing;
+/**
+ * Lists the log lines that may explain a symptom: those that are recent, from the service's current start, and from the
+ * time of the problem.
+ */
+function listRecentLines({ look: latestPoll, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
+  if (latestPoll === null) return [];
+  const serviceState = latestPoll.services.get(service ?? '');
+  const isStable = serviceState !== undefined && serviceState.pid !== null && !serviceState.isCrashing;
   // `seconds` is the uptime of the service, rounded down.
-  const startedAt = isStable ? look.at - (state.seconds + 1) * 1000 : 0;
+  const startedAt = isStable ? latestPoll.at - (serviceState.seconds + 1) * 1000 : 0;
   // Include the 5 s before the node was last healthy, since a problem is logged a moment before a status shows it.
-  const since = Math.max(look.at - maxLogAgeMs, startedAt, (lastHealthyAt ?? 0) - 5000);
-  return look.lines.filter(({ at }) => at >= since);
+  const since = Math.max(latestPoll.at - maxLogAgeMs, startedAt, (lastHealthyAt ?? 0) - 5000);
+  return latestPoll.lines.filter(({ at }) => at >= since);
 }
 
 /**
- * Finds the log line that says why a service has exited, or else the most recent error in any log. Returns null if all
- * lines are merely informational.
+ * Finds the log line that best explains a symptom, or null if there is none.
+ * - If the service has exited: the last error among its final lines, or else the likeliest reason among them, unless
+ *   that line is merely informational.
+ * - Otherwise: the most recent error in any log.
  */
 export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
-  const { look, service } = symptom;
-  const state = look?.services.get(service ?? '');
-  const hasExited = state !== undefined && (state.pid === null || state.isCrashing);
-  const serviceLines = look?.lines.filter(({ file }) => file === service) ?? [];
-  const finalLines = serviceLines.filter(({ at }) => (serviceLines.at(-1)?.at ?? 0) - at <= exitReasonWindowMs);
+  const { look: latestPoll, service } = symptom;
+  const serviceState = latestPoll?.services.get(service ?? '');
+  const hasExited = serviceState !== undefined && (serviceState.pid === null || serviceState.isCrashing);
+  const serviceLines = latestPoll?.lines.filter(({ file }) => file === service) ?? [];
+  const lastLineAt = serviceLines.at(-1)?.at ?? 0;
+  const finalLines = serviceLines.filter(({ at }) => lastLineAt - at <= exitReasonWindowMs);
   const likelyExitReason = hasExited ? finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))] : undefined;
   const lastError = (hasExited ? finalLines : listRecentLines(symptom)).findLast(({ level }) => level === 'error');
   const isInformational = likelyExitReason !== undefined && /\b(?:info|notice)\b/i.test(likelyExitReason.text);

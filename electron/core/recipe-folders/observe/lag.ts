@@ -37,8 +37,9 @@ export class LagDetector {
   /** Call this with each new view of the database. @returns the view with its lagging followers marked as impaired */
   mark(database: DatabaseView): DatabaseView {
     const { leader } = getTally(database);
+    // Goals are indexes of one leader, so a new leader starts without any.
     const previousGoals = leader === this.#leader ? this.#goals : new Map<string, Goal>();
-    const { index: leaderIndex = null, observedAt = null } =
+    const { index: leaderIndex = null, observedAt: leaderObservedAt = null } =
       database.replicas.find(({ node }) => node === leader) ?? {};
     const goals = new Map<string, Goal>();
     const replicas = database.replicas.map((replica): Replica => {
@@ -46,14 +47,17 @@ export class LagDetector {
       const isFollowing = hasVotes(database)
         ? replica.kind === 'voter' && replica.answers && replica.cut !== true
         : getReplicationStatus(replica, database)?.state === 'follows';
-      if (!isFollowing || index === null || index < 0 || leaderIndex === null || observedAt === null) return replica;
+      if (!isFollowing || index === null || index < 0 || leaderIndex === null || leaderObservedAt === null)
+        return replica;
       const previousGoal = previousGoals.get(node);
       // Keep the previous goal until it is reached, unless the leader's index has fallen below it: a primary that
       // restarts without its data counts from the beginning.
       const keepsGoal = previousGoal !== undefined && index < previousGoal.index && previousGoal.index <= leaderIndex;
-      const goal = keepsGoal ? previousGoal : { index: leaderIndex, since: observedAt };
-      const isLagging = index < goal.index && (replica.observedAt ?? 0) - goal.since >= maxLagMs;
-      if (index < goal.index) goals.set(node, goal);
+      const goal = keepsGoal ? previousGoal : { index: leaderIndex, since: leaderObservedAt };
+      const isBehindGoal = index < goal.index;
+      const goalAgeMs = (replica.observedAt ?? 0) - goal.since;
+      const isLagging = isBehindGoal && goalAgeMs >= maxLagMs;
+      if (isBehindGoal) goals.set(node, goal);
       const hasReachedGoal = index >= (previousGoal ?? goal).index;
       if (isLagging || hasReachedGoal) this.#decided.add(node);
       const message = `${node} is more than ${maxLagMs / 1000} s behind ${leader}`;

@@ -9,9 +9,11 @@ interface ReportedDatabase {
 }
 
 /**
- * Adjusts the view of a database for its relation to a coordination store: a database of the lab that a failover
- * manager needs for promotions, such as Patroni's etcd. The given database is either such a store, or a managed
- * database, which lists its store in `promotionNeeds`.
+ * Adjusts the view of a database for its relation to a coordination store. A coordination store is a database of the
+ * lab that a failover manager needs for promotions, such as Patroni's etcd. A managed database lists its store in
+ * `promotionNeeds`.
+ * - If the given database is a store, its outage is hidden.
+ * - If it is managed and its store has an outage, the view predicts that no failover will work.
  */
 export function applyManagerDependencies(
   database: ReportedDatabase,
@@ -34,9 +36,10 @@ export function applyManagerDependencies(
 }
 
 /**
- * Adjusts the view of a database if a managed primary reports `failsafe` while its store has no quorum.
- * For the store, the lost quorum then only stops promotions, and not writes.
- * For the managed database, the primary must reach every node, so the loss of any node stops writes.
+ * Adjusts the view of a database for failsafe mode, in which a managed primary keeps accepting writes although its
+ * store has no quorum.
+ * - For that store, the lost quorum only stops promotions, and not writes.
+ * - For the managed database, the primary must reach every node, so the loss of any node stops writes.
  */
 function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly ReportedDatabase[]): DatabaseView {
   const hasLostQuorum = (id: string) =>
@@ -44,8 +47,8 @@ function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly Re
   const viewsInFailsafe = allDatabases
     .filter((one) => one.view.promotionNeeds?.some(hasLostQuorum) === true && isInFailsafe(one))
     .map((one) => one.view);
-  const isTheirStore = viewsInFailsafe.some(({ promotionNeeds }) => promotionNeeds?.includes(view.id));
-  if (isTheirStore) return { ...view, withoutQuorum: 'freezes' };
+  const isStoreOfDatabaseInFailsafe = viewsInFailsafe.some(({ promotionNeeds }) => promotionNeeds?.includes(view.id));
+  if (isStoreOfDatabaseInFailsafe) return { ...view, withoutQuorum: 'freezes' };
   if (!viewsInFailsafe.includes(view)) return view;
   const fails = `In failsafe mode, ${view.short} needs every node`;
   return { ...view, predictions: view.replicas.map(({ node }) => ({ without: [node], fails })) };

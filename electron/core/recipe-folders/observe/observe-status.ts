@@ -41,7 +41,12 @@ export const createStatusObserver = (file: RecipeFile): ((context: ObserveContex
     probesPeers: file.needs.some(({ need }) => need === 'net-admin'),
   });
 
-/** Observes one lab. It has a source, which polls a status script, for each database on each node. */
+/**
+ * Observes one lab of a recipe folder. Each database on each node has a source, which polls the recipe's status script.
+ * A report is the latest result of one source, together with the state of the database's service.
+ * `#onResponse` decides when a new view is published, and `current` builds that view from the reports.
+ * A node is marked (`isMarked`) once it has run all its setup steps, and has got a marker file.
+ */
 class StatusWatch implements ProductWatch {
   readonly #databases;
   readonly #applyProbes;
@@ -97,7 +102,7 @@ class StatusWatch implements ProductWatch {
   current(hasPersisted: HasPersisted): Observations {
     const { file, lab } = this;
     // First build each database's view from its own status lines.
-    const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
+    const reportedDatabases = this.#databases.map(({ database, sources, leaderless, lag }) => {
       const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
       const reportedView = markMayVote(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
       const view = markUnreachableVoters(lag.mark(reportedView), hasPersisted);
@@ -105,9 +110,9 @@ class StatusWatch implements ProductWatch {
       return { database, leaderless, reports, view };
     });
     // Then add the effects of the databases on each other, the results of client probes, and the warnings.
-    const observed = reported.map((reportedDatabase) => {
+    const observedDatabases = reportedDatabases.map((reportedDatabase) => {
       const { database, leaderless, reports } = reportedDatabase;
-      const managedView = applyManagerDependencies(reportedDatabase, reported);
+      const managedView = applyManagerDependencies(reportedDatabase, reportedDatabases);
       leaderless.record(database.leaderless || getTally(managedView).leaders.length > 0, lab.now());
       const { since } = leaderless;
       const { database: view, warnings } = this.#applyProbes(
@@ -119,49 +124,49 @@ class StatusWatch implements ProductWatch {
     });
     const nodeNames = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
     const listNodeReports = (node: string) =>
-      observed.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
-    // A node gets a marker file once it has run all its setup steps.
+      observedDatabases.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
+    // A node without the marker file has not finished its setup. `isMarked` is null in reports that could not tell.
     const isUnmarked = (node: string) =>
       listNodeReports(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
     const unfinished = new Set(shouldFormCluster(lab.request) ? nodeNames.filter(isUnmarked) : []);
     const listServices = (node: string) =>
-      observed.flatMap(({ database, view }) =>
+      observedDatabases.flatMap(({ database, view }) =>
         view.replicas.some((one) => one.node === node && one.answers && one.kind !== 'none')
           ? [database.service ?? database.id]
           : [],
       );
     // With an `upgrade`, all databases share one version. Without one they may be different products, so report only
     // the main database's version.
-    const versioned = observed.filter(({ database }) => file.upgrade !== null || database === getMainDatabase(file));
-    return {
-      databases: observed.map(({ view }) => view),
-      services: new Map(nodeNames.map((node) => [node, [...new Set(listServices(node))]])),
-      versions: new Map(
-        nodeNames.map((node) => [
-          node,
-          Object.fromEntries(
-            versioned.map(({ database, reports }) => [
-              database.service ?? database.id,
-              reports.find(({ name, answers }) => name === node && answers)?.report?.version,
-            ]),
-          ),
+    const databasesWithVersion = observedDatabases.filter(
+      ({ database }) => file.upgrade !== null || database === getMainDatabase(file),
+    );
+    const getVersions = (node: string) =>
+      Object.fromEntries(
+        databasesWithVersion.map(({ database, reports }) => [
+          database.service ?? database.id,
+          reports.find(({ name, answers }) => name === node && answers)?.report?.version,
         ]),
-      ),
+      );
+    return {
+      databases: observedDatabases.map(({ view }) => view),
+      services: new Map(nodeNames.map((node) => [node, [...new Set(listServices(node))]])),
+      versions: new Map(nodeNames.map((node) => [node, getVersions(node)])),
       answers: new Map(nodeNames.map((node) => [node, combineResponses(listNodeReports(node))])),
-      otherMembers: observed.flatMap(({ view }) => listUnlistedMembers(view)),
+      otherMembers: observedDatabases.flatMap(({ view }) => listUnlistedMembers(view)),
       unfinished,
       warnings: [
         ...listUnfinishedNodeWarnings(lab.request.name, unfinished),
-        ...observed.flatMap(({ warnings }) => warnings),
+        ...observedDatabases.flatMap(({ warnings }) => warnings),
       ],
     };
   }
 
+  /** Combines the last result of a database's status script on a node with the latest poll of that node's services. */
   #buildReport(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeStatusReport {
     const { name } = node;
     const source = sources.of(name);
     const isRunning = node.state === 'running';
-    const look = this.#servicePoller.getLatest(name);
+    const servicePoll = this.#servicePoller.getLatest(name);
     const { service } = database;
     return {
       ...node,
@@ -171,8 +176,13 @@ class StatusWatch implements ProductWatch {
       lastAnswerAt: source?.lastAnswerAt ?? null,
       report: source?.status ?? null,
       failure: isRunning ? this.#markRefusal(source?.failure ?? null) : null,
-      logged: findRelevantLogLine({ node: name, service, look, lastHealthyAt: source?.lastHealthyAt ?? null }),
-      isCrashing: look?.services.get(service ?? '')?.isCrashing === true,
+      logged: findRelevantLogLine({
+        node: name,
+        service,
+        look: servicePoll,
+        lastHealthyAt: source?.lastHealthyAt ?? null,
+      }),
+      isCrashing: servicePoll?.services.get(service ?? '')?.isCrashing === true,
       isMarked: source?.isMarked ?? null,
       hasWorked: source?.hasWorked === true && source.isMarked !== false,
     };
@@ -187,6 +197,7 @@ class StatusWatch implements ProductWatch {
     return failure !== null && failure.hasTimedOut !== true && isKnown ? { ...failure, isRefusal: true } : failure;
   }
 
+  /** Collects the evidence for diagnosing a problem of a database on a node. This starts polling the node's logs. */
   #symptom({ id, service }: FileDatabase, node: string): NodeSymptom {
     const source = this.#databases.find(({ database }) => database.id === id)?.sources.of(node);
     return {
@@ -209,38 +220,41 @@ class StatusWatch implements ProductWatch {
       now: lab.now,
       query: () => queryStatus(shell, timeoutFactor),
       onClose: () => shell.close(),
+      // The node's position in the lab as a fraction, so that the polls of the nodes are spread over time.
       getRoundOffset: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
-      onResponse: (news) => this.#onResponse(source, news),
+      onResponse: (change) => this.#onResponse(source, change),
     });
     return source;
   }
 
   /**
-   * Handles the response of a source. `news` says what has changed: the roles, only details, or nothing (null). A
-   * change of roles starts a round, in which all other sources are polled again. Nothing is published until they have
-   * all responded, or the round times out.
+   * Handles the response of a source, and decides when to publish a new view.
+   * - A change of roles starts a round, in which all other sources are polled again.
+   * - During a round, nothing is published until all sources have responded, or the round times out.
+   * - Outside a round, changed details are published at once, and an unchanged response is only confirmed.
+   * @param change what the response has changed; null for nothing
    */
-  #onResponse(source: StatusSource, news: 'roles' | 'details' | null): void {
+  #onResponse(source: StatusSource, change: 'roles' | 'details' | null): void {
     const publish = () => {
       this.#cancelRoundTimer?.();
       this.#cancelRoundTimer = null;
       this.lab.changed();
     };
-    if (news === 'roles' && this.#cancelRoundTimer === null) {
+    if (change === 'roles' && this.#cancelRoundTimer === null) {
       this.#cancelRoundTimer = nodeTimers.after(roleChangeRoundMs, publish);
       for (const other of this.#sources()) if (other !== source) other.wake();
     }
     if (this.#cancelRoundTimer !== null) {
       if (!this.#sources().some(({ isBusy }) => isBusy)) publish();
-    } else if (news === null) this.lab.confirmed();
+    } else if (change === null) this.lab.confirmed();
     else publish();
   }
 }
 
 /** Lists the nodes that may be members although the list of voters does not name them. */
 function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
-  // A leaderless group may list only its current members. Also, if a listed server cannot be matched to a node, it may
-  // be any of the unresponsive nodes.
+  // There are three cases. The node is still joining. Or the group is leaderless, and may list only its current
+  // members. Or the node is unresponsive, and may be a listed server that could not be matched to any node.
   const hasUnmatchedServer = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
   return replicas
     .filter(

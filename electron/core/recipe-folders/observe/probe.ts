@@ -11,7 +11,9 @@ import { buildMemberVariables, folderLabNetwork, buildScriptArgv } from '../run-
 
 /**
  * Creates a function that adds two things to a database's view: the effect of link faults, and whether clients can
- * reach its servers, as tested by the canary's `probe` and `probeFollower` scripts.
+ * reach its servers. The second part only applies to the canary's database, and only if the canary has a `probe` or
+ * `probeFollower` script. Such a script runs on another node, and gets the server's address as `$server`.
+ * @param explain returns the advice for a failed probe
  */
 export function createCanaryProber(
   { canary, databases }: RecipeFile,
@@ -30,16 +32,17 @@ export function createCanaryProber(
     writes || canaryDatabase.forwardsWrites || canaryDatabase.leaderless ? canary.probe : canary.probeFollower;
   const getAddress = (node: string) => findNodeAddress(lab.nodes.findByName(node), folderLabNetwork.role) ?? '';
   // The nodes from which probes may run. The returned function updates this list with each view.
-  let clients: readonly string[] = [];
+  let clientNodes: readonly string[] = [];
   const applyProbeResults = probeClients(lab, {
     getAddress: ({ node }, writes) => (chooseScript(writes) === null ? null : getAddress(node)),
-    canRunOn: (node) => clients.includes(node),
+    canRunOn: (node) => clientNodes.includes(node),
     explain,
     attempt: async ({ from, address, writes, timeout }) => {
       const environment = {
         ...buildMemberVariables(lab.nodes.names.map((node) => [node, getAddress(node)])),
         server: address,
       };
+      // The fallback `false` never runs, because a server without a script gets no address above.
       const argv = buildScriptArgv(chooseScript(writes) ?? 'false', canary.user, timeout);
       const result = await lab.engine.exec(lab.nodes.findByName(from)?.id ?? '', argv, {
         timeout,
@@ -55,7 +58,7 @@ export function createCanaryProber(
   return (database) => {
     if (database.id !== canaryDatabase.id) return applyLinksOnly(database);
     // Do not probe from a node that is still joining: it may lack what a client needs, e.g. a password.
-    clients = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'joining').map(({ node }) => node);
+    clientNodes = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'joining').map(({ node }) => node);
     return applyProbeResults(database);
   };
 }

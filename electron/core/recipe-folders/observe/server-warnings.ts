@@ -36,7 +36,13 @@ export interface DatabaseWarningFacts {
 /** A warning without its node, which {@link listServerWarnings} adds. */
 type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
 
-/** Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem. */
+/**
+ * Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem.
+ * Membership problems are diagnosed first. Without one, a responding server is checked for replication problems, and
+ * any other server for why it is down.
+ * @param report the node's last status. Its `isMarked` says whether the node has finished its setup; null if unknown
+ * @param hasPersisted whether the problem with a key has existed for a number of milliseconds
+ */
 export function listServerWarnings(
   facts: DatabaseWarningFacts,
   report: NodeStatusReport,
@@ -56,7 +62,8 @@ export function listServerWarnings(
       ? diagnoseReplication(facts, report, replica, hasPersisted)
       : diagnoseUnresponsive(facts, report, replica));
   if (draft === null) return [];
-  // `isMarked` says whether the node has the marker file that it gets after its last setup step.
+  // While a node is still being set up, most problems are expected to go away, so their warnings are flagged as
+  // `unfinished`.
   const isStillBeingSetUp = !report.hasWorked && report.isMarked !== true;
   const mayBeTransient = isStillBeingSetUp && draft.code !== 'status/failed' && draft.code !== 'replica/crashing';
   return [{ ...draft, node, ...(mayBeTransient ? { unfinished: true } : {}) }];
@@ -84,6 +91,7 @@ function diagnoseMembership(
     return { code: 'node/removed', message: `${view.short} no longer counts ${node} as a member.`, ...replaceAdvice };
   const hasLostReplica = isMarked === true && replica.kind === 'none';
   if (!hasLostReplica) return null;
+  // This comes before the delay is checked, because `symptom` starts polling the node's logs.
   const knownAdvice = diagnosis.findKnownAdvice(facts.symptom(node));
   if (!hasPersisted(`none ${node}`, warningDelaysMs.server)) return null;
   return {
@@ -123,7 +131,10 @@ function diagnoseUnresponsive(
   };
 }
 
-/** Diagnoses a failing status script. */
+/**
+ * Diagnoses a failing status script: the server refuses the query, the error has a known cause, or else the advice is
+ * to restart the server or to run the script by hand.
+ */
 function diagnoseScriptFailure(
   { lab, file, view, diagnosis }: DatabaseWarningFacts,
   symptom: NodeSymptom,
@@ -144,23 +155,30 @@ function diagnoseScriptFailure(
   if (knownAdvice !== null) return { code: 'status/failed', message, ...knownAdvice };
   const runStatusScript = { do: 'type', node, command: `node-status ${view.id}` } as const;
   const mayHang = file.services.length > 0 && (failure.hasTimedOut === true || worksElsewhere);
-  const restart = startRemedy(file, node);
+  const restartRemedy = startRemedy(file, node);
   const quote = error ?? findRelevantLogLine(symptom);
   return {
     code: 'status/failed',
     message,
     fix: mayHang
-      ? `If the server hangs, restart it: ${quoteRemedy(lab, restart)}. To see what the script says: ${quoteRemedy(lab, runStatusScript)}`
+      ? `If the server hangs, restart it: ${quoteRemedy(lab, restartRemedy)}. To see what the script says: ${quoteRemedy(lab, runStatusScript)}`
       : `Either the server does not respond, or the script has a mistake. To run it: ${quoteRemedy(lab, runStatusScript)}`,
-    remedies: mayHang ? [restart, runStatusScript] : [runStatusScript],
+    remedies: mayHang ? [restartRemedy, runStatusScript] : [runStatusScript],
     ...(quote === null ? {} : { quote }),
   };
 }
 
+/**
+ * The remedy that starts a server: the recipe's action with `repairs: server`, or else the built-in start of all
+ * services.
+ */
 const startRemedy = ({ actions }: RecipeFile, node: string) =>
   actionRemedy(actions.find(({ repairs }) => repairs === 'server')?.id ?? startServicesId, node);
 
-/** Diagnoses a server that responds but does not take part in replication or voting as it should. */
+/**
+ * Diagnoses a server that responds but does not take part in replication or voting as it should. In order, the server
+ * may be: a learner without a vote, lagging or unreachable, outside the group, or out of sync with its primary.
+ */
 function diagnoseReplication(
   facts: DatabaseWarningFacts,
   { report, isMarked }: NodeStatusReport,
@@ -186,6 +204,7 @@ function diagnoseReplication(
   const { impaired } = replica;
   if (impaired?.cause === 'behind' || impaired?.cause === 'unreachable') {
     const effect = hasVotes(view) ? 'Its vote does not count.' : 'A failover to it would lose writes.';
+    // No further delay, because these impairments are only set once they have persisted.
     return warnIfPersistent(`replica/${impaired.cause}`, `${impaired.message}. ${effect}`, 0);
   }
   // Without a leader nobody can follow one, and that has its own warning.
@@ -193,9 +212,13 @@ function diagnoseReplication(
   if (isMarked === true && (report?.role === 'candidate' || report?.role === 'joining')) {
     // Warn at once in a leaderless group: it forgets an absent member, so nothing else shows that the node is missing.
     const delayMs = view.traits.leaderless === true ? 0 : warningDelaysMs.connection;
-    const group =
+    const groupProblem =
       leader === null ? `is outside the group of ${view.short}` : `does not follow ${leader} in ${view.short}`;
-    return warnIfPersistent('replica/outside', `${node} ${group}: it is ${replica.status ?? replica.role}.`, delayMs);
+    return warnIfPersistent(
+      'replica/outside',
+      `${node} ${groupProblem}: it is ${replica.status ?? replica.role}.`,
+      delayMs,
+    );
   }
   const replication = getReplicationStatus(replica, view);
   if (replication?.state !== 'outOfSync') return null;

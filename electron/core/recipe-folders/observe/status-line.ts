@@ -99,6 +99,7 @@ export function parseStatusLine(
     : { problem: `printed an invalid line: ${describeIssue(result.issues[0])}`, isInvalid: true };
 }
 
+/** For each kind of database, the fields of a status line that have no meaning. */
 const ignoredByKind = {
   majority: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe'],
   leaderless: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe', 'leader', 'passedOver'],
@@ -114,6 +115,7 @@ export const listIgnoredFields = (
     .filter((field) => status[field] !== undefined)
     .map((field) => `"${field}"`);
 
+/** Describes a validation error of the schema in words, e.g. `"term" must be a whole number from 0 on`. */
 function describeIssue(issue: v.BaseIssue<unknown>): string {
   const path = `"${sanitiseScriptText(v.getDotPath(issue) ?? '', 60)}"`;
   if (issue.type === 'record') return `${path} must be an object`;

@@ -21,11 +21,13 @@ export const statusScriptVariable = 'QUORATE_STATUS';
  */
 export const statusRunEndMarker = '\0quorate-status\0';
 
-const endFormat = statusRunEndMarker.replaceAll('\0', '\\000');
+const endMarkerForPrintf = statusRunEndMarker.replaceAll('\0', '\\000');
 
 /**
- * Shell code that waits for the result of a run, and reads it into `_code`: an exit code, or `stays` or `runs` from a
- * resident program (see {@link buildLoop}). At the timeout it sets `_code` to `late`, and kills the script.
+ * Shell code that waits for the result of a run, and reads it from descriptor 5 into `_code`. The result is an exit
+ * code, or `stays` or `runs` from a resident program (see {@link buildLoop}).
+ * After `_limit` seconds, it sets `_code` to `late`, and sends SIGTERM to the script's process group, followed by
+ * SIGCONT in case the group is stopped. After the grace period it sends SIGKILL.
  */
 const awaitResult = [
   'read -r -t "$_limit" -u 5 _code ||',
@@ -43,32 +45,40 @@ const findSoleProgram = (script: string): string | undefined =>
  * Builds the shell loop that runs the status script once for each line of stdin. That line holds the timeout in
  * seconds. The loop is a single line, so that errors report the script's own line numbers.
  *
- * Descriptors: 3 and 4 are the real stdout and stderr. 5 carries the script's process id, and then its result, to the
- * loop. 7 and 6 are the write and read ends of a pipe from the loop to the script.
+ * Descriptors:
+ * - 3 and 4 are the real stdout and stderr.
+ * - 5 carries the script's process id, and then its result, to the loop.
+ * - 7 and 6 are the write and read ends of a pipe from the loop to the script.
  *
- * To save the cost of starting again, a program can become resident if its process id and name are in
- * `QUORATE_MAY_STAY`. It then writes `stays` to descriptor 5 instead of exiting with 0. For the next run it receives a
- * line on descriptor 6, and either writes `runs` or exits. `serve_status` in
- * `resources/images/node/root/usr/local/lib/status.pl` is an example.
+ * A resident program stays running between runs, to save the cost of starting again:
+ * 1. It may do so if its process id and name are in `QUORATE_MAY_STAY`.
+ * 2. After a run, it writes `stays` to descriptor 5 instead of exiting with 0.
+ * 3. For the next run it receives a line on descriptor 6, and either writes `runs` or exits.
+ * `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` is an example.
  */
-const buildLoop = (mayStay: boolean): string =>
+const buildLoop = (mayBecomeResident: boolean): string =>
   [
-    // Only this shell can write to the pipe, so a resident program sees EOF and exits when the shell does.
+    // Set up the descriptors. Only this shell can write to the pipe, so a resident program sees EOF and exits when the
+    // shell does.
     `set +p; export -n ${statusScriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null 7<> <(:) 6</dev/fd/7;`,
     'while read -r _limit; do',
     `_mark=unmarked; [ ! -e ${memberMarkerFile} ] || _mark=marked;`,
+    // If the last run left a resident program, request another run from it.
     `if [ "$_code" = stays ]; then echo >&7; ${awaitResult} fi;`,
-    // Drain any line that a killed program left in the pipe, or the next program would take that line for a request.
+    // Unless a resident program has taken this run, start the script. First drain any line that a killed program left
+    // in the pipe, or the next program would take that line for a request.
     'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
     // With -m, the script and its children form a process group, which can be killed as a whole.
     'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
-    mayStay ? 'QUORATE_MAY_STAY="$BASHPID $QUORATE_MAY_STAY";' : 'exec 5>&- 6<&-;',
+    mayBecomeResident ? 'QUORATE_MAY_STAY="$BASHPID $QUORATE_MAY_STAY";' : 'exec 5>&- 6<&-;',
     '[ ! -r "$BASH_ENV" ] || . "$BASH_ENV"; set -eu -o pipefail;',
+    // Run the script with the real stdout and stderr, and then send its exit code to the loop.
     `eval "$${statusScriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,
     `read -r -u 5 _pid; fi; ${awaitResult}`,
     // If the script was killed, exit with the same code, so that the agent reports whether the OOM killer did it.
     `[ "$_code" != ${sigkillExitCode} ] || exit ${sigkillExitCode};`,
-    `printf '${endFormat}' >&4; printf '${endFormat}%s\\n' "\${_code/stays/0} $_mark";`,
+    // End both streams with the marker. On stdout, add the result, in which `stays` counts as exit code 0.
+    `printf '${endMarkerForPrintf}' >&4; printf '${endMarkerForPrintf}%s\\n' "\${_code/stays/0} $_mark";`,
     // Resume a stopped program, or it would never see the end of the pipe.
     'done; [ "$_code" != stays ] || kill -CONT "$_pid"',
   ].join(' ');
@@ -111,7 +121,7 @@ export class StatusShell {
    * @throws LabError 'node/not-running' | 'engine/*'
    */
   async run(timeoutMs: number): Promise<StatusScriptRun> {
-    const ended = new Promise<StatusScriptRun | null>((resolve) => (this.#resolveRun = resolve));
+    const runFinished = new Promise<StatusScriptRun | null>((resolve) => (this.#resolveRun = resolve));
     this.#output = { stdout: '', stderr: '' };
     const shell = this.#shell ?? (await this.#start());
     shell.write(Buffer.from(`${timeoutMs / 1000}\n`));
@@ -119,7 +129,7 @@ export class StatusShell {
     if (this.#isClosed) this.close();
     // The shell enforces the timeout, but may itself have been paused, so keep a timer here too.
     const cancelTimer = nodeTimers.after(timeoutMs + (killGraceSeconds + 1) * 1000, () => this.#kill('late'));
-    const run = await ended.finally(cancelTimer);
+    const run = await runFinished.finally(cancelTimer);
     if (run === null) throw new LabError('node/not-running', 'The node has stopped.');
     return run;
   }
@@ -131,6 +141,7 @@ export class StatusShell {
     this.#releaseShell(null);
   }
 
+  /** Starts the shell in the node, and collects its output until another shell replaces it. */
   async #start(): Promise<AttachedProcess> {
     const { status, user } = this.database;
     const program = findSoleProgram(status);
@@ -159,10 +170,16 @@ export class StatusShell {
       };
     shell.onData(createReader('stdout'));
     shell.onError(createReader('stderr'));
-    shell.onEnd((code) => this.#shell === shell && this.#releaseShell(code));
+    shell.onEnd((code) => {
+      if (this.#shell === shell) this.#releaseShell(code);
+    });
     return shell;
   }
 
+  /**
+   * Resolves the current run if its output is complete. Kills the shell if the output is far larger than a status may
+   * be.
+   */
   #parseOutput(): void {
     if (this.#output.stdout.length + this.#output.stderr.length > 4 * maxStatusChars) return this.#kill('flood');
     const [stdout = '', trailer = ''] = this.#output.stdout.split(statusRunEndMarker);

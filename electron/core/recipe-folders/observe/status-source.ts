@@ -11,8 +11,10 @@ import type { StatusLine } from './status-line.ts';
 const pollIntervalsMs = { quick: 200, usual: 1000, calm: 2000 } as const;
 
 /**
- * How long after a change the faster intervals apply. Polling is quick until `quick`, or until `whileNotWorking` if the
- * server neither leads nor follows. It then has the usual interval until `calm`.
+ * How long after a change the faster intervals apply:
+ * - `quick`: until then, polling is quick.
+ * - `whileNotWorking`: until then, polling stays quick if the server neither leads nor follows.
+ * - `calm`: until then, polling has the usual interval; afterwards it has the calm one.
  */
 const afterChangeMs = { quick: 3000, whileNotWorking: 20_000, calm: 15_000 } as const;
 
@@ -105,7 +107,7 @@ export class StatusSource extends PolledSource {
         this.status = response.status;
         this.hasWorked ||= isWorking(response.status);
         const { warning, outage } = response.status;
-        if (isWorking(response.status) && (warning ?? outage) === undefined) this.lastHealthyAt = startedAt;
+        if (isWorking(response.status) && warning === undefined && outage === undefined) this.lastHealthyAt = startedAt;
         this.recordResponse();
       } else this.recordNoResponse();
     } catch (error) {
@@ -117,13 +119,23 @@ export class StatusSource extends PolledSource {
     }
   }
 
+  /**
+   * Compares the result with that of the last poll, and reports whether roles, only details, or nothing has changed.
+   */
   protected afterPoll(): void {
     const { answers, status, isMarked } = this;
-    const roles = JSON.stringify([answers, isMarked, status?.role, status?.leader, status?.connected, status?.members]);
-    const haveRolesChanged = this.#rolesJson !== null && this.#rolesJson !== roles;
-    this.#rolesJson = roles;
+    const rolesJson = JSON.stringify([
+      answers,
+      isMarked,
+      status?.role,
+      status?.leader,
+      status?.connected,
+      status?.members,
+    ]);
+    const haveRolesChanged = this.#rolesJson !== null && this.#rolesJson !== rolesJson;
+    this.#rolesJson = rolesJson;
     if (haveRolesChanged) this.#recordChange();
-    const hasAnythingChanged = this.hasResultChanged(roles, status, this.failure);
+    const hasAnythingChanged = this.hasResultChanged(rolesJson, status, this.failure);
     if (haveRolesChanged) this.options.onResponse('roles');
     else this.options.onResponse(hasAnythingChanged ? 'details' : null);
   }
@@ -138,7 +150,7 @@ export class StatusSource extends PolledSource {
     // Scale with the script's duration: on a busy machine, quick polls would slow down the server that they observe.
     if (isQuick) return Math.min(pollIntervalsMs.usual, Math.max(pollIntervalsMs.quick, 4 * this.#lastDurationMs));
     if (isNotWorking || (this.#hasSeenChange && sinceChangeMs < afterChangeMs.calm)) return pollIntervalsMs.usual;
-    // Stagger the nodes. The first one that reports a new leader wakes the others.
+    // Stagger the nodes within the calm interval. The first node that reports a new leader wakes the others.
     const offsetMs = Math.round(getRoundOffset() * pollIntervalsMs.calm);
     const untilNextTurnMs = pollIntervalsMs.calm - ((now() + offsetMs) % pollIntervalsMs.calm);
     return Math.max(pollIntervalsMs.usual, untilNextTurnMs);
