@@ -81,6 +81,10 @@ export function packBuildContext(context: BuildContext, parentTag: string): Prom
   );
 }
 
+/**
+ * Reads the files below `root/folder` recursively, with paths relative to `root`. An empty `folder` means `root`
+ * itself.
+ */
 async function readFiles(root: string, folder: string): Promise<readonly TarFile[]> {
   const entries = await readdir(join(root, folder), { withFileTypes: true });
   const visible = entries.filter((entry) => !entry.name.startsWith('.'));

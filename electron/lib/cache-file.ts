@@ -15,8 +15,8 @@ export const checksumCacheSource = (source: Buffer | string): number => zlib.crc
 
 /**
  * Returns the path of a file in the user's code cache, which speeds up the start of later processes.
- * @returns null if nothing may be cached: with the home folder of another user, as under `sudo` on macOS, and without
- *   `zlib.crc32` (before Node 22.2, except in 20)
+ * Returns null if the home folder belongs to another user, as under `sudo` on macOS. Also returns null if this version
+ * of Node has no `zlib.crc32` (before 22.2, except in 20).
  */
 export function getCacheFilePath(name: string): string | null {
   if (zlib.crc32 === undefined) return null;

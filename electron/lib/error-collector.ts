@@ -47,8 +47,8 @@ export function flattenErrors(error: LabError): readonly [WireError, ...WireErro
 }
 
 /**
- * Returns the first error, with those of the second added to its `others`. Only the first error of each field is
- * retained, except for errors with a position in a text.
+ * Returns the first error, with the errors of the second added to its `others`. An error is dropped if its field
+ * already has one. An error with a position in a text is only dropped if position and message are the same too.
  */
 export function joinErrors(first: LabError, second: LabError): LabError {
   const [firstError, ...others] = flattenErrors(first);

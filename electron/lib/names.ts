@@ -38,6 +38,7 @@ export function findFreeName(stem: string, taken: readonly string[]): string {
 
 /** Returns a free name similar to one that is taken, e.g. `demo-2` for `demo`. */
 export function findSimilarFreeName(name: string, taken: readonly string[]): string {
+  // Drop an existing number, and leave four characters for a suffix such as `-123`.
   const stem = name.replace(/-\d+$/, '').slice(0, maxNameLength - 4);
   let number = 2;
   while (taken.includes(`${stem}-${number}`)) number++;

@@ -9,6 +9,7 @@ export function isPidAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {
+    // Signal 0 only tests for the process. EPERM means that the process exists, but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
   return readProcessStat(pid)?.state !== 'Z';

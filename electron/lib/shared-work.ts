@@ -13,25 +13,26 @@ export class SharedWork<T> {
     signal: AbortSignal,
   ): Promise<T> {
     signal.throwIfAborted();
-    const running = this.running.get(key) ?? this.begin(key, work);
+    const shared = this.running.get(key) ?? this.begin(key, work);
     // Wrap the callback, so that the set has one entry for each caller even if two pass the same function.
     const listener = (line: string) => onLine(line);
-    running.listeners.add(listener);
+    shared.listeners.add(listener);
     let onAbort: (() => void) | undefined;
     const aborted = new Promise<never>((_resolve, reject) => {
       onAbort = () => reject(signal.reason as Error);
       signal.addEventListener('abort', onAbort, { once: true });
     });
     try {
-      return await Promise.race([running.result, aborted]);
+      return await Promise.race([shared.result, aborted]);
     } finally {
       if (onAbort !== undefined) signal.removeEventListener('abort', onAbort);
-      running.listeners.delete(listener);
-      if (running.listeners.size === 0 && this.running.get(key) === running) {
+      shared.listeners.delete(listener);
+      // Finished work is no longer in the map, so this only aborts unfinished work that has lost its last caller.
+      if (shared.listeners.size === 0 && this.running.get(key) === shared) {
         this.running.delete(key);
-        running.abort.abort();
+        shared.abort.abort();
         // Wait for the work's cleanup, so that nothing is left behind when the caller sees the cancellation.
-        await running.result.then(ignore, ignore);
+        await shared.result.then(ignore, ignore);
       }
     }
   }

@@ -16,9 +16,9 @@ export function decodeText(bytes: Uint8Array): PlainText {
   const text = normaliseLineEnds(unicode ?? decodeWindows(bytes));
   if (text.includes('\0')) throw new Error('it is not a text file');
   if (unicode !== null) return { text, note: null };
-  const line = text.split('\n').findIndex((one) => nonAscii.test(one));
-  const sample = /\S*[\u0080-\uffff]\S*/.exec(text)?.[0].slice(0, 40);
-  const note = `It is not in UTF-8, so it was read as Windows-1252: "${sample}" in line ${line + 1}. If this is wrong, save the file as UTF-8.`;
+  const line = text.split('\n').findIndex((lineText) => nonAscii.test(lineText));
+  const firstNonAsciiWord = /\S*[\u0080-\uffff]\S*/.exec(text)?.[0].slice(0, 40);
+  const note = `It is not in UTF-8, so it was read as Windows-1252: "${firstNonAsciiWord}" in line ${line + 1}. If this is wrong, save the file as UTF-8.`;
   return { text, note };
 }
 
@@ -44,6 +44,7 @@ function detectUnicodeEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-1
   return zerosAtEvenOffsets > start.length / 4 && zerosAtOddOffsets === 0 ? 'utf-16be' : 'utf-8';
 }
 
+/** Decodes the bytes strictly. Returns null if they are not valid in this encoding. */
 function decodeUnicode(bytes: Uint8Array, encoding: string): string | null {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
@@ -65,7 +66,9 @@ const windows1252Extras = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\
  */
 const otherEncodingPattern = /(?!(.)\1\1)[^\u0000-\u007f]{3}|[\u0080-\u009f]/;
 
+/** Decodes bytes that are not valid Unicode as Windows-1252. @throws Error if they seem to be in another encoding */
 function decodeWindows(bytes: Uint8Array): string {
+  // Each invalid sequence becomes U+FFFD, the replacement character.
   const lossyUtf8 = new TextDecoder().decode(bytes);
   const invalidCount = lossyUtf8.split('\ufffd').length - 1;
   // Refuse a file that is mostly valid UTF-8, e.g. because two files with different encodings were joined.
@@ -79,6 +82,6 @@ function decodeWindows(bytes: Uint8Array): string {
 }
 
 function createEncodingError(text: string, offendingPattern: RegExp): Error {
-  const line = text.split(/\r\n?|\n/).findIndex((one) => offendingPattern.test(one));
+  const line = text.split(/\r\n?|\n/).findIndex((lineText) => offendingPattern.test(lineText));
   return new Error(`line ${line + 1} is not in UTF-8. Save the file as UTF-8`);
 }

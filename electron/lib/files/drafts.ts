@@ -15,9 +15,12 @@ interface Draft {
 
 /**
  * Writes the user's files atomically, so that each is either complete or untouched, even after a full disk or
- * `kill -9`. The content is first written to drafts in a hidden folder beside the targets, and {@link commit} moves
- * them into place. An existing file keeps its mode, its owner and its hard links. All methods throw the errors of
- * `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
+ * `kill -9`.
+ * A draft is a temporary file with the new content, in a hidden work folder beside its target. The caller gets the path
+ * of a draft, writes to it, and calls {@link commit}, which moves all drafts into place. An existing file keeps its
+ * mode, its owner and its hard links. If a rename would lose those, the file is overwritten in place. `DraftGuard`, a
+ * watchdog process, completes that copy and removes the work folders if this process is killed.
+ * All methods throw the errors of `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
  */
 export class FileDrafts {
   readonly #drafts: Draft[] = [];
@@ -36,13 +39,13 @@ export class FileDrafts {
   /** Returns the draft path for the new contents of a regular file, or of the file that a symbolic link leads to. */
   createForExistingFile(path: Buffer): Buffer {
     fs.accessSync(path, fs.constants.W_OK);
-    const real = resolveBytePath(path);
+    const realPath = resolveBytePath(path);
     try {
-      return this.#add(getBytePathFolder(real), real, false);
+      return this.#add(getBytePathFolder(realPath), realPath, false);
     } catch (error) {
       if (!hasFsErrorCode(error, 'EACCES', 'EPERM', 'EROFS')) throw error;
       // The file's folder is not writable. Use `/var/tmp` on Linux, because `/tmp` can be in memory.
-      return this.#add(Buffer.from(process.platform === 'linux' ? '/var/tmp' : tmpdir()), real, false);
+      return this.#add(Buffer.from(process.platform === 'linux' ? '/var/tmp' : tmpdir()), realPath, false);
     }
   }
 
@@ -61,12 +64,13 @@ export class FileDrafts {
   /** Moves all drafts to their targets. Symbolic links come last, so that nothing is written through one of them. */
   commit(): void {
     for (const { draft, path, isLink } of this.#drafts.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
-      const old = fs.lstatSync(path, { throwIfNoEntry: false });
+      const oldStats = fs.lstatSync(path, { throwIfNoEntry: false });
       // A new symbolic link may replace a file or another link.
-      if (old === undefined || (isLink && (old.isFile() || old.isSymbolicLink()))) fs.renameSync(draft, path);
-      else if (!old.isFile() || !fs.lstatSync(draft).isFile())
+      if (oldStats === undefined || (isLink && (oldStats.isFile() || oldStats.isSymbolicLink())))
+        fs.renameSync(draft, path);
+      else if (!oldStats.isFile() || !fs.lstatSync(draft).isFile())
         throw createFsError(path, 'It has appeared during the copy');
-      else if (!renameOver(draft, path, old)) this.#writeInPlace(draft, path);
+      else if (!renameOver(draft, path, oldStats)) this.#writeInPlace(draft, path);
     }
   }
 
@@ -83,6 +87,7 @@ export class FileDrafts {
     return (this.#startedGuard ??= new DraftGuard());
   }
 
+  /** Registers a draft for `path`, and returns the draft's path in the work folder below `folder`. */
   #add(folder: Buffer, path: Buffer, isLink: boolean): Buffer {
     const key = folder.toString('latin1');
     const workFolder = this.#workFolders.get(key) ?? this.#makeWorkFolder(folder);
@@ -100,26 +105,27 @@ export class FileDrafts {
     return workFolder;
   }
 
+  /** Copies a draft's content into the existing file, and deletes the draft. */
   #writeInPlace(draft: Buffer, path: Buffer): void {
     fs.chmodSync(draft, 0o600);
     withFile(draft, fs.constants.O_RDONLY, (from) =>
       withFile(path, fs.constants.O_WRONLY, (to) => {
-        const [{ size }, old] = [fs.fstatSync(from), fs.fstatSync(to)];
-        // Node cannot preallocate space. Check that there is enough for the holes of a sparse file, and write the new
-        // end first, so that a full disk fails before old content is overwritten.
+        const [{ size }, oldStats] = [fs.fstatSync(from), fs.fstatSync(to)];
+        // Node cannot preallocate space, but a full disk must fail before old content is overwritten. So check that
+        // there is enough space for the holes of a sparse file, and write the part beyond the old end first.
         const { bavail, bsize } = fs.statfsSync(path);
-        const allocatedBytes = old.blocks * 512;
-        const isSparse = allocatedBytes < old.size;
+        const allocatedBytes = oldStats.blocks * 512;
+        const isSparse = allocatedBytes < oldStats.size;
         if (isSparse && bavail * bsize < size - allocatedBytes)
           throw createFsError(path, 'No space left on device', 'ENOSPC');
         this.#guard.withCopyOnExit(draft, path, () => {
           try {
-            copyRange(from, to, old.size, size);
+            copyRange(from, to, oldStats.size, size);
           } catch (error) {
-            fs.ftruncateSync(to, old.size);
+            fs.ftruncateSync(to, oldStats.size);
             throw error;
           }
-          copyRange(from, to, 0, Math.min(old.size, size));
+          copyRange(from, to, 0, Math.min(oldStats.size, size));
           fs.ftruncateSync(to, size);
         });
       }),
@@ -140,15 +146,17 @@ export async function replaceFile(
   mode = 0o666,
 ): Promise<void> {
   const target = Buffer.from(path);
-  const old = fs.statSync(target, { throwIfNoEntry: false });
-  const isDanglingLink = old === undefined && fs.lstatSync(target, { throwIfNoEntry: false }) !== undefined;
+  const oldStats = fs.statSync(target, { throwIfNoEntry: false });
+  const isDanglingLink = oldStats === undefined && fs.lstatSync(target, { throwIfNoEntry: false }) !== undefined;
   const hasTrailingSlash = /[/\\]$/.test(path);
-  if (isDanglingLink || old?.isFile() === false || hasTrailingSlash)
+  if (isDanglingLink || oldStats?.isFile() === false || hasTrailingSlash)
     return fs.promises.writeFile(path, content, { mode });
   const drafts = new FileDrafts();
   try {
     const draft =
-      old === undefined ? drafts.createForNewFile(resolveBytePathFolder(target)) : drafts.createForExistingFile(target);
+      oldStats === undefined
+        ? drafts.createForNewFile(resolveBytePathFolder(target))
+        : drafts.createForExistingFile(target);
     await fs.promises.writeFile(draft, content, { mode });
     drafts.commit();
   } finally {
@@ -166,7 +174,8 @@ export const hasFsErrorCode = (error: unknown, ...codes: readonly string[]): boo
 
 /** Writes all bytes at a position. It loops because a write can be short, e.g. just before the disk is full. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
-  for (let at = 0; at < bytes.length;) at += fs.writeSync(fd, bytes, at, bytes.length - at, position + at);
+  for (let offset = 0; offset < bytes.length;)
+    offset += fs.writeSync(fd, bytes, offset, bytes.length - offset, position + offset);
 }
 
 /**
@@ -174,12 +183,13 @@ export function writeFully(fd: number, bytes: Uint8Array, position: number): voi
  * overwritten in place instead: it has hard links, its owner cannot be set, its folder is not writable, or it is a
  * mount point.
  */
-function renameOver(draft: Buffer, path: Buffer, old: fs.Stats): boolean {
-  if (old.nlink > 1) return false;
+function renameOver(draft: Buffer, path: Buffer, oldStats: fs.Stats): boolean {
+  if (oldStats.nlink > 1) return false;
   try {
     const draftStats = fs.statSync(draft);
-    if (draftStats.uid !== old.uid || draftStats.gid !== old.gid) fs.chownSync(draft, old.uid, old.gid);
-    fs.chmodSync(draft, old.mode & 0o7777);
+    if (draftStats.uid !== oldStats.uid || draftStats.gid !== oldStats.gid)
+      fs.chownSync(draft, oldStats.uid, oldStats.gid);
+    fs.chmodSync(draft, oldStats.mode & 0o7777);
     fs.renameSync(draft, path);
     return true;
   } catch (error) {
@@ -197,13 +207,14 @@ function withFile(path: Buffer, flags: number, use: (fd: number) => void): void 
   }
 }
 
+/** Copies the bytes from offset `start` to `end` between two file descriptors, in chunks of at most 1 MiB. */
 function copyRange(from: number, to: number, start: number, end: number): void {
   const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(end - start, 2 ** 20)));
-  for (let at = start; at < end;) {
-    const length = fs.readSync(from, buffer, 0, Math.min(buffer.length, end - at), at);
+  for (let offset = start; offset < end;) {
+    const length = fs.readSync(from, buffer, 0, Math.min(buffer.length, end - offset), offset);
     if (length === 0) throw new Error('A draft was changed by another program.');
-    writeFully(to, buffer.subarray(0, length), at);
-    at += length;
+    writeFully(to, buffer.subarray(0, length), offset);
+    offset += length;
   }
 }
 

@@ -57,14 +57,24 @@ export function explainYamlError(
   lines: readonly string[],
   lineIndex: number,
 ): YamlErrorExplanation {
-  const [line, [what, fix]] = findCause(code, message, lines, Math.min(lineIndex, lines.length - 1));
+  const [line, [explanationText, fix]] = findCause(code, message, lines, Math.min(lineIndex, lines.length - 1));
   const key = code === 'MULTIPLE_DOCS' ? '' : listEnclosingKeys(lines, line).join('.');
-  return { line, message: key === '' ? what : `${what.slice(0, -1)} (under \`${key.slice(0, 80)}\`).`, fix };
+  // The key goes before the message's full stop.
+  return {
+    line,
+    message: key === '' ? explanationText : `${explanationText.slice(0, -1)} (under \`${key.slice(0, 80)}\`).`,
+    fix,
+  };
 }
 
 /**
- * Returns the line that probably caused an error, and the explanation. Where the error code is not specific, it
- * examines the parser's message and the text of the line.
+ * Returns the index of the line that probably caused an error, and the explanation. The first of these that applies
+ * decides:
+ * 1. A tab as indentation.
+ * 2. An error code with a known explanation.
+ * 3. An unclosed quote or bracket, according to the parser's message.
+ * 4. The text of the line: a missing key, a value that needs quotes, or a misplaced list item.
+ * Anything else counts as wrong indentation.
  */
 function findCause(
   code: YAMLError['code'],
@@ -75,23 +85,25 @@ function findCause(
   // Look for a tab first: the parser can mistake it for something else, and then fails on a later line.
   const tabLine = lines.slice(0, lineIndex + 1).findLastIndex((line) => line.startsWith('\t') && hasContent(line));
   if (tabLine !== -1) return [tabLine, tabIndentation];
-  const known = explanationByCode[code];
-  if (known !== undefined) return [lineIndex, known];
+  const knownExplanation = explanationByCode[code];
+  if (knownExplanation !== undefined) return [lineIndex, knownExplanation];
   const findLastLine = (isCause: (line: string) => boolean) => {
     const index = lines.slice(0, lineIndex + 1).findLastIndex(isCause);
     return index === -1 ? lineIndex : index;
   };
-  const count = (line: string, letter: string) => line.split(letter).length - 1;
+  const countCharacter = (line: string, letter: string) => line.split(letter).length - 1;
   const quote = /Missing closing (["'])/.exec(message)?.[1];
   if (quote !== undefined)
     return [
-      findLastLine((line) => count(line, quote) % 2 === 1),
+      findLastLine((line) => countCharacter(line, quote) % 2 === 1),
       [`This ${quote} is not closed.`, `End the value with ${quote}.`],
     ];
   const bracket = /end with a ([\]}])/.exec(message)?.[1];
   if (bracket !== undefined) {
     const opening = bracket === ']' ? '[' : '{';
-    const line = findLastLine((one) => count(one, opening) > count(one, bracket));
+    const line = findLastLine(
+      (candidateLine) => countCharacter(candidateLine, opening) > countCharacter(candidateLine, bracket),
+    );
     return [
       line,
       [
@@ -100,6 +112,7 @@ function findCause(
       ],
     ];
   }
+  // "Flow" is YAML's term for lists and maps in brackets.
   if (/\bflow\b/i.test(message)) return [lineIndex, explanationByCode.BLOCK_IN_FLOW ?? badIndentation];
   const line = lines[lineIndex] ?? '';
   const [, key, value = ''] = keyLinePattern.exec(line) ?? [];
@@ -118,7 +131,8 @@ function findCause(
   // E.g. `> text`, `- text`, `*text` or `[a] text`.
   const beginsWithSyntax = /^(?:[|>][^\s\d+-]|[|>]\s+[^\s#]|- |[\]}*&!])|^\[.*\]\s*[^\s#]/.test(value);
   if (beginsWithSyntax) return [lineIndex, specialCharacter];
-  const nextContentLine = lines.findIndex((one, index) => index > lineIndex && hasContent(one));
+  // E.g. `a: 1`, followed by an indented `b: 2`. The parser takes both lines for one key.
+  const nextContentLine = lines.findIndex((candidateLine, index) => index > lineIndex && hasContent(candidateLine));
   if (code.endsWith('_IMPLICIT_KEY') && value !== '' && getIndent(lines[nextContentLine] ?? '') > getIndent(line))
     return [
       nextContentLine,
@@ -135,6 +149,7 @@ function findCause(
   return [lineIndex, badIndentation];
 }
 
+/** Explains a line that is not `key: value`, such as `key:value`, `key=value` or a lone word. */
 function explainMissingKey(line: string): Explanation {
   const [, key, sign, value] = /^\s*([\w.-]+)\s*([:=：])\s*(\S.*)$/.exec(line) ?? [];
   const fix = `Write \`${key ?? ''}: ${(value ?? '').slice(0, 40)}\`.`;

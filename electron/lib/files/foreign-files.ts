@@ -16,28 +16,33 @@ export interface ForeignFile {
  * `recipe.yaml`), so that the error can say what to do instead. Null if it is none of them.
  */
 export function recogniseForeignFile(text: string, yaml: YamlText): ForeignFile | null {
-  const count = (path: readonly string[]) => {
+  const countEntries = (path: readonly string[]) => {
     const part = yaml.find(path);
     return isMap(part) || isSeq(part) ? part.items.length : 0;
   };
-  const has = (key: string) => yaml.find([key]) !== undefined;
-  const describeAtKey = (key: string, what: string, nodes: number, recipe = guessRecipe(text), note = '') =>
+  const hasTopLevelKey = (key: string) => yaml.find([key]) !== undefined;
+  const describeAtKey = (key: string, fileDescription: string, nodes: number, recipe = guessRecipe(text), note = '') =>
     describeForeignFile(
       yaml.getPosition(yaml.map?.items.find((pair) => String(pair.key) === key)?.key),
-      what,
+      fileDescription,
       { recipe, nodes },
       note,
     );
 
   if (yaml.map === null) return recogniseForeignText(text);
-  if (has('format') && (has('databases') || has('bootstrap'))) return describeRecipeFile(yaml);
-  if (has('topology')) return describeAtKey('topology', 'a containerlab topology', count(['topology', 'nodes']));
-  if (has('services')) return describeAtKey('services', 'a Compose file', count(['services']));
-  if (has('systems') && ['initiator', 'lookup_subnet', 'session_passphrase', 'initiator_address'].some(has))
+  if (hasTopLevelKey('format') && (hasTopLevelKey('databases') || hasTopLevelKey('bootstrap')))
+    return describeRecipeFile(yaml);
+  if (hasTopLevelKey('topology'))
+    return describeAtKey('topology', 'a containerlab topology', countEntries(['topology', 'nodes']));
+  if (hasTopLevelKey('services')) return describeAtKey('services', 'a Compose file', countEntries(['services']));
+  if (
+    hasTopLevelKey('systems') &&
+    ['initiator', 'lookup_subnet', 'session_passphrase', 'initiator_address'].some(hasTopLevelKey)
+  )
     return describeAtKey(
       'systems',
       'a MicroCloud preseed',
-      count(['systems']),
+      countEntries(['systems']),
       'lxd',
       'For its networks, deploy `microovn`.',
     );
@@ -70,37 +75,42 @@ function describeRecipeFile(yaml: YamlText): ForeignFile {
   };
 }
 
+/** Recognises texts that are not a YAML map: commands for Pacemaker, and the Raft status that OVSDB prints. */
 function recogniseForeignText(text: string): ForeignFile | null {
   const findPosition = (pattern: RegExp) => ({
     line: text.slice(0, pattern.exec(text)?.index).split('\n').length,
     column: 1,
   });
-  const commands = /^(?:sudo )?(?:pcs|crm) (?:resource|property|constraint|cluster|configure)\b/m;
-  if (commands.test(text))
-    return describeForeignFile(findPosition(commands), 'a list of commands for Pacemaker', {
+  const pacemakerCommandPattern = /^(?:sudo )?(?:pcs|crm) (?:resource|property|constraint|cluster|configure)\b/m;
+  if (pacemakerCommandPattern.test(text))
+    return describeForeignFile(findPosition(pacemakerCommandPattern), 'a list of commands for Pacemaker', {
       recipe: 'ovn-pacemaker',
       nodes: 3,
     });
-  const status = /^Server ID: /m;
-  if (!status.test(text) || !/^Role: /m.test(text)) return null;
+  const raftStatusPattern = /^Server ID: /m;
+  if (!raftStatusPattern.test(text) || !/^Role: /m.test(text)) return null;
   // Each server has a line that begins with its id, such as `    1a2b (1a2b at tcp:…`.
-  const servers = text.split('\n').filter((line) => /^ +[0-9a-f]{4} \(/.test(line)).length;
-  return describeForeignFile(findPosition(status), 'the output of `cluster/status`', {
+  const serverCount = text.split('\n').filter((line) => /^ +[0-9a-f]{4} \(/.test(line)).length;
+  return describeForeignFile(findPosition(raftStatusPattern), 'the output of `cluster/status`', {
     recipe: 'ovn-raft',
-    nodes: servers,
+    nodes: serverCount,
   });
 }
 
+/**
+ * Builds the error that names the kind of file and suggests the most similar lab, with its size within the usual
+ * limits.
+ */
 function describeForeignFile(
   at: ValidationError['at'] & object,
-  what: string,
+  fileDescription: string,
   nearest: { recipe: string; nodes: number },
   note = '',
 ): ForeignFile {
   const nodes = Math.min(nodeLimits.usual, Math.max(nodeLimits.min, nearest.nodes));
   const fix = `The most similar lab is \`quorate deploy ${nearest.recipe} --nodes ${nodes}\`.${note === '' ? '' : ` ${note}`}`;
   return {
-    mistake: createValidationError(at, '', `This is ${what}, which Quorate does not read.`, fix),
+    mistake: createValidationError(at, '', `This is ${fileDescription}, which Quorate does not read.`, fix),
     nearest: { ...nearest, nodes },
   };
 }

@@ -20,7 +20,8 @@ export function tidyYaml(source: string): string {
     .replaceAll(/[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g, ' ')
     .replaceAll(/[“”„](?<=(?:^|[-:,[{]) *.)([^“”„"\\\n]*)[“”](?= *(?:$|[:,\]}]| #))/gm, '"$1"')
     .replaceAll(/[‘’‚](?<=(?:^|[-:,[{]) *.)([^‘’‚'\n]*)[‘’](?= *(?:$|[:,\]}]| #))/gm, "'$1'");
-  // Then put the original characters back into values, comments and the inside of quotes.
+  // Then restore the original characters in values, comments and the inside of quotes. Tabs between the other tokens
+  // become spaces, unless they are indentation.
   const tokens = [...tokenise(normalised)];
   return tokens
     .map(({ part, at, isContent }, index) => {
@@ -41,9 +42,11 @@ export function tidyYaml(source: string): string {
 function dropTrailingDocumentMarker(text: string): string {
   const lines = text.split('\n');
   const hasContent = (line: string) => !/^\s*(?:#|$)/.test(line);
-  const last = lines.findLastIndex(hasContent);
-  if (last <= lines.findIndex(hasContent) || !/^---(?:\s+#|\s*$)/.test(lines[last] ?? '')) return text;
-  return lines.map((line, index) => (index === last ? line.replace('---', '...') : line)).join('\n');
+  const lastContentIndex = lines.findLastIndex(hasContent);
+  const hasEarlierContent = lastContentIndex > lines.findIndex(hasContent);
+  const endsInMarker = /^---(?:\s+#|\s*$)/.test(lines[lastContentIndex] ?? '');
+  if (!hasEarlierContent || !endsInMarker) return text;
+  return lines.map((line, index) => (index === lastContentIndex ? line.replace('---', '...') : line)).join('\n');
 }
 
 /**
@@ -53,24 +56,25 @@ function dropTrailingDocumentMarker(text: string): string {
 export function measureYamlNesting(text: string): number {
   /** The columns of the open block lists and maps. */
   const openColumns: number[] = [];
-  let [deepest, brackets, lineStart] = [0, 0, 0];
+  let [deepest, openBracketCount, lineStart] = [0, 0, 0];
   /** Whether the next token is the first of a line, or of a list item. */
-  let isFirst = true;
+  let canOpenBlock = true;
   for (const { part, at } of tokenise(text)) {
     if (part.startsWith('\n')) {
       lineStart = at + part.length;
-      isFirst = true;
+      canOpenBlock = true;
       // A multi-line scalar can begin with an empty line, which opens no list or map.
       continue;
     }
-    if ('[{'.includes(part)) brackets += 1;
-    else if (']}'.includes(part)) brackets = Math.max(0, brackets - 1);
-    if (isFirst && brackets === 0 && part.trim() !== '' && !part.startsWith('#')) {
+    if ('[{'.includes(part)) openBracketCount += 1;
+    else if (']}'.includes(part)) openBracketCount = Math.max(0, openBracketCount - 1);
+    if (canOpenBlock && openBracketCount === 0 && part.trim() !== '' && !part.startsWith('#')) {
       while ((openColumns.at(-1) ?? -Infinity) >= at - lineStart) openColumns.pop();
       openColumns.push(at - lineStart);
-      isFirst = part === '-' || part === '?';
+      // After the marker of a list item or of an explicit key, another list or map can begin on the same line.
+      canOpenBlock = part === '-' || part === '?';
     }
-    deepest = Math.max(deepest, openColumns.length + brackets);
+    deepest = Math.max(deepest, openColumns.length + openBracketCount);
   }
   return deepest;
 }
@@ -83,6 +87,10 @@ interface Token {
   readonly isContent: boolean;
 }
 
+/**
+ * Splits YAML into tokens. The lexer's control tokens are not part of the text, and are skipped. `SCALAR` announces a
+ * value.
+ */
 function* tokenise(text: string): Iterable<Token> {
   let at = 0;
   let isContent = false;

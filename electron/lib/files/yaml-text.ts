@@ -80,22 +80,23 @@ export class YamlText {
 
   /** Returns the node at this path, following aliases and merged maps (`<<: *a`); undefined if there is none. */
   find(path: readonly (string | number)[]): unknown {
-    const resolve = (part: unknown) => (isAlias(part) && this.#document ? part.resolve(this.#document) : part);
-    return path.reduce<unknown>((part, key) => {
-      if (!isCollection(part)) return undefined;
-      const merged = isMap(part) && !part.has(key) ? resolve(part.get('<<', true)) : null;
-      return resolve((isMap(merged) ? merged : part).get(key, true));
+    const resolve = (yamlNode: unknown) =>
+      isAlias(yamlNode) && this.#document ? yamlNode.resolve(this.#document) : yamlNode;
+    return path.reduce<unknown>((yamlNode, key) => {
+      if (!isCollection(yamlNode)) return undefined;
+      const merged = isMap(yamlNode) && !yamlNode.has(key) ? resolve(yamlNode.get('<<', true)) : null;
+      return resolve((isMap(merged) ? merged : yamlNode).get(key, true));
     }, this.#document?.contents);
   }
 
   /** Returns the position at which a node begins, or the first line for a node that does not exist. */
-  getPosition(part: unknown): TextPosition {
-    return this.#toPosition((part as Node | null | undefined)?.range?.[0] ?? 0);
+  getPosition(yamlNode: unknown): TextPosition {
+    return this.#toPosition((yamlNode as Node | null | undefined)?.range?.[0] ?? 0);
   }
 
   /** Returns a node's source text. */
-  getSource(part: unknown): string {
-    const [from = 0, to = 0] = (part as Node | null | undefined)?.range ?? [];
+  getSource(yamlNode: unknown): string {
+    const [from = 0, to = 0] = (yamlNode as Node | null | undefined)?.range ?? [];
     return this.#text.slice(from, to);
   }
 
@@ -110,6 +111,7 @@ export class YamlText {
     return { line: start.line + at.line, column: indent + at.column };
   }
 
+  /** Returns the parser's errors and warnings with explanations. If there are none, returns the duplicate keys. */
   #findFaults(document: Document): readonly YamlFault[] {
     const lines = this.#text.split('\n');
     const errors = [...document.errors, ...document.warnings].slice(0, maxParserErrors);
@@ -130,6 +132,10 @@ export class YamlText {
     return faults.toSorted((a, b) => a.at.line - b.at.line);
   }
 
+  /**
+   * Explains a parser error. If its cause is in another line than the parser says, the fault points to the start of
+   * that line.
+   */
   #toFault(error: YAMLError, lines: readonly string[]): YamlFault {
     const parserPosition = this.#toPosition(error.pos[0]);
     const { line, message, fix } = explainYamlError(error, lines, parserPosition.line - this.#firstLine);

@@ -36,33 +36,40 @@ const clientFrame = v.variant('t', [
 ]);
 
 /**
- * Serves the RPC protocol to one client until its transport closes. Its running calls are then cancelled, its topics
- * closed, and its terminals detached. The shells keep running, since the page may come back. Frames that break the
- * protocol close the transport. Invalid inputs get the error `input/invalid`.
+ * Serves the RPC protocol to one client until its transport closes. A client opens three kinds of request, each under
+ * an ID of its choice:
+ * - A call gets one response, unless the client sends `cancel`.
+ * - A topic (`sub`) gets values until either side ends it.
+ * - A stream carries the bytes of a terminal in binary frames. The client acknowledges (`ack`) what it has drawn.
+ * When the transport closes, all requests are closed. The terminals' shells keep running, since the page may come back.
+ * A frame that breaks the protocol closes the transport. An invalid input only gets the error `input/invalid`.
  */
 export function serveClient(transport: Transport, handlers: RpcHandlers, options: ServeOptions = {}): void {
   const openRequests = new Map<number, OpenRequest>();
 
   const send = (frame: ServerFrame) => transport.send(JSON.stringify(frame));
-  const closeOne = (id: number) => {
+  const closeRequest = (id: number) => {
     const request = openRequests.get(id);
     openRequests.delete(id);
     request?.close();
   };
-  const end = (id: number, error: WireError | null) => {
+  const endAndNotifyClient = (id: number, error: WireError | null) => {
     if (!openRequests.has(id)) return;
-    closeOne(id);
+    closeRequest(id);
     send({ t: 'end', id, error });
   };
-  /** Starts a topic or stream, which can end or throw while it starts. */
-  const begin = (id: number, kind: 'topic' | 'stream', start: () => Omit<OpenRequest, 'kind'>) => {
+  /**
+   * Starts a topic or stream. A placeholder is registered first, because the request can already end during `start`. In
+   * that case, what `start` has opened is closed at once.
+   */
+  const beginRequest = (id: number, kind: 'topic' | 'stream', start: () => Omit<OpenRequest, 'kind'>) => {
     openRequests.set(id, { kind, close: () => undefined });
     try {
       const started = start();
       if (openRequests.has(id)) openRequests.set(id, { kind, ...started });
       else started.close();
     } catch (thrown) {
-      end(id, reportAndConvertError(thrown, kind));
+      endAndNotifyClient(id, reportAndConvertError(thrown, kind));
     }
   };
   const reportAndConvertError = (thrown: unknown, name: string): WireError => {
@@ -76,6 +83,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     openRequests.set(id, { kind: 'call', close: () => canceller.abort() });
     try {
       const value = await dispatchCall(handlers, name, input, canceller.signal);
+      // A cancelled call is no longer in the map, and gets no response.
       if (openRequests.delete(id)) send({ t: 'ok', id, value });
     } catch (thrown) {
       const error = reportAndConvertError(thrown, name);
@@ -83,29 +91,29 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     }
   };
   const subscribe = (id: number, name: string, input: unknown) =>
-    begin(id, 'topic', () => {
+    beginRequest(id, 'topic', () => {
       if (!isTopic(name)) throw new LabError('input/unknown', `There is no topic "${name}".`);
-      const feed = coalesce<TopicValue<TopicName>>({
+      const throttledSender = coalesce<TopicValue<TopicName>>({
         send: (value) => send({ t: 'value', id, value }),
         merge: (waiting, newer) => mergeTopicValues(name, waiting, newer),
         buffered: () => transport.buffered(),
       });
-      const unsubscribe = dispatchSubscription(handlers, name, input, feed.push, (error) => {
-        feed.flush();
-        end(id, error);
+      const unsubscribe = dispatchSubscription(handlers, name, input, throttledSender.push, (error) => {
+        throttledSender.flush();
+        endAndNotifyClient(id, error);
       });
       return {
         close: () => {
           unsubscribe();
-          feed.close();
+          throttledSender.close();
         },
       };
     });
-  const stream = (id: number, terminalId: string) =>
-    begin(id, 'stream', () => {
+  const attachStream = (id: number, terminalId: string) =>
+    beginRequest(id, 'stream', () => {
       const source = handlers.attach(terminalId, {
         data: (bytes) => transport.send(withStreamId(id, bytes)),
-        end: (error) => end(id, error),
+        end: (error) => endAndNotifyClient(id, error),
       });
       return { source, close: () => source.detach() };
     });
@@ -116,13 +124,13 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
       throw new LabError('input/invalid', 'The id of the frame is already in use.');
     if (frame.t === 'call') void call(frame.id, frame.name, frame.input);
     else if (frame.t === 'sub') subscribe(frame.id, frame.name, frame.input);
-    else if (frame.t === 'stream') stream(frame.id, frame.terminalId);
+    else if (frame.t === 'stream') attachStream(frame.id, frame.terminalId);
     else if (frame.t === 'ack') openRequests.get(frame.id)?.source?.ack(frame.bytes);
     else {
       // `cancel` only ends a call, and `unsub` only a topic or a stream.
       const isOpenCall = openRequests.get(frame.id)?.kind === 'call';
       const isMatch = frame.t === 'cancel' ? isOpenCall : !isOpenCall;
-      if (isMatch) closeOne(frame.id);
+      if (isMatch) closeRequest(frame.id);
     }
   };
   const receiveBytes = (frame: Uint8Array) => {
@@ -140,7 +148,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     }
   });
   transport.onClose(() => {
-    for (const id of [...openRequests.keys()]) closeOne(id);
+    for (const id of [...openRequests.keys()]) closeRequest(id);
   });
 }
 

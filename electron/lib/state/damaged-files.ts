@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import type { DamagedFile } from '../../../shared/model/damaged-file.ts';
 import { LabError } from '../../../shared/errors.ts';
 
+/** Matches the end of a preserved file's name, e.g. `.damaged-20260131T120000-1a2b`. */
 const damagedSuffix = /\.damaged-\d{8}T\d{6}-\w+$/;
 
 /** Returns a new path beside a damaged state file, under which its content is preserved. */
@@ -29,7 +30,8 @@ export class DamagedFiles {
   constructor(private readonly folder: string) {}
 
   /**
-   * Calls `onList` with the current list, and again after any process has changed it.
+   * Calls `onList` with the current list, and again after any process has changed the list. Each scan searches the
+   * folder tree, and then makes sure that exactly the existing folders are watched. Scans run one after the other.
    * @returns a function that stops watching
    */
   watch(onList: (files: readonly DamagedFile[]) => void): () => void {
@@ -99,10 +101,10 @@ async function search(folder: string): Promise<{ readonly files: string[]; reado
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => null);
   if (entries === null) return { files: [], folders: [] };
   const nested = await Promise.all(
-    entries.filter((one) => one.isDirectory()).map(({ name }) => search(join(folder, name))),
+    entries.filter((entry) => entry.isDirectory()).map(({ name }) => search(join(folder, name))),
   );
   const directFiles = entries
-    .filter((one) => one.isFile() && damagedSuffix.test(one.name))
+    .filter((entry) => entry.isFile() && damagedSuffix.test(entry.name))
     .map(({ name }) => join(folder, name));
   return {
     files: [...directFiles, ...nested.flatMap(({ files }) => files)],

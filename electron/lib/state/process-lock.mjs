@@ -1,5 +1,6 @@
-// A lock between the processes of this machine, held by listening on a socket. This file is JavaScript, because the
-// set-up script needs it before anything is built.
+// A lock between the processes of this machine, held by listening on a socket. On Linux, that is an abstract socket,
+// whose name begins with a null byte and has no file. This file is JavaScript, because the set-up script needs it
+// before anything is built.
 import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -106,7 +107,10 @@ async function takeAddress(address, timeoutMs) {
     waiting.add(socket.resume());
     socket.on('error', () => undefined).on('close', () => waiting.delete(socket));
   });
-  while (!(await acquire(server, address))) if (!(await waitForRelease(address, timeoutMs))) return null;
+  while (!(await acquire(server, address))) {
+    const wasReleased = await waitForRelease(address, timeoutMs);
+    if (!wasReleased) return null;
+  }
   return () => {
     server.close();
     for (const socket of waiting) socket.destroy();

@@ -84,6 +84,10 @@ export class ResultLines<T extends { readonly at: number }> {
     return this.#replace(key, () => undefined);
   }
 
+  /**
+   * Rewrites the file: removes the line of the result with this key, and appends the new result, if there is one.
+   * Lines that are not JSON are dropped, and so are all but the last `most` results of this kind.
+   */
   async #replace(key: string, computeNewResult: (old: T | undefined) => T | undefined): Promise<void> {
     const { schema, most, keyOf } = this.kind;
     // Match the keys exactly: a line with additional keys is from a later version, and is left alone.

@@ -58,8 +58,9 @@ export class StateFile {
     return this.#withLock(async () => {
       // Read it again under the lock, because another process may have replaced it meanwhile.
       const currentText = await this.read();
-      if (currentText === null || tryParseJson(currentText) !== undefined)
-        return currentText === null ? undefined : tryParseJson(currentText);
+      if (currentText === null) return undefined;
+      const currentValue = tryParseJson(currentText);
+      if (currentValue !== undefined) return currentValue;
       await this.#preserveDamaged();
       await rm(this.path);
       return undefined;

@@ -16,13 +16,16 @@ const clusterKeys = [
 ];
 
 /**
- * Validates a user's preseed (the YAML input of `lxd init --preseed`) and returns every reason why it cannot work in a
- * lab, before anything is created. LXD would report these errors only after the nodes have started, and one at a time.
+ * Validates a user's preseed (the YAML input of `lxd init --preseed`), and returns every reason why it cannot work in a
+ * lab. LXD would report these errors only after the nodes have started, and one at a time.
+ * The bootstrap preseed creates the cluster on the first node, and the join preseed is for all other nodes. Both are
+ * templates, in which Quorate fills in placeholders such as `$NODE`, `$ADDRESS` and `$TOKEN` for each node.
  * Each rule was tested with LXD 5.0.2, which parses preseeds strictly (`yaml.UnmarshalStrict`).
  */
 export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSettings): readonly WireError[] {
   const preseed = new PreseedText(text, key);
   const { yaml } = preseed;
+  // The text has syntax errors, is empty, or is not a map. An `undefined` position refers to the whole preseed.
   if (yaml.map === null) {
     for (const { at, message, fix } of yaml.faults) preseed.refuse(at, message, fix);
     const fix = `Write its lines below \`${key}: |\`, or pass a file with \`quorate deploy … --set-file ${key}=FILE\`.`;
@@ -124,7 +127,9 @@ const isWildcardOrLoopback = (address: string) =>
  * `core.https_address` if that is not set.
  */
 function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
-  const [core, cluster] = ['core.https_address', 'cluster.https_address'].map((key) => preseed.value('config', key));
+  const [coreAddress, clusterAddress] = ['core.https_address', 'cluster.https_address'].map((key) =>
+    preseed.value('config', key),
+  );
   const formatFix = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;
   const checkAddress = (key: string, address: string, { canBeLocal }: { readonly canBeLocal: boolean }) => {
     if (isNodeAddress(address) || (canBeLocal && isWildcardOrLoopback(address))) return;
@@ -133,18 +138,18 @@ function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
       : `"${address}" is not an address of the node.`;
     preseed.refuse(['config', key], message, formatFix(key));
   };
-  if (!core && !cluster)
+  if (!coreAddress && !clusterAddress)
     preseed.refuse(['config'], `${title} needs an address for the cluster.`, formatFix('core.https_address'));
   // If the members connect to a separate cluster address, the core address may be a wildcard or a loopback address.
-  if (core) checkAddress('core.https_address', core, { canBeLocal: Boolean(cluster) });
-  if (cluster) checkAddress('cluster.https_address', cluster, { canBeLocal: false });
+  if (coreAddress) checkAddress('core.https_address', coreAddress, { canBeLocal: Boolean(clusterAddress) });
+  if (clusterAddress) checkAddress('cluster.https_address', clusterAddress, { canBeLocal: false });
 }
 
 /**
  * Checks that the preseed of the other nodes joins this lab's cluster, with a different name and address for each node.
  */
 function checkJoin(preseed: PreseedText): void {
-  const value = (key: string) => preseed.value('cluster', key);
+  const getClusterValue = (key: string) => preseed.value('cluster', key);
   const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const lines = ['enabled: true', 'server_address: $ADDRESS:8443', 'cluster_token: $TOKEN'];
@@ -152,12 +157,12 @@ function checkJoin(preseed: PreseedText): void {
     return;
   }
   checkEnabled(preseed);
-  const token = value('cluster_token');
+  const token = getClusterValue('cluster_token');
   // A token contains the member's name, and the product uses that name regardless of the preseed.
-  if (token === '' && value('server_name') !== '$NODE')
+  if (token === '' && getClusterValue('server_name') !== '$NODE')
     refuse('server_name', 'Each node needs its own name.', 'Write `server_name: $NODE` below `cluster`.');
   if (
-    !value('server_address').includes('$ADDRESS') &&
+    !getClusterValue('server_address').includes('$ADDRESS') &&
     !preseed.value('config', 'core.https_address').includes('$ADDRESS')
   )
     refuse(
@@ -172,10 +177,10 @@ function checkJoin(preseed: PreseedText): void {
 
 /** Checks a join preseed without a token, which needs the address and the certificate of the cluster instead. */
 function checkJoinWithoutToken(preseed: PreseedText): void {
-  const value = (key: string) => preseed.value('cluster', key);
+  const getClusterValue = (key: string) => preseed.value('cluster', key);
   const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
-  const peer = value('cluster_address');
-  if (peer === '') {
+  const peerAddress = getClusterValue('cluster_address');
+  if (peerAddress === '') {
     refuse(
       'cluster_token',
       'The preseed does not say which cluster to join.',
@@ -183,11 +188,15 @@ function checkJoinWithoutToken(preseed: PreseedText): void {
     );
     return;
   }
-  if (!peer.includes('$BOOTSTRAP_ADDRESS') && !isNodeAddress(peer))
-    refuse('cluster_address', `"${peer}" is not in this lab.`, 'Write `cluster_address: $BOOTSTRAP_ADDRESS:8443`.');
+  if (!peerAddress.includes('$BOOTSTRAP_ADDRESS') && !isNodeAddress(peerAddress))
+    refuse(
+      'cluster_address',
+      `"${peerAddress}" is not in this lab.`,
+      'Write `cluster_address: $BOOTSTRAP_ADDRESS:8443`.',
+    );
   const certificateFix = 'Write `cluster_certificate: "$CERTIFICATE"` instead.';
-  const path = value('cluster_certificate_path');
+  const path = getClusterValue('cluster_certificate_path');
   if (path !== '') refuse('cluster_certificate_path', `The nodes have no file ${path}.`, certificateFix);
-  else if (!value('cluster_certificate').includes('$CERTIFICATE'))
+  else if (!getClusterValue('cluster_certificate').includes('$CERTIFICATE'))
     refuse('cluster_certificate', 'The certificate of the cluster is missing.', certificateFix);
 }

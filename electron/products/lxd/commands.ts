@@ -41,8 +41,9 @@ export const lxdSqlCommand = (
  * Builds the commands that reset a node to a fresh server. The first is a script that kills the daemon, stops dnsmasq,
  * deletes the bridges and unmounts everything below the data directory. The others delete the files and start the
  * daemon again.
- * A normal stop is not enough, because runit (`sv`, the service manager) sends `CONT` together with `TERM`: a daemon
- * that hangs in the middle of a join would continue with the join.
+ * The daemon is killed because a normal stop is not enough: runit (`sv`, the service manager) sends `CONT` together
+ * with `TERM`, so a daemon that hangs in the middle of a join would continue with the join. `sv once` keeps runit from
+ * restarting the killed daemon.
  * @param beforeErasing commands that run while the daemon is down and still has its files
  */
 export const resetNode = (

@@ -42,6 +42,8 @@ import { capturedNetworkParents, readNetworkParents } from './member-config.ts';
  * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. A preseed (the YAML input of
  * `lxd init --preseed`) bootstraps the first node, then each other node joins with its own preseed. The nodes join one
  * at a time, because parallel joins can hang forever.
+ * Preseeds are templates with placeholders such as `$TOKEN`. A command can capture its output, which then fills a
+ * placeholder in a later command.
  * The same plan finishes an interrupted deployment. Existing members are not changed. A node that has run before but is
  * not a member may have a half-finished join, so it is reset first.
  */
@@ -56,28 +58,29 @@ export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonl
   ];
   if (!settings.form) return [...infrastructureSteps, daemonsReadyStep(dialect, nodeAddresses)];
   const members = listLxdMemberNodes(lab);
+  // The node that the others contact: a member of the existing cluster, or else the node that will bootstrap it.
   const first = nodeAddresses.find(({ node }) => node === choosePeerMember(lab, members)) ?? nodeAddresses[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const nonMembers = nodeAddresses.filter(({ node }) => !members.has(node));
-  const joining = nonMembers.filter(({ node }) => node !== first.node);
+  const joiningNodes = nonMembers.filter(({ node }) => node !== first.node);
   const startedBefore = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
-  const interrupted = nonMembers.filter(({ node }) => startedBefore.has(node));
+  const interruptedNodes = nonMembers.filter(({ node }) => startedBefore.has(node));
   const clusterExists = members.size > 0;
-  const hasJoiningNodes = joining.length > 0;
+  const hasJoiningNodes = joiningNodes.length > 0;
   const resetPeer = clusterExists ? first.node : null;
   // An existing cluster only creates tokens once it reports a member as Online.
   const mustWaitForOnlineMember = clusterExists && hasJoiningNodes && usesPlaceholder(settings.join, 'TOKEN');
   return [
     // Guard the reset of a node that has become a voter of another cluster, and so may have writes of its own.
-    ...interrupted.flatMap(({ node }) => foreignVoterGuardSteps({ ...lab, node, force: false })),
+    ...interruptedNodes.flatMap(({ node }) => foreignVoterGuardSteps({ ...lab, node, force: false })),
     ...infrastructureSteps,
-    ...(interrupted.length === 0 ? [] : [resetUnjoinedStep(dialect, interrupted, resetPeer)]),
+    ...(interruptedNodes.length === 0 ? [] : [resetUnjoinedStep(dialect, interruptedNodes, resetPeer)]),
     ...(clusterExists
-      ? readySteps(dialect, nonMembers, interrupted)
+      ? readySteps(dialect, nonMembers, interruptedNodes)
       : [bootstrapStep(dialect, first, nodeAddresses, settings)]),
     ...secretSteps(dialect, first, settings, { clusterExists, hasJoiningNodes }),
     ...(mustWaitForOnlineMember ? [memberOnlineStep(dialect, first.node)] : []),
-    ...joining.flatMap((addresses) => lxdJoinSteps(dialect, first, addresses, settings)),
+    ...joiningNodes.flatMap((addresses) => lxdJoinSteps(dialect, first, addresses, settings)),
     lxdHealthStep(
       dialect,
       nodeAddresses.map(({ node }) => node),
@@ -117,7 +120,7 @@ function bootstrapStep(
   nodeAddresses: readonly LxdNode[],
   settings: LxdSettings,
 ): Step {
-  const ready = daemonsReadyStep(dialect, nodeAddresses);
+  const readyStep = daemonsReadyStep(dialect, nodeAddresses);
   const { bootstrap, offlineThreshold } = settings;
   const bootstrapCommands: readonly NodeCommand[] = [
     ...(usesPlaceholder(bootstrap, 'PASSWORD') ? [makePassword(first.node)] : []),
@@ -127,13 +130,14 @@ function bootstrapStep(
       : [setConfig(dialect, first.node, 'cluster.offline_threshold', offlineThreshold)]),
   ];
   return {
-    ...ready,
+    ...readyStep,
     id: 'bootstrap',
     title: `Bootstrap on ${first.node}`,
     timeout: joinTimeoutMs,
     again: retryBootstrap(dialect, first),
     explain: createLxdErrorExplainer(dialect, 'bootstrap'),
-    chains: ready.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...bootstrapCommands] : chain)),
+    // Each node has one chain, which waits for its daemon. The chain of the first node then bootstraps.
+    chains: readyStep.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...bootstrapCommands] : chain)),
     asNodesStart: true,
   };
 }
@@ -181,7 +185,8 @@ export function lxdJoinSteps(
   undo?: readonly NodeCommand[],
 ): readonly Step[] {
   const { node } = addresses;
-  const api = apiAddress(addresses);
+  // Null unless the lab has a separate network for clients.
+  const separateApiAddress = apiAddress(addresses);
   const isAddedToRunningLab = undo !== undefined;
   // Incus refuses a join that lacks the setting `parent` (the host interface) of each network. Quorate adds these
   // settings only to its own preseed, and only when a running lab grows: a new cluster has only the networks of its
@@ -189,7 +194,9 @@ export function lxdJoinSteps(
   const needsParents = dialect.kind === 'incus' && isAddedToRunningLab && join === joinTemplate('token');
   const chain = [
     ...(needsParents ? [readNetworkParents(dialect, first.node)] : []),
-    ...(api === null ? [] : [setConfig(dialect, node, 'core.https_address', `${api}:8443`)]),
+    ...(separateApiAddress === null
+      ? []
+      : [setConfig(dialect, node, 'core.https_address', `${separateApiAddress}:8443`)]),
     preseedCommand(dialect, node, [
       ...fillJoinPreseed(join, addresses, first),
       ...(needsParents ? ['  ', capturedNetworkParents] : []),

@@ -23,9 +23,10 @@ const explanations: Partial<Record<PreseedPlaceholder, (node: string) => string>
 };
 
 /**
- * Returns the preseeds of an LXD or Incus lab as documents for the user: the two templates that deploy the same lab
- * again, and the preseed that each node received. They are rebuilt with the functions that the plans use. Returns none
- * if the nodes do not form a cluster, because no preseeds were used then.
+ * Returns the preseeds (the YAML inputs of `lxd init --preseed`) of an LXD or Incus lab as documents for the user.
+ * These are the two templates that deploy the same lab again, and the preseed that each node received, with
+ * placeholders such as `$NODE` filled in. The preseeds are not stored, but rebuilt with the functions that the plans
+ * use. Returns none if the nodes do not form a cluster, because no preseeds were used then.
  */
 export function buildPreseedDocuments(
   dialect: LxdDialect,
@@ -35,12 +36,12 @@ export function buildPreseedDocuments(
   if (!settings.form) return [];
   const first = getNodeAddresses('node-1', subnets);
   const bootstrap = formatWithPlaceholders(fillBootstrapPreseed(settings, first), first.node);
-  const joined = found.nodes.filter(({ node }) => node !== first.node);
+  const joinedNodes = found.nodes.filter(({ node }) => node !== first.node);
   return [
     templateDocument('bootstrap.yaml', 'bootstrapPreseed', settings.bootstrap),
     templateDocument('join.yaml', 'joinPreseed', settings.join),
     nodeDocument('bootstrap', first.node, bootstrap),
-    ...joined.map(({ node, labels }) => {
+    ...joinedNodes.map(({ node, labels }) => {
       // Whether the node was added after the deploy. The member that such a node contacted is not known.
       const wasAddedLater =
         labels[labelKeys.added] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
@@ -71,10 +72,10 @@ const describeContactedMember = (node: string) =>
   `It contacted ${node}, as in every deploy, or another member if the lab was finished later.`;
 
 function templateDocument(name: string, setting: string, text: string): LabDocument {
-  const used = preseedPlaceholders
+  const usedPlaceholders = preseedPlaceholders
     .filter((placeholder) => usesPlaceholder(text, placeholder))
     .map((placeholder) => `\`$${placeholder}\``);
-  const note = used.length === 0 ? '' : `Filled in on each node: ${used.join(', ')}.`;
+  const note = usedPlaceholders.length === 0 ? '' : `Filled in on each node: ${usedPlaceholders.join(', ')}.`;
   return { name, node: null, text: ensureTrailingNewline(text), note, setting };
 }
 

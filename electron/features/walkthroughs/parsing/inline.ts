@@ -9,6 +9,8 @@ const asText = (words: string): readonly WalkthroughInline[] => [{ type: 'text',
 /**
  * Converts the inline Markdown of a paragraph, list item or table cell to a walkthrough's inline content. Simple HTML
  * elements such as `<kbd>` become their Markdown equivalents, and other tags are dropped.
+ * The Markdown parser returns each start tag and end tag as a node of its own. A start tag therefore opens an element,
+ * which collects the following content until the matching end tag closes the element.
  */
 export function parseInlineContent(
   nodes: readonly PhrasingContent[],
@@ -21,17 +23,17 @@ export function parseInlineContent(
   for (const node of nodes) {
     const tag = node.type === 'html' ? parseHtmlTag(node.value, context.markdown) : null;
     const innermost = openElements.at(-1);
-    if (tag === null) add(readPhrase(node, context));
+    const isAlreadyOpen = openElements.some((element) => element.tag.name === tag?.name);
+    if (tag === null) add(convertMarkdownNode(node, context));
     else if (tag.name === 'img') add(convertImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
     else if (!Object.hasOwn(inlineTypeByTag, tag.name)) {
       // A tag that can stand within a word is dropped. Any other, such as `<br>`, becomes a space.
       const canBeWithinWord = /^(?:su[bp]|span|u|wbr)$/.test(tag.name);
       add(canBeWithinWord ? [] : asText(' '));
-    } else if (!tag.closes && !openElements.some((one) => one.tag.name === tag.name))
-      openElements.push({ tag, content: [] });
+    } else if (!tag.closes && !isAlreadyOpen) openElements.push({ tag, content: [] });
     else if (tag.closes && innermost?.tag.name === tag.name) {
       openElements.pop();
-      add(readElement(innermost.tag, innermost.content, node, context));
+      add(convertHtmlElement(innermost.tag, innermost.content, node, context));
     }
   }
   // The content of elements that were never closed is kept, without their formatting.
@@ -53,7 +55,8 @@ const inlineTypeByTag: Readonly<Record<string, 'code' | 'strong' | 'emphasis' | 
   a: 'link',
 };
 
-function readElement(
+/** Converts an HTML element, whose content is already converted, to the inline type that its tag stands for. */
+function convertHtmlElement(
   tag: HtmlTag,
   content: readonly WalkthroughInline[],
   endTagNode: PhrasingContent,
@@ -65,7 +68,8 @@ function readElement(
   return [{ type, content }];
 }
 
-function readPhrase(node: PhrasingContent, context: ParseContext): readonly WalkthroughInline[] {
+/** Converts one inline Markdown node. HTML that is not a tag is shown as text, unless it is a comment. */
+function convertMarkdownNode(node: PhrasingContent, context: ParseContext): readonly WalkthroughInline[] {
   const resolveReference = (name: string) => context.markdown.definitions.get(name) ?? '';
   switch (node.type) {
     case 'text':

@@ -7,6 +7,7 @@ import { readTextFile } from '../../../lib/files/read-text-file.ts';
 import { convertKillercodaMarkdown, wrapInFence } from './killercoda-text.ts';
 
 const optionalText = v.optional(v.string());
+/** The schema of one page of a scenario. Each key except `title` holds the name of a file in the scenario's folder. */
 const pageFiles = v.object({
   title: optionalText,
   text: optionalText,
@@ -50,7 +51,10 @@ export async function importKillercoda(
   recipe: string,
 ): Promise<{ text: string; notes: readonly string[] }> {
   const indexPath = path.endsWith('.json') ? path : join(path, 'index.json');
-  const { title, description, details } = parse((await readTextFile(indexPath, 'the scenario')).text, indexPath);
+  const { title, description, details } = parseScenarioIndex(
+    (await readTextFile(indexPath, 'the scenario')).text,
+    indexPath,
+  );
   const folder = await realpath(dirname(indexPath));
   const notes = details.assets === undefined ? [] : ['Its `assets` were not copied. Create these files with commands.'];
   const { intro, steps, finish } = details;
@@ -60,9 +64,9 @@ export async function importKillercoda(
     ...(finish === undefined ? [] : [{ title: 'Finish', ...finish }]),
   ];
   const parts: string[] = [];
-  for (const [number, pageEntry] of pages.entries()) {
-    const name = (pageEntry.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${number + 1}`;
-    parts.push(`## ${name}`);
+  for (const [pageIndex, pageEntry] of pages.entries()) {
+    const stepTitle = (pageEntry.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${pageIndex + 1}`;
+    parts.push(`## ${stepTitle}`);
     for (const script of [pageEntry.background ?? pageEntry.courseData, pageEntry.foreground ?? pageEntry.code]) {
       const source = await readWithin(folder, script);
       const hasMoreThanComments = /^\s*[^#\s]/m.test(source);
@@ -70,29 +74,31 @@ export async function importKillercoda(
     }
     const page = await readWithin(folder, pageEntry.text);
     const body = convertKillercodaMarkdown(page);
-    for (const [pattern, note] of unsupportedFeatures) if (pattern.test(page)) notes.push(`"${name}" ${note}`);
+    for (const [pattern, note] of unsupportedFeatures) if (pattern.test(page)) notes.push(`"${stepTitle}" ${note}`);
     parts.push(body);
-    const verify = await readWithin(folder, pageEntry.verify);
-    if (verify === '') continue;
-    const verifyLines = verify.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
+    const verifyScript = await readWithin(folder, pageEntry.verify);
+    if (verifyScript === '') continue;
+    const verifyCodeLines = verifyScript.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
     // A condition must be one line without backticks, so any other script is embedded in base64.
-    const isOneLiner = verifyLines.length === 1 && !verify.includes('`');
+    const isOneLiner = verifyCodeLines.length === 1 && !verifyScript.includes('`');
     const command = isOneLiner
-      ? verifyLines.join('').trim()
-      : `bash <(base64 -d <<< ${Buffer.from(verify).toString('base64')})`;
+      ? verifyCodeLines.join('').trim()
+      : `bash <(base64 -d <<< ${Buffer.from(verifyScript).toString('base64')})`;
     const check = `- [ ] The step is done \`node-1$ ${command}\``;
+    // A check is only valid after a command that fulfils it, i.e. a fence such as "```bash node-1".
     const hasCommand = /[`~]{3}[\w-]+ node-1$/m.test(body);
     if (hasCommand)
-      parts.push(...(isOneLiner ? [] : ['This script checks the step:', wrapInFence('text', verify)]), check);
+      parts.push(...(isOneLiner ? [] : ['This script checks the step:', wrapInFence('text', verifyScript)]), check);
     else {
       parts.push(`<!--\n${check.replaceAll('-->', '-- >')}\n-->`);
       notes.push(
-        `"${name}" has no command that fulfils its check, so the check is in a comment. Add a solution, then remove the comment.`,
+        `"${stepTitle}" has no command that fulfils its check, so the check is in a comment. Add a solution, then remove the comment.`,
       );
     }
   }
   const frontMatter = {
     title,
+    // An estimate of two minutes for each page, and at most ten hours.
     minutes: Math.min(600, 2 * pages.length),
     recipe,
     ...(description ? { summary: description } : {}),
@@ -103,7 +109,8 @@ export async function importKillercoda(
 /** Wraps a script so that it runs in its own shell, where `exit` does not close the learner's terminal. */
 const asScript = (source: string) => `bash <<'END_OF_SCRIPT'\n${source}\nEND_OF_SCRIPT`;
 
-function parse(json: string, index: string): v.InferOutput<typeof scenarioSchema> {
+/** Parses and validates the text of a scenario's `index.json`. @throws LabError 'input/invalid' */
+function parseScenarioIndex(json: string, indexPath: string): v.InferOutput<typeof scenarioSchema> {
   const fix = 'It needs a `title`, and `details` with `steps` that each name their `text`.';
   try {
     return v.parse(scenarioSchema, JSON.parse(json));
@@ -111,7 +118,7 @@ function parse(json: string, index: string): v.InferOutput<typeof scenarioSchema
     const why = v.isValiError(error)
       ? `\`${v.getDotPath(error.issues[0]) ?? 'title'}\` is missing or wrong`
       : 'it is not JSON';
-    throw new LabError('input/invalid', `${index} is not a scenario of Killercoda: ${why}.`, { fix, cause: error });
+    throw new LabError('input/invalid', `${indexPath} is not a scenario of Killercoda: ${why}.`, { fix, cause: error });
   }
 }
 

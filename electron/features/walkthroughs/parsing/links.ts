@@ -16,8 +16,11 @@ export function convertImage(url: string, description: string): readonly Walkthr
 }
 
 /**
- * Converts a Markdown link of a walkthrough. A web address stays a link, and an anchor such as `#node-1` becomes a
- * pointer to that part of the screen. Of other links, e.g. to files, headings or mail addresses, only the text is kept.
+ * Converts a Markdown link of a walkthrough:
+ * - A web address stays a link.
+ * - An anchor such as `#node-1` becomes a pointer, which points out that part of the lab screen.
+ * - Of any other link, e.g. to a file, a heading or a mail address, only the text is kept. An unknown anchor that looks
+ *   like a pointer is also reported.
  */
 export function convertLink(
   url: string,
@@ -29,8 +32,10 @@ export function convertLink(
   if (!url.startsWith('#')) return content;
   const id = url.slice(1);
   const targets = listPointerTargets(context);
-  const to = targets.get(id);
-  if (to !== undefined) return [{ type: 'pointer', to, content: withoutLinks(content) }];
+  const target = targets.get(id);
+  if (target !== undefined) return [{ type: 'pointer', to: target, content: withoutLinks(content) }];
+  // The anchor is unknown. It looks like a pointer if it resembles a known one, or is like `node-9`, `leader-x` or
+  // `$name`.
   const anchors = [...targets.keys()];
   const suggestion = didYouMean(id, anchors);
   const looksLikePointer = suggestion !== null || /^(?:node|leader|database)-\w+$|^\$/.test(id);

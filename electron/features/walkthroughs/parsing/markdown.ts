@@ -14,7 +14,10 @@ export interface ParsedMarkdown {
   readonly lines: readonly string[];
   /** All nodes, parents before their children. */
   readonly nodes: readonly Nodes[];
-  /** The Killercoda action that follows the end of a fence, e.g. `exec`, by the number of that line. */
+  /**
+   * The actions of the tutorial platform Killercoda that follow closing fences, e.g. `exec` for `{{exec}}`, by line
+   * number.
+   */
   readonly actions: ReadonlyMap<number, string>;
   /** The addresses of reference links such as `[text][name]`, by name. */
   readonly definitions: ReadonlyMap<string, string>;
@@ -27,6 +30,7 @@ export interface ParsedMarkdown {
  * that is too deeply nested or too costly to parse.
  */
 export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem {
+  // Tidying cuts off Killercoda's actions and wraps lines of HTML. The walk below removes the wrappers again.
   const tidy = tidyMarkdown(text);
   if ('message' in tidy) return tidy;
   const root = fromMarkdown(tidy.text, {
@@ -35,6 +39,7 @@ export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem 
   });
   const nodes: Nodes[] = [];
   const definitions = new Map<string, string>();
+  // Walk the tree in the order of the file. Each entry is a node with its depth.
   const stack: (readonly [Nodes, number])[] = [[root, 0]];
   for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
     const [node, depth] = entry;
@@ -50,7 +55,10 @@ export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem 
   return { root, lines: text.split('\n'), nodes, actions: tidy.actions, definitions, closedTags };
 }
 
-/** Parses an HTML block as one paragraph with inline tags. The nodes have no position. */
+/**
+ * Parses an HTML block as one paragraph with inline tags, by disabling Markdown's block syntax. The nodes get no
+ * position, because it would not refer to the file.
+ */
 export function parseHtmlAsParagraph(html: string): Root['children'] {
   const { children } = fromMarkdown(html.replaceAll(/\s+/g, ' ').trim(), {
     extensions: [{ disable: { null: ['htmlFlow', 'blockQuote', 'list', 'codeFenced', 'headingAtx'] } }],

@@ -12,6 +12,7 @@ export function validateNodeName(
   { nodes, recipe }: Pick<ParseContext, 'nodes' | 'recipe'>,
 ): ProblemText | null {
   if (recipe === null || nodes.includes(node)) return null;
+  // `quorate` takes the place of a node in blocks with Quorate's own commands, so it is a possible correction too.
   const suggestion = node === 'quorate' ? null : didYouMean(node, [...nodes, 'quorate']);
   const nodesHint = `This lab has ${nodes.join(', ')}.`;
   // Suggest nothing for a name with a number: `node-4` is similar to `node-1`, but is no typo of it.
@@ -25,12 +26,12 @@ export function validateNodeName(
  * Reports the node of a code block if the lab does not have it. A role is not accepted, because the terminal of a
  * command must be known before it runs.
  */
-export function reportUnknownNode(node: string, context: ParseContext, add: ReportProblem): void {
-  const why = validateNodeName(node, context);
-  if (why === null) return;
+export function reportUnknownNode(node: string, context: ParseContext, report: ReportProblem): void {
+  const problem = validateNodeName(node, context);
+  if (problem === null) return;
   const findHint = 'Give its node a name with `find:` in the front matter, and write that name here, e.g. `$leader`.';
-  if (isRoleName(node, context)) add(`A block needs the name of a node, and "${node}" is a role.`, findHint);
-  else add(...why);
+  if (isRoleName(node, context)) report(`A block needs the name of a node, and "${node}" is a role.`, findHint);
+  else report(...problem);
 }
 
 /** Whether a word names a role in the walkthrough's lab, e.g. `primary`. */
@@ -39,14 +40,16 @@ export const isRoleName = (word: string, { recipe }: Pick<ParseContext, 'recipe'
 
 /** Like {@link validateNodeName}, for places where a role can stand for the node. */
 export function validateNodeOrRole(word: string, context: Pick<ParseContext, 'nodes' | 'recipe'>): ProblemText | null {
-  const why = isRoleName(word, context) ? null : validateNodeName(word, context);
-  return why && [why[0], `${why[1] ?? ''} Its roles are ${listRoleNames(context.recipe?.databases ?? []).join(', ')}.`];
+  const problem = isRoleName(word, context) ? null : validateNodeName(word, context);
+  if (problem === null) return null;
+  const [message, fix] = problem;
+  return [message, `${fix ?? ''} Its roles are ${listRoleNames(context.recipe?.databases ?? []).join(', ')}.`];
 }
 
 /** Reports a word that is neither a node nor a role of the lab. */
-export function reportUnknownNodeOrRole(word: string, context: ParseContext, add: ReportProblem): void {
-  const why = validateNodeOrRole(word, context);
-  if (why !== null) add(...why);
+export function reportUnknownNodeOrRole(word: string, context: ParseContext, report: ReportProblem): void {
+  const problem = validateNodeOrRole(word, context);
+  if (problem !== null) report(...problem);
 }
 
 /**

@@ -31,7 +31,11 @@ export type WalkthroughParseResult = { readonly warnings: readonly ValidationPro
 );
 
 /**
- * Parses and validates the Markdown file of a walkthrough: front matter, an introduction, then a step for each heading.
+ * Parses and validates the Markdown file of a walkthrough. The file has front matter, an introduction, and then a step
+ * for each heading.
+ * The front matter is parsed first, because it defines the lab. Its key `find` defines variables that stand for nodes,
+ * such as `$leader`. The rest is split into sections, whose content is parsed into blocks (text, commands, checks and
+ * questions). Last, the checks that cannot be fulfilled and the lines that were not recognised are reported.
  */
 export function readWalkthrough(fileText: string, recipes: RequestContext['recipes']): WalkthroughParseResult {
   if (fileText.length > maxUserFileBytes) {
@@ -42,31 +46,35 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
   if ('message' in markdown) return { walkthrough: null, problems: [markdown], warnings: [] };
   const problems = new ProblemCollector();
   const { children } = markdown.root;
-  const [first] = children;
-  const frontMatter = parseFrontMatter(first?.type === 'yaml' ? first : undefined, recipes, problems);
+  const [firstNode] = children;
+  const frontMatter = parseFrontMatter(firstNode?.type === 'yaml' ? firstNode : undefined, recipes, problems);
   const getContext = createContexts({ problems, markdown, recipes }, frontMatter);
   const contextOutsideSteps = getContext('');
   for (const [name, path] of Object.entries(frontMatter?.find ?? {})) {
-    const why = validateFindPath(path, contextOutsideSteps);
-    if (why !== null) problems.add(frontMatter?.findPosition('find', name), ...why);
+    const problem = validateFindPath(path, contextOutsideSteps);
+    if (problem !== null) problems.add(frontMatter?.findPosition('find', name), ...problem);
   }
   const sections = splitIntoSections(children.filter(({ type }) => type !== 'yaml'));
-  const ids = new Set<string>();
+  const takenStepIds = new Set<string>();
   const headedSteps = sections.steps.map(({ heading, content }) => {
     const title = inlineToPlainText(parseInlineContent(heading.children, contextOutsideSteps)).trim();
-    return { id: allocateStepId(title, ids), title, line: heading.position?.start.line ?? 1, content };
+    return { id: allocateStepId(title, takenStepIds), title, line: heading.position?.start.line ?? 1, content };
   });
   const introTitle = headedSteps.length === 0 ? (frontMatter?.title ?? '') : 'Introduction';
-  const parseBlocks = (contents: readonly MarkdownContent[], introId: string) =>
-    parseStepBlocks(contents, getContext(introId));
-  const id = allocateStepId(introTitle, ids);
-  const intro = parseBlocks(nestDetailsElements(sections.intro, problems), id);
+  const parseBlocks = (contents: readonly MarkdownContent[], stepId: string) =>
+    parseStepBlocks(contents, getContext(stepId));
+  const introId = allocateStepId(introTitle, takenStepIds);
+  const intro = parseBlocks(nestDetailsElements(sections.intro, problems), introId);
   // An introduction of a single paragraph is only the summary. A longer one becomes a step.
   const isOnlySummary = intro.length === 0 || (intro.length === 1 && intro[0]?.type === 'paragraph');
+  const introStep = {
+    id: introId,
+    title: introTitle,
+    blocks: intro,
+    line: sections.intro[0]?.position?.start.line ?? 1,
+  };
   const steps: readonly WalkthroughStep[] = [
-    ...(isOnlySummary
-      ? []
-      : [{ id, title: introTitle, blocks: intro, line: sections.intro[0]?.position?.start.line ?? 1 }]),
+    ...(isOnlySummary ? [] : [introStep]),
     ...headedSteps.map(({ content, ...step }) => ({
       ...step,
       blocks: parseBlocks(nestDetailsElements(content, problems), step.id),
@@ -109,6 +117,7 @@ function createContexts(
   let recipe = frontMatter?.recipe ?? null;
   const findVariables = Object.keys(frontMatter?.find ?? {}).map((name) => `$${name}`);
   const nodes = [...listNumberedNodeNames(frontMatter?.needs.nodes ?? 0), ...findVariables];
+  // The names of saved outputs, assigned shell variables and removed nodes, and the line numbers of parsed checkboxes.
   const [saved, assigned, removed] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const boxes = new Set<number>();
   return (step) => {
@@ -137,7 +146,9 @@ function createContexts(
   };
 }
 
-/** Returns the text of the first paragraph that is more than badges. */
+/**
+ * Returns the text of the first paragraph that has more than images, such as badges. An image's text is `[Image: …]`.
+ */
 function extractSummary(intro: readonly WalkthroughBlock[]): string {
   const texts = intro.map((block) => (block.type === 'paragraph' ? inlineToPlainText(block.content).trim() : ''));
   return texts.find((text) => text.replaceAll(/\[Image[^\]]*\]/g, '').trim() !== '') ?? '';

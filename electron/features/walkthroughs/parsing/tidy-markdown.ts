@@ -18,7 +18,10 @@ export const createTooDeepProblem = (line: number): ValidationProblem => ({
 /** Matches the prefix of a line: the markers of the quotes and list items that contain it. */
 const containerPrefix = /^(?:[ \t]*(?:>|[-*+][ \t]|\d{1,9}[.)][ \t]|\[\^[^\]]*\]:))*[ \t]*/;
 
-/** Matches lines of HTML that only lay out the Markdown around them. */
+/**
+ * Matches lines of HTML that only lay out the Markdown around them. Such a line begins with a layout tag such as
+ * `<details>`, or is a single tag. Tags whose content is HTML too, such as `<pre>`, `<table>` and `<ul>`, do not count.
+ */
 const layoutHtml =
   /^(?:<\/?(?:details|summary|div|center|p|br|hr|img|h[1-6])(?=[\s/>])|<\/?(?!pre|script|style|textarea|table|[uod]l)[a-z][\w-]*(?:\s[^<>]*)?>\s*$)/i;
 
@@ -58,9 +61,13 @@ export class FenceTracker {
 }
 
 /**
- * Preprocesses Markdown as people write it for a CommonMark parser, without changing line numbers. Afterwards, a line
- * of HTML does not swallow the following lines, a fence can end in `{{exec}}`, and empty lines can precede the front
- * matter. Returns a problem instead if the parser would need too much memory or time.
+ * Preprocesses Markdown as people write it for a CommonMark parser, without changing line numbers:
+ * - A line of layout HTML is wrapped, so that it does not swallow the following lines.
+ * - An action of the tutorial platform Killercoda, such as `{{exec}}`, is cut off its closing fence, and is returned in
+ *   `actions` by line number.
+ * - Empty lines may precede the front matter.
+ * Returns a problem instead if the nesting or the number of inline markers would cost the parser too much memory or
+ * time.
  */
 export function tidyMarkdown(
   source: string,
@@ -72,13 +79,14 @@ export function tidyMarkdown(
   for (const [index, line] of lines.entries()) {
     const prefix = containerPrefix.exec(line)?.[0] ?? '';
     const { is, action } = fences.next(line);
-    const levels = prefix.match(/[>*+.):-]/g)?.length ?? 0;
+    const nestingDepth = prefix.match(/[>*+.):-]/g)?.length ?? 0;
     // Lines in a fence are limited too, though more generously, in case the parser does not recognise that fence.
     const limitFactor = is === 'content' ? 8 : 1;
     // A horizontal rule such as `* * * *` only looks like nested lists, so it has a higher limit.
     const isRule = /^[-* \t]+$/.test(line.slice(0, 200));
-    if (levels > maxNestingDepth * limitFactor && !isRule) return createTooDeepProblem(index + 1);
-    if (levels > 200) return createTooDeepProblem(index + 1);
+    if (nestingDepth > maxNestingDepth * limitFactor && !isRule) return createTooDeepProblem(index + 1);
+    const maxLevelsOfRule = 200;
+    if (nestingDepth > maxLevelsOfRule) return createTooDeepProblem(index + 1);
     const beginsNewBlock = line.trim() === '' || is === 'start' || /[-*+.)]/.test(prefix);
     if (beginsNewBlock) inlineMarkerCount = 0;
     inlineMarkerCount += line.match(/[[*~<]|\b_|_\b/g)?.length ?? 0;
@@ -87,18 +95,20 @@ export function tidyMarkdown(
       return { line: index + 1, column: 1, message, fix: 'Split it with empty lines.' };
     }
     const content = line.slice(prefix.length);
+    const areTagsComplete = content.lastIndexOf('<') < content.lastIndexOf('>');
     if (action !== undefined) {
       actions.set(index + 1, action);
       lines[index] = line.slice(0, line.indexOf('{{'));
-    } else if (is === 'text' && layoutHtml.test(content) && content.lastIndexOf('<') < content.lastIndexOf('>'))
+    } else if (is === 'text' && layoutHtml.test(content) && areTagsComplete)
       lines[index] = prefix + wrapHtmlLine(content);
   }
   return { text: lines.join('\n'), actions };
 }
 
 /**
- * Moves empty lines before the front matter into it, and blanks a second front matter. A second one is left over when
- * an author puts the walkthrough's front matter before a page from a site generator.
+ * Ensures that the text begins with a single front matter. First, empty lines before the front matter are moved into
+ * it. Then the lines of a second front matter are emptied. A second front matter is left over when an author puts the
+ * walkthrough's own before a page from a site generator.
  */
 function withOneFrontMatter(text: string): string {
   return text

@@ -20,13 +20,15 @@ const commandFencePattern =
 
 /**
  * Reports every line of a walkthrough that looks like a check, a command's fence or a step heading, but was not parsed
- * as one. It scans the raw text instead of the syntax tree, so it finds such lines wherever they are.
+ * as one. A check is a list item with a checkbox and a condition in backticks, which Quorate tests against the lab.
+ * The syntax tree only tells which lines are fenced or hidden. The raw text of the lines is then scanned, so that such
+ * lines are found wherever they are.
  */
 export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext): void {
   const { lines, nodes } = markdown;
   // By line number. `hidden` lines are skipped: comments, the front matter, and fences with examples of Markdown.
   // `fenced` lines are in any other fence.
-  const kinds = new Map<number, 'hidden' | 'fenced'>();
+  const lineKinds = new Map<number, 'hidden' | 'fenced'>();
   for (const node of nodes) {
     const { start = { line: 1, column: 1 }, end = start } = node.position ?? {};
     const isFenced = node.type === 'code' && /^[`~]{3}/.test(lines[start.line - 1]?.slice(start.column - 1) ?? '');
@@ -34,11 +36,11 @@ export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext)
     const isExample = isFenced && /^(?:md|markdown)$/i.test(node.lang ?? '');
     if (!isFenced && !isComment && node.type !== 'yaml') continue;
     for (let line = start.line; line <= end.line; line += 1)
-      kinds.set(line, isFenced && !isExample ? 'fenced' : 'hidden');
+      lineKinds.set(line, isFenced && !isExample ? 'fenced' : 'hidden');
   }
   for (const [index, rawLine] of lines.entries()) {
     const at = { line: index + 1, column: 1 };
-    const kind = kinds.get(at.line);
+    const kind = lineKinds.get(at.line);
     const wasCheckboxParsed = boxes.has(at.line);
     if (kind === 'hidden' || wasCheckboxParsed) continue;
     const line = stripHiddenHtml(rawLine);

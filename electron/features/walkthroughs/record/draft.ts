@@ -13,14 +13,15 @@ const maxTitleLength = 60;
 /** Matches commands that print a token. */
 const tokenCommandPattern = /\b(?:add|token|invite)\b/;
 
-/** A command of a draft, whose output can be saved for a later one. */
+/** A command of a draft. `save` is the variable that stores its output for a later command, or null. */
 interface DraftCommand extends ShellHistoryEntry {
   readonly save: string | null;
 }
 
 /**
- * Builds the Markdown draft of a walkthrough from a recording: a step for each command that changed something, with
- * checks for what changed. Commands that changed nothing go into the step of the next one.
+ * Builds the Markdown draft of a walkthrough from a recording of what the user did in a lab. Each command that changed
+ * something becomes a step, with checks (conditions on the lab) for what changed. A command that changed nothing goes
+ * into the step of the next command.
  * @param typed the commands that the user typed on nodes
  */
 export function buildWalkthroughDraft(
@@ -56,6 +57,10 @@ export function buildWalkthroughDraft(
   return `---\n${frontMatter}---\n\nSay here in one sentence what one learns.\n\n${steps.join('\n\n')}\n`;
 }
 
+/**
+ * Returns the front matter keys that describe the lab: its recipe, size, and the settings that differ from their
+ * defaults.
+ */
 function describeLabNeeds(request: LabRequest | null, recipe: RecipeInfo | null): object {
   if (request === null) return {};
   const isDefault = ([key, value]: readonly [string, Setting]) =>
@@ -70,11 +75,12 @@ function describeLabNeeds(request: LabRequest | null, recipe: RecipeInfo | null)
   };
 }
 
+/** Formats a command as a code fence that names its node, or `quorate` for a command of Quorate itself. */
 function formatFence({ node, text, save }: DraftCommand): string {
   const target = node === null ? 'quorate' : `${node}${save === null ? '' : ` save=${save}`}`;
   // A fence must be longer than those in its text.
-  const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
-  const fence = '`'.repeat(longest + 1);
+  const longestBacktickRun = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
+  const fence = '`'.repeat(longestBacktickRun + 1);
   return `${node === null ? '' : `On **${node}**:\n\n`}${fence}bash ${target}\n${text}\n${fence}`;
 }
 
@@ -84,21 +90,22 @@ function deriveTitle({ text }: ShellHistoryEntry): string {
 }
 
 /**
- * Replaces each token by a variable such as `$token`, which the command that printed it saves, and passwords by
- * `$PASSWORD`.
+ * Replaces the secrets in commands. A token becomes a variable such as `$token`, and the command that printed the token
+ * gets that variable as its `save`. A password becomes `$PASSWORD`.
  */
 function maskSecrets(commands: readonly ShellHistoryEntry[]): readonly DraftCommand[] {
   const masked = commands.map((command): DraftCommand => ({ ...command, save: null }));
-  const names = new Map<string, string>();
+  const variableByToken = new Map<string, string>();
   for (const [index, command] of masked.entries()) {
-    const text = command.text.replaceAll(tokenPattern, (secret) => {
-      const existingName = names.get(secret);
+    const text = command.text.replaceAll(tokenPattern, (token) => {
+      const existingName = variableByToken.get(token);
       if (existingName !== undefined) return `$${existingName}`;
-      const name = names.size === 0 ? 'token' : `token${names.size + 1}`;
-      names.set(secret, name);
+      const name = variableByToken.size === 0 ? 'token' : `token${variableByToken.size + 1}`;
+      variableByToken.set(token, name);
       // Assume that the token comes from the latest earlier command that can print one.
       const producerIndex = masked.findLastIndex(
-        (one, at) => at < index && one.save === null && tokenCommandPattern.test(one.text),
+        (candidate, candidateIndex) =>
+          candidateIndex < index && candidate.save === null && tokenCommandPattern.test(candidate.text),
       );
       const producer = masked[producerIndex];
       if (producer !== undefined) masked[producerIndex] = { ...producer, save: name };

@@ -10,7 +10,8 @@ interface ConditionsAtTime {
 
 /**
  * The history of a lab while it is recorded for a walkthrough: which conditions were true when, and which Quorate
- * commands its changes imply.
+ * commands its changes imply. A condition is a statement that a walkthrough can check, such as
+ * `nodes.node-1.state = running`.
  */
 export class LabRecording {
   readonly #history: ConditionsAtTime[] = [];
@@ -26,6 +27,10 @@ export class LabRecording {
     return this.#inferredCommands;
   }
 
+  /**
+   * Records a view of the lab, unless the lab has not been observed yet. Conditions are only stored if they have
+   * changed.
+   */
   add(view: LabView): void {
     if (!view.observed) return;
     const before = this.#lastView;
@@ -40,7 +45,10 @@ export class LabRecording {
     if (!isSame) this.#history.push({ at: view.at, conditions });
   }
 
-  /** Returns the conditions that were true just before this time. */
+  /**
+   * Returns the conditions that were true just before this time. For a time before the recording, returns the earliest
+   * known conditions.
+   */
   getConditionsBefore(at: number): ReadonlyMap<string, TrueCondition> {
     return (
       (this.#history.findLast((moment) => moment.at < at) ?? this.#history[0])?.conditions ??
@@ -51,10 +59,10 @@ export class LabRecording {
 
 /** Infers the Quorate commands that explain the changes of the nodes between two views. */
 function inferCommands(before: LabView, after: LabView): readonly string[] {
-  const members = ({ nodes }: LabView) =>
+  const listMembers = ({ nodes }: LabView) =>
     nodes.filter(({ auxiliary, state }) => auxiliary === undefined && state !== 'gone');
-  const nodesBefore = new Map(members(before).map((node) => [node.name, node]));
-  const nodesAfter = new Map(members(after).map((node) => [node.name, node]));
+  const nodesBefore = new Map(listMembers(before).map((node) => [node.name, node]));
+  const nodesAfter = new Map(listMembers(after).map((node) => [node.name, node]));
   return [
     ...[...nodesAfter.values()].flatMap((node) => {
       const old = nodesBefore.get(node.name);
@@ -68,6 +76,7 @@ function inferCommands(before: LabView, after: LabView): readonly string[] {
   ];
 }
 
+/** Returns the subcommands of `quorate`, such as `kill` or `cut`, that explain the change of one node. */
 function inferVerbs(before: NodeView, after: NodeView): readonly string[] {
   const verbs: string[] = [];
   if (before.state !== after.state) {

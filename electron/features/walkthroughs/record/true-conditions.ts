@@ -1,7 +1,10 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
-/** A condition that is true in a view of the lab. */
+/**
+ * A condition that is true in a view of the lab. A condition is the expression that a walkthrough's check tests, e.g.
+ * `nodes.node-1.state = running`.
+ */
 export interface TrueCondition {
   readonly condition: string;
   /** The text for a check that the condition is true. */
@@ -16,45 +19,53 @@ export interface TrueCondition {
  */
 export function listTrueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
   const conditions: TrueCondition[] = [];
-  const add = (condition: string, words: string, gone: string | null = null) =>
-    conditions.push({ condition, description: words, negatedDescription: gone });
+  const add = (condition: string, description: string, negatedDescription: string | null = null) =>
+    conditions.push({ condition, description: description, negatedDescription: negatedDescription });
   for (const { name, state, cut } of view.nodes) {
     add(`nodes.${name}.state = ${state}`, `${name} is ${state}`);
     add(`nodes.${name}.cut = ${cut}`, `${name} is ${cut ? 'disconnected' : 'connected'}`);
   }
   for (const { name, status, role, answers } of view.members) {
     if (!answers) continue;
-    add(`members.${quoted(name)}`, `${name} is a member`, `${name} is no longer a member`);
-    if (status !== null) add(`members.${quoted(name)}.status = ${status}`, `${name} is ${status}`);
-    if (role !== '') add(`members.${quoted(name)}.role = ${role}`, `${name} is ${role}`);
+    add(`members.${quoteIfNeeded(name)}`, `${name} is a member`, `${name} is no longer a member`);
+    if (status !== null) add(`members.${quoteIfNeeded(name)}.status = ${status}`, `${name} is ${status}`);
+    if (role !== '') add(`members.${quoteIfNeeded(name)}.role = ${role}`, `${name} is ${role}`);
   }
   for (const database of view.databases) {
     const { state, leader, canLose } = getQuorum(database);
     if (state === 'unknown') continue;
     const path = `databases.${database.id}.quorum`;
-    add(`${path}.state = ${state}`, `${database.short} has ${stateWords[state]}`);
+    add(`${path}.state = ${state}`, `${database.short} has ${quorumStateTexts[state]}`);
     if (leader !== null) add(`${path}.leader = ${leader}`, `${leader} leads ${database.short}`);
     add(`${path}.canLose = ${canLose}`, `${database.short} can lose ${canLose} nodes`);
   }
   for (const { name } of view.logical.switches)
-    add(`logical.switches.${quoted(name)}`, `The logical switch ${name} exists`, `The logical switch ${name} is gone`);
+    add(
+      `logical.switches.${quoteIfNeeded(name)}`,
+      `The logical switch ${name} exists`,
+      `The logical switch ${name} is gone`,
+    );
   for (const { name } of view.logical.routers)
-    add(`logical.routers.${quoted(name)}`, `The logical router ${name} exists`, `The logical router ${name} is gone`);
+    add(
+      `logical.routers.${quoteIfNeeded(name)}`,
+      `The logical router ${name} exists`,
+      `The logical router ${name} is gone`,
+    );
   for (const { kind, name, state } of view.entities?.entities ?? []) {
-    add(`entities.${quoted(name)}`, `The ${kind} ${name} exists`, `The ${kind} ${name} is gone`);
-    if (state !== null) add(`entities.${quoted(name)}.state = ${state}`, `The ${kind} ${name} is ${state}`);
+    add(`entities.${quoteIfNeeded(name)}`, `The ${kind} ${name} exists`, `The ${kind} ${name} is gone`);
+    if (state !== null) add(`entities.${quoteIfNeeded(name)}.state = ${state}`, `The ${kind} ${name} is ${state}`);
   }
-  return new Map(conditions.map((one) => [one.condition, one]));
+  return new Map(conditions.map((entry) => [entry.condition, entry]));
 }
 
-const stateWords = {
+const quorumStateTexts = {
   quorum: 'a leader',
   'no-leader': 'no leader',
   lost: 'no quorum',
   split: 'several active copies',
 } as const;
 
-const quoted = (name: string) => (/^[\w/-]+$/.test(name) ? name : `"${name}"`);
+const quoteIfNeeded = (name: string) => (/^[\w/-]+$/.test(name) ? name : `"${name}"`);
 
 /**
  * The maximum number of checks that are proposed for one command. It is generous, because authors remove a surplus

@@ -7,7 +7,7 @@ const shownLines = 40;
 /** The exit code of timeout(1) when the time is up. */
 const timeoutExitCode = 124;
 
-const untried: CommandState = { state: 'todo', note: '', output: '' };
+const notRunState: CommandState = { state: 'todo', note: '', output: '' };
 
 /**
  * Tracks the state of each command of a walkthrough (to do, running, done or failed) since its lab was last restored.
@@ -20,8 +20,8 @@ export class CommandStates {
   constructor(private readonly onChange: () => void) {}
 
   get({ id }: CommandBlock): CommandState {
-    const last = this.#states.get(id) ?? untried;
-    return (this.#running.get(id) ?? 0) > 0 ? { ...untried, state: 'running' } : last;
+    const last = this.#states.get(id) ?? notRunState;
+    return (this.#running.get(id) ?? 0) > 0 ? { ...notRunState, state: 'running' } : last;
   }
 
   /** Whether the command has had its expected outcome once, even if it is running again. */
@@ -31,17 +31,18 @@ export class CommandStates {
 
   /** Marks a command as running until the returned function is called. */
   begin({ id }: CommandBlock): () => void {
-    const count = (change: number) => {
+    const changeRunCount = (change: number) => {
       this.#running.set(id, (this.#running.get(id) ?? 0) + change);
       this.onChange();
     };
-    count(1);
-    return () => count(-1);
+    changeRunCount(1);
+    return () => changeRunCount(-1);
   }
 
   /**
    * Records the result of a run. A command that has had its expected outcome once stays done.
-   * @param isInTerminal whether a terminal shows the output, so that the pane only repeats it after a failure
+   * @param isInTerminal whether a terminal shows the output, so that the walkthrough pane only repeats the output after
+   *   a failure
    */
   end(command: CommandBlock, result: WalkthroughCommandResult, isInTerminal: boolean): void {
     const isExpected = hasExpectedOutcome(command, result);
@@ -64,6 +65,7 @@ export class CommandStates {
   }
 }
 
+/** Returns the note for a run with the expected outcome. Only a command that is meant to fail (`fails`) gets one. */
 function expectedNote({ fails, text }: CommandBlock, { exitCode, output }: WalkthroughCommandResult): string {
   if (!fails || exitCode === null) return '';
   const how = exitCode === timeoutExitCode && /\btimeout /.test(text) ? 'It timed out' : 'It failed';
@@ -73,6 +75,7 @@ function expectedNote({ fails, text }: CommandBlock, { exitCode, output }: Walkt
 const failureNote = ({ fails }: CommandBlock, { succeeded, why }: WalkthroughCommandResult): string =>
   fails && succeeded ? 'It was meant to fail, but it succeeded.' : why;
 
+/** Returns the note for a run with an unexpected outcome, of a command that an earlier run has already completed. */
 function failedRepeatNote({ fails, save }: CommandBlock): string {
   const earlierRunNote =
     save === null ? 'The earlier one still counts.' : `\`$${save}\` keeps its value from the earlier one.`;

@@ -3,8 +3,9 @@ import { getWalkthroughRights, type ExistingLab } from '../../../../shared/walkt
 import type { WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /**
- * The marker that the user has confirmed the privileges that a walkthrough's labs get on the host machine. It is stored
- * in the same list as the check conditions that the user has confirmed, and cannot be mistaken for one.
+ * The marker that the user has confirmed a walkthrough's host rights, i.e. the privileges that its labs get on the host
+ * machine. The marker is stored in the list of check conditions that the user has confirmed. Its text cannot be
+ * mistaken for a condition.
  */
 export const hostRightsMark = '(rights over the host)';
 

@@ -11,9 +11,11 @@ import { groupIntoTasks } from '../tasks.ts';
 type ChangeClient = Pick<BackendClient, 'call' | 'subscribe'>;
 
 /**
- * Jumps to a step of a walkthrough: brings the lab into the state in which that step begins, and shows it. It restores
- * the latest snapshot up to that step, verifies the restored lab, and replays the steps in between. Without any
- * snapshot, the lab is deployed again.
+ * Jumps to a step of a walkthrough: brings the lab into the state in which that step begins, and shows the step.
+ * 1. It picks the latest starting point: a snapshot from the start of a step, or a step that deploys a new lab. With
+ *    neither, the lab is deployed again.
+ * 2. It replays the steps from there up to the target.
+ * 3. It takes a snapshot for the next jump, if possible.
  */
 export async function jumpToStep(
   session: WalkthroughSession,
@@ -31,6 +33,7 @@ export async function jumpToStep(
     // A step that deploys a new lab does not depend on earlier steps, so the replay can start there.
     const deployStep = steps.findLastIndex((step, index) => index < target && listReplacementLabs(step).length > 0);
     const firstReplayedStep = Math.max(0, snapshotStep, deployStep);
+    // Forget the outcomes of the replayed commands, and the nodes that their variables such as `$leader` stood for.
     session.commands.forgetFrom(firstReplayedStep);
     session.nodes.forgetFrom(firstReplayedStep);
     const hasSnapshot = snapshotStep !== -1;
@@ -56,6 +59,7 @@ export async function jumpToStep(
   });
 }
 
+/** Replays a step. Each of its tasks is a group of commands, which are run, and of checks, which are then awaited. */
 async function playStep(
   index: number,
   session: WalkthroughSession,
@@ -74,6 +78,7 @@ async function playStep(
   }
 }
 
+/** Replaces the lab by a new one, forgets the saved outputs of commands, and takes the snapshot of the first step. */
 async function deployAgain(
   { lab, walkthrough, snapshots, shell }: WalkthroughSession,
   client: ChangeClient,

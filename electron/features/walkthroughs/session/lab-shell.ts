@@ -37,7 +37,10 @@ export interface LabShellRunOptions {
 }
 
 /**
- * Runs the commands of a walkthrough in its lab, and stores the outputs that they save as variables for later commands.
+ * Runs the commands of a walkthrough in its lab. A command either runs in a shell on a node, or is a command of Quorate
+ * itself (an action), which goes to the backend.
+ * A command with the option `save=NAME` stores its output, which later commands use as `$NAME`. Saved outputs that look
+ * like secrets are masked in the results of commands on nodes.
  */
 export class LabShell {
   readonly #savedOutputs = new Map<string, string>();
@@ -130,7 +133,10 @@ export class LabShell {
     return timedOut ? asTimedOut(result) : result;
   }
 
-  /** Builds the result of a command that has ended on a node, and saves its output if it succeeded and has `save`. */
+  /**
+   * Builds the result of a command that has exited on a node, and saves its output if it succeeded and has `save`.
+   * @param printed the output to show, which can include stderr, unlike the saved output
+   */
   recordEnd(command: CommandBlock, end: CommandEnd, printed = end.output ?? ''): WalkthroughCommandResult {
     const line = this.fill(command);
     const why = explainWalkthroughCommandFailure(command, end);
@@ -162,6 +168,7 @@ export class LabShell {
     return `${formatShellAssignments(new Map([...this.#savedOutputs].filter(([name]) => used.has(name))))}${line}`;
   }
 
+  /** Runs a program on a node by its cached engine ID. If there is none, or the ID is stale, the node is looked up. */
   async #exec(name: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
     const cachedId = this.#engineIdByNode.get(name);
     if (cachedId !== undefined) {
@@ -170,8 +177,8 @@ export class LabShell {
       } catch (thrown) {
         // Retry with a fresh ID only if the node is gone or stopped, because then nothing has run. After other errors,
         // the command may have run.
-        const isUnstarted = ['engine/not-found', 'node/not-running'].includes(toWireError(thrown).code);
-        if (!isUnstarted) throw thrown;
+        const didNotStart = ['engine/not-found', 'node/not-running'].includes(toWireError(thrown).code);
+        if (!didNotStart) throw thrown;
         this.#engineIdByNode.delete(name);
       }
     }
@@ -181,6 +188,10 @@ export class LabShell {
     return result;
   }
 
+  /**
+   * Performs a command of Quorate itself, after resolving roles such as `leader` to nodes. A failure becomes a result,
+   * except that a cancellation and errors of the engine are thrown.
+   */
   async #runAction(
     command: CommandBlock,
     line: string,
@@ -210,6 +221,7 @@ export class LabShell {
     const { nodes, missing } = await this.deps.engine.list(this.lab);
     const container = nodes.find(({ node }) => node === name);
     if (container !== undefined) return container;
+    // `missing` has messages about engines that could not be listed. The node may be on one of those.
     if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
     throw unknownNode(this.lab, name, nodes);
   }

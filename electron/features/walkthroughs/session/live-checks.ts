@@ -10,8 +10,8 @@ import type { LabShell } from './lab-shell.ts';
 
 /**
  * The intervals between two runs of a check's command. The minimum is `openMs` while the check is unmet, and `doneMs`
- * once it is met. A slow command waits `durationFactor` times its own duration, so that it uses at most 1 % of a core,
- * but at most `maxMs`.
+ * once the check is met. After a slow command, the interval is `durationFactor` times the command's duration, to limit
+ * its load to 1 % of a core. No interval exceeds `maxMs`.
  */
 const intervals = { openMs: 2000, doneMs: 6000, durationFactor: 100, maxMs: 10_000 };
 /** The timeout for the command of a check. */
@@ -25,12 +25,15 @@ interface ParsedCheck {
 }
 
 /**
- * Evaluates the checks of one walkthrough step continuously, until it is closed: conditions on the lab with each new
- * view, and commands at intervals.
+ * Evaluates the checks of one walkthrough step continuously, until `close` is called. A check has one of two kinds of
+ * condition:
+ * - A `view` condition is evaluated on each new view of the lab.
+ * - A `command` condition runs a command on a node at intervals, if the user has confirmed that command.
+ * The state of a check for display is a `CheckView`, which is unrelated to the lab's view.
  */
 export class LiveChecks {
   readonly #checks: readonly ParsedCheck[];
-  readonly #views = new Map<string, CheckView>();
+  readonly #checkViewById = new Map<string, CheckView>();
   readonly #closing = new AbortController();
   readonly #timers = new Map<string, NodeJS.Timeout>();
   readonly #unwatch: () => void;
@@ -53,13 +56,13 @@ export class LiveChecks {
     const isAllowed = ({ check, condition }: ParsedCheck) => condition.kind === 'view' || deps.mayRun(check.condition);
     for (const parsedCheck of this.#checks) {
       const message = isAllowed(parsedCheck) ? '' : unconfirmedMessage;
-      this.#views.set(parsedCheck.check.id, { state: 'unknown', message, since: Date.now() });
+      this.#checkViewById.set(parsedCheck.check.id, { state: 'unknown', message, since: Date.now() });
     }
     const lab = deps.shell.lab;
     this.#unwatch = followLab(
       deps.client,
       lab,
-      (view) => this.#onView(view),
+      (view) => this.#onLabView(view),
       () => this.#setAll({ state: 'unknown', message: `There is no lab ${lab}.` }),
     );
     for (const parsedCheck of this.#checks)
@@ -67,7 +70,7 @@ export class LiveChecks {
   }
 
   get views(): Readonly<Record<string, CheckView>> {
-    return Object.fromEntries(this.#views);
+    return Object.fromEntries(this.#checkViewById);
   }
 
   close(): void {
@@ -76,13 +79,14 @@ export class LiveChecks {
     for (const timer of this.#timers.values()) clearTimeout(timer);
   }
 
-  #onView(view: LabView): void {
+  #onLabView(view: LabView): void {
     const results = this.#checks.flatMap(({ check, condition }): [string, CheckResult][] =>
       condition.kind === 'view' ? [[check.id, evaluateViewCondition(condition, view)]] : [],
     );
-    this.#notify(results);
+    this.#publishResults(results);
   }
 
+  /** Runs the command of a check, publishes the result, and schedules the next run. */
   #pollCommand(parsedCheck: ParsedCheck): void {
     if (parsedCheck.condition.kind !== 'command') return;
     const { node, command } = parsedCheck.condition;
@@ -99,7 +103,7 @@ export class LiveChecks {
       .catch((thrown: unknown): CheckResult => ({ state: 'unknown', message: toWireError(thrown).message }))
       .then((result) => {
         if (signal.aborted) return;
-        this.#notify([[parsedCheck.check.id, result]]);
+        this.#publishResults([[parsedCheck.check.id, result]]);
         const durationMs = performance.now() - startedAt;
         const intervalMs = Math.max(
           result.state === 'done' ? intervals.doneMs : intervals.openMs,
@@ -113,16 +117,17 @@ export class LiveChecks {
   }
 
   #setAll(result: CheckResult): void {
-    this.#notify(this.#checks.map(({ check }) => [check.id, result]));
+    this.#publishResults(this.#checks.map(({ check }) => [check.id, result]));
   }
 
-  #notify(results: readonly (readonly [string, CheckResult])[]): void {
+  /** Stores results by check ID, and calls `onChange` if any differs. `since` is when a check entered its state. */
+  #publishResults(results: readonly (readonly [string, CheckResult])[]): void {
     let hasChanged = false;
     for (const [id, { state, message }] of results) {
-      const previous = this.#views.get(id);
+      const previous = this.#checkViewById.get(id);
       if (previous?.state === state && previous.message === message) continue;
       const since = previous?.state === state ? previous.since : Date.now();
-      this.#views.set(id, { state, message, since });
+      this.#checkViewById.set(id, { state, message, since });
       hasChanged = true;
     }
     if (hasChanged && !this.#closing.signal.aborted) this.deps.onChange(this.views);

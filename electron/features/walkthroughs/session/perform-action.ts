@@ -22,6 +22,7 @@ export async function performWalkthroughAction(
     if (action.verb !== 'drill' && action.verb !== 'experiment') onRun?.(`Changing ${lab}`, runId);
     await waitForRun(client, runId, signal);
   };
+  // For `node` and `disk`, a `node` of null means all nodes of the lab.
   switch (action.verb) {
     case 'node': {
       // Stop the whole lab in one call, so that the guard knows that no node stays running.
@@ -88,8 +89,11 @@ export async function resolveActionRoles(
     return { ...action, request: { ...action.request, nodes: [...(await resolveRoles(...action.request.nodes))] } };
   if (action.verb === 'link') {
     // The second link, if there is one, is the reverse direction of the first.
-    const [a = '', b = ''] = await resolveRoles(...action.links.slice(0, 1).flatMap(({ from, to }) => [from, to]));
-    const getEndpoints = (index: number) => (index === 0 ? { from: a, to: b } : { from: b, to: a });
+    const [firstNode = '', secondNode = ''] = await resolveRoles(
+      ...action.links.slice(0, 1).flatMap(({ from, to }) => [from, to]),
+    );
+    const getEndpoints = (index: number) =>
+      index === 0 ? { from: firstNode, to: secondNode } : { from: secondNode, to: firstNode };
     return { ...action, links: action.links.map((link, index) => ({ ...link, ...getEndpoints(index) })) };
   }
   if (!('node' in action) || action.node === null) return action;

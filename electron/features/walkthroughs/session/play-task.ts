@@ -18,7 +18,10 @@ const doneTimeoutMs = 90_000;
 
 type CheckViews = Readonly<Record<string, CheckView>>;
 
-/** A check that was already done before its commands ran (`too-early`), or that was not done after them (`open`). */
+/**
+ * A check that misbehaved. `too-early`: it was already done before its commands ran. `open`: it was not done after they
+ * ran. `view` is its state and message at that time.
+ */
 export interface CheckFault {
   readonly kind: 'too-early' | 'open';
   readonly check: WalkthroughCheck;
@@ -47,23 +50,25 @@ export async function playTask(task: WalkthroughTask, player: TaskPlayer): Promi
   const { shell, client, signal } = player;
   const checks = watchChecks(task.checks, shell, client);
   try {
-    const before = await checks.until(areAllKnown, checkResultTimeoutMs, signal);
-    const early = listFaults(task.checks, before, 'too-early');
+    const statesBefore = await checks.until(areAllKnown, checkResultTimeoutMs, signal);
+    const tooEarlyFaults = listFaults(task.checks, statesBefore, 'too-early');
     const failed: { command: CommandBlock; result: WalkthroughCommandResult }[] = [];
     for (const command of task.commands) {
       const result = await player.run(command);
       if (!hasExpectedOutcome(command, result)) failed.push({ command, result });
     }
-    const after = await checks.until(areAllDone, failed.length > 0 ? checkResultTimeoutMs : doneTimeoutMs, signal);
-    return { failed, faults: [...early, ...listFaults(task.checks, after, 'open')] };
+    // After a failed command, the checks are unlikely to be met, so only wait briefly.
+    const timeoutMs = failed.length > 0 ? checkResultTimeoutMs : doneTimeoutMs;
+    const statesAfter = await checks.until(areAllDone, timeoutMs, signal);
+    return { failed, faults: [...tooEarlyFaults, ...listFaults(task.checks, statesAfter, 'open')] };
   } finally {
     checks.close();
   }
 }
 
 /**
- * Evaluates checks until all have a known state (`answered`) or all are done (`done`), or until the timeout. Returns
- * those that are not done then.
+ * Evaluates checks, and returns those that are not done at the end.
+ * @param until when to end before the timeout: `answered` once all checks have a known state, `done` once all are done
  */
 export async function findOpenChecks(
   checks: readonly WalkthroughCheck[],

@@ -32,10 +32,13 @@ export interface SessionStart {
 }
 
 /**
- * One open walkthrough in one lab. It tracks the current step with its commands, checks and answers, stores the
- * progress, and publishes a view. Checks are only evaluated while the view has watchers.
- * Showing another step leaves the lab as it is, while a jump also brings the lab to the start of that step. To solve a
- * step is to run its commands for the learner.
+ * One open walkthrough in one lab. It tracks the current step, stores the progress, and publishes a view to its
+ * watchers.
+ * A step has commands, questions, and checks, which are conditions on the lab. Checks are only evaluated while the view
+ * has watchers. A step can use `find` variables such as `$leader`, which must be resolved to nodes before its checks
+ * start.
+ * The learner can *show* another step, which leaves the lab as it is, or *jump* to it, which also brings the lab to the
+ * start of that step. To *solve* a step is to run its commands for the learner.
  */
 export class WalkthroughSession {
   readonly nodes: StepNodes;
@@ -52,6 +55,7 @@ export class WalkthroughSession {
   /** The index of the step that the last jump went to. The lab has the changes of all steps before it. */
   #lastJumpTarget: number;
   #hasEnded = false;
+  /** Cancels the background lookup of `find` variables. */
   #nodeLookup: AbortController | null = null;
 
   constructor(
@@ -124,13 +128,15 @@ export class WalkthroughSession {
       title: walkthrough.title,
       at: this.#stepIndex,
       step,
-      steps: walkthrough.steps.map((one, index) => this.#getStepProgress(one, index)),
-      firstNode: commands.current.find((one) => one.node !== null && !commands.states.isDone(one))?.node ?? null,
+      steps: walkthrough.steps.map((listedStep, index) => this.#getStepProgress(listedStep, index)),
+      // The node of the first command that still has to run on a node.
+      firstNode:
+        commands.current.find((command) => command.node !== null && !commands.states.isDone(command))?.node ?? null,
       checks: this.#checks.views,
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
       answers: this.#answers.listForStep(step),
       complete: this.#isComplete(),
-      missed: walkthrough.steps.flatMap((one, index) => (this.#isMissed(one, index) ? [index] : [])),
+      missed: walkthrough.steps.flatMap((listedStep, index) => (this.#isMissed(listedStep, index) ? [index] : [])),
       waiting: this.nodes.hasUnresolvedVariables(this.#stepIndex),
       end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: findNextInCourse(name) } : null,
       work: this.#work.current,
@@ -159,6 +165,7 @@ export class WalkthroughSession {
     this.#switchTo(this.#stepIndex, { hasEnded: true });
   }
 
+  /** Moves to a step or to the final page. The step that is left counts as done if it is complete. */
   #switchTo(index: number, { hasEnded }: { readonly hasEnded: boolean }): void {
     const leavesStep = hasEnded || index !== this.#stepIndex;
     if (leavesStep && this.#isComplete()) this.#doneStepIds.add(this.step.id);
@@ -217,6 +224,7 @@ export class WalkthroughSession {
    */
   replace(walkthrough: Walkthrough | null, problems: readonly ValidationProblem[]): void {
     this.#problems = problems;
+    // `written` is the walkthrough as in its file, before its variables are resolved.
     if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.written)) {
       this.#stepIndex = findStepIndex(walkthrough, this.step.id, this.#stepIndex);
       this.nodes.written = walkthrough;
@@ -240,12 +248,14 @@ export class WalkthroughSession {
     else this.#checks.start(this.step);
   }
 
+  /** Handles a change of a command's state. A failure to solve the step is obsolete once everything is done. */
   #onCommand(): void {
     const { current, states } = this.commands;
     if (this.#isComplete() && current.every((command) => states.isDone(command))) this.#work.forgetError('solve');
     this.#notify();
   }
 
+  /** Handles a change of a check's state. A complete step is stored as done, and a failure to solve it is cleared. */
   #onCheck(): void {
     if (this.#isComplete()) this.#work.forgetError('solve');
     if (this.#isComplete() && !this.#doneStepIds.has(this.step.id)) {

@@ -19,12 +19,14 @@ const lateChecksTimeoutMs = 15_000;
 export async function solveStep(session: WalkthroughSession, client: Pick<BackendClient, 'subscribe'>): Promise<void> {
   await session.work('solve', async (reportProgress, signal) => {
     const { commands, shell } = session;
+    /** Runs one command. If a page shows the walkthrough, a command for a node is typed into an idle terminal there. */
     const run = async (command: CommandBlock) => {
       commands.assertValuesKnown(command);
       const { node } = command;
       const line = formatCommandProgress(session, command);
       const inTerminal = node !== null && session.isWatched;
-      reportProgress(line, undefined, inTerminal ? { node, key: null } : undefined);
+      // The terminal's `key` is null until an idle terminal is found.
+      reportProgress(line, /* runId */ undefined, inTerminal ? { node, key: null } : undefined);
       const terminal = inTerminal ? await commands.waitForTerminal(node, signal) : null;
       if (node !== null && terminal !== null) reportProgress(line, undefined, { node, key: terminal.key });
       const result = await commands.run(command, signal, { terminal, onRun: reportProgress });
@@ -38,17 +40,19 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
     await session.ready(signal);
     for (const task of groupIntoTasks(session.step.blocks)) {
       const { checks } = task;
-      const remaining = listRemainingCommands(task, session);
+      const remainingCommands = listRemainingCommands(task, session);
       const shownChecks = session.view().checks;
       if (checks.length > 0 && checks.every(({ id }) => shownChecks[id]?.state === 'done')) continue;
+      // Skip the task if a fresh evaluation finds its checks done, or if it has neither checks nor remaining commands.
       if (checks.length > 0) {
-        const openChecks = await (remaining.length === 0
+        // If all commands have run, wait for the checks to be done. Otherwise only wait for their present state.
+        const openChecks = await (remainingCommands.length === 0
           ? findOpenChecks(checks, 'done', lateChecksTimeoutMs, player)
           : findOpenChecks(checks, 'answered', checkResultTimeoutMs, player));
         if (openChecks.length === 0) continue;
-      } else if (remaining.length === 0) continue;
+      } else if (remainingCommands.length === 0) continue;
       const { failed, faults } = await playTask(
-        { checks, commands: remaining.length > 0 ? remaining : task.commands },
+        { checks, commands: remainingCommands.length > 0 ? remainingCommands : task.commands },
         player,
       );
       assertTaskCompleted(task, failed, faults);
@@ -57,8 +61,8 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
 }
 
 /**
- * Returns the commands of a task that still have to run. Besides those that are not done, these are the commands whose
- * saved output a failed command has used: a token, for example, may be spent.
+ * Returns the commands of a task that still have to run: those that are not done, and those whose saved output was used
+ * by a failed command. Such an output may be unusable now, e.g. a spent token.
  */
 function listRemainingCommands(
   task: WalkthroughTask,
@@ -82,15 +86,15 @@ export function assertTaskCompleted(
   failed: TaskResult['failed'],
   faults: TaskResult['faults'] = [],
 ): void {
-  const open = faults.find(({ kind }) => kind === 'open');
-  const isCompleted = open === undefined && (checks.length > 0 || failed.length === 0);
+  const openCheck = faults.find(({ kind }) => kind === 'open');
+  const isCompleted = openCheck === undefined && (checks.length > 0 || failed.length === 0);
   if (isCompleted) return;
   const [firstFailure] = failed;
-  if (firstFailure === undefined) throw new LabError('step/timeout', describeOpenCheck(open));
+  if (firstFailure === undefined) throw new LabError('step/timeout', describeOpenCheck(openCheck));
   const { line, succeeded, output, why } = firstFailure.result;
   const outcome = succeeded ? 'was meant to fail, but succeeded' : 'failed';
   throw new LabError('command/failed', `\`${line.split('\n')[0] ?? ''}\` ${outcome}.`, { detail: output || why });
 }
 
-const describeOpenCheck = (open: CheckFault | undefined): string =>
-  `The check "${inlineToPlainText(open?.check.content ?? [])}" is not done. ${open?.view.message ?? ''}`.trim();
+const describeOpenCheck = (openCheck: CheckFault | undefined): string =>
+  `The check "${inlineToPlainText(openCheck?.check.content ?? [])}" is not done. ${openCheck?.view.message ?? ''}`.trim();

@@ -19,7 +19,7 @@ interface StepChecksDeps {
  * checks that they fulfil. A check of an earlier task stays done once it has been done.
  */
 export class StepChecks {
-  readonly #wereDone = new Map<string, CheckView>();
+  readonly #lastDoneViewById = new Map<string, CheckView>();
   #live: LiveChecks | null = null;
   #views: CheckViews = {};
 
@@ -59,22 +59,23 @@ export class StepChecks {
 
   /** Forgets which checks were done, because the lab has been restored to an earlier state. */
   forget(): void {
-    this.#wereDone.clear();
+    this.#lastDoneViewById.clear();
   }
 
   /**
-   * Keeps a check done once a later task has begun, because that task can undo it, e.g. by starting what an earlier one
-   * stopped.
+   * Returns the checks' states, in which a check of an earlier task stays done if it has been done once. A later task
+   * can undo such a check, e.g. by starting what the earlier task stopped. The current task is the last one with checks
+   * whose commands have begun.
    */
   #keepEarlierDone({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
-    for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#wereDone.set(id, view);
+    for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#lastDoneViewById.set(id, view);
     const hasBegun = (command: CommandBlock) => this.deps.commands.states.get(command).state !== 'todo';
     const tasks = groupIntoTasks(blocks);
     const currentTaskIndex = tasks.findLastIndex(
       ({ commands, checks }) => checks.length > 0 && commands.some(hasBegun),
     );
     const earlierChecks = tasks.slice(0, Math.max(0, currentTaskIndex)).flatMap(({ checks }) => checks);
-    const stillDone = [...this.#wereDone].filter(([id]) => earlierChecks.some((check) => check.id === id));
+    const stillDone = [...this.#lastDoneViewById].filter(([id]) => earlierChecks.some((check) => check.id === id));
     return { ...views, ...Object.fromEntries(stillDone) };
   }
 }

@@ -20,8 +20,9 @@ interface StepPosition {
 }
 
 /**
- * Tracks the commands of a walkthrough in its lab, whether the learner types them or Quorate runs them: their states,
- * and the values that they have saved.
+ * Tracks the commands of a walkthrough in its lab, whether the learner types them or Quorate runs them. `states` has
+ * their outcomes. `shell` runs them, and holds the saved values: outputs that commands with `save=NAME` have stored for
+ * later commands. `#watch` recognises the commands that the learner types.
  */
 export class StepCommands {
   readonly shell: LabShell;
@@ -38,10 +39,10 @@ export class StepCommands {
   ) {
     this.shell = new LabShell(lab, deps, () => void this.shareVariables());
     this.states = new CommandStates(onChange);
-    // Do not recognise a command whose saved values are missing: it would fail for another reason than its step
-    // describes, or succeed without doing anything.
+    // Only recognise typed commands whose saved values are known. Without those values, a command would fail for
+    // another reason than its step describes, or succeed without doing anything.
     this.#watch = new TerminalWatch(this.shell, this.states, () =>
-      this.current.filter((one) => !this.#hasUnknownValues(one)),
+      this.current.filter((command) => !this.#hasUnknownValues(command)),
     );
     this.#unwatch = deps.terminals.watch(lab, (typed) => this.#watch.started(typed));
     void this.shareVariables();
@@ -55,8 +56,8 @@ export class StepCommands {
 
   /** Returns the command with this ID in the step that is shown. @throws LabError 'input/unknown' */
   getById(id: string): CommandBlock {
-    const match = this.current.find((command) => command.id === id);
-    if (match !== undefined) return match;
+    const foundCommand = this.current.find((command) => command.id === id);
+    if (foundCommand !== undefined) return foundCommand;
     throw new LabError('input/unknown', 'There is no such command in this step.', { field: 'command' });
   }
 

@@ -16,8 +16,12 @@ import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 const checkTimeoutsMs = { take: 2000, restore: 30_000 };
 
 /**
- * Takes and restores the snapshots of a lab at the start of its walkthrough's steps. Their names contain a hash of the
- * lab's description and all earlier commands, so a snapshot is no longer used once the author changes those.
+ * Takes and restores the snapshots of a lab at the start of its walkthrough's steps, so that the learner can jump to a
+ * step. `step` is always the index of a step.
+ * A snapshot's name contains a hash of the lab's description and of all earlier commands, so the snapshot is no longer
+ * used once the author changes those.
+ * Two things are remembered with each snapshot: the saved outputs (variables that commands have stored with
+ * `save=NAME`), and which conditions of the preceding step's checks were true.
  */
 export class StepSnapshots {
   /**
@@ -46,10 +50,13 @@ export class StepSnapshots {
    * no snapshot is possible after one, until a deploy replaces the lab.
    */
   canSave(step: number): boolean {
-    const before = this.walkthrough()
+    const earlierCommands = this.walkthrough()
       .steps.slice(0, step)
       .flatMap(({ blocks }) => listCommandBlocks(blocks));
-    return before.findLast(({ volatile, action }) => volatile || action?.verb === 'deploy')?.volatile !== true;
+    const lastVolatileOrDeploy = earlierCommands.findLast(
+      ({ volatile, action }) => volatile || action?.verb === 'deploy',
+    );
+    return lastVolatileOrDeploy?.volatile !== true;
   }
 
   /**
@@ -57,24 +64,24 @@ export class StepSnapshots {
    * are known.
    */
   has(step: number): boolean {
-    const name = this.#name(step);
+    const name = this.#getSnapshotName(step);
     if (!this.#existingNames.has(name) || !this.canSave(step)) return false;
     const { steps } = this.walkthrough();
-    const before = steps.slice(0, step).flatMap(({ blocks }) => listCommandBlocks(blocks));
-    const savedVariables = before.flatMap(({ save }) => save ?? []);
+    const earlierCommands = steps.slice(0, step).flatMap(({ blocks }) => listCommandBlocks(blocks));
+    const savedVariables = earlierCommands.flatMap(({ save }) => save ?? []);
     const variablesUsedLater = new Set(
       steps
         .slice(step)
         .flatMap(({ blocks }) => listCommandBlocks(blocks).flatMap(({ text }) => [...listShellVariables(text)])),
     );
     const saved = this.#savedOutputs.get(name);
-    return savedVariables.every((one) => !variablesUsedLater.has(one) || saved?.has(one) === true);
+    return savedVariables.every((variable) => !variablesUsedLater.has(variable) || saved?.has(variable) === true);
   }
 
   /** Takes a snapshot of the lab's current state as the start of a step. */
   async take(step: number, signal: AbortSignal): Promise<void> {
     const { client, shell } = this.deps;
-    const name = this.#name(step);
+    const name = this.#getSnapshotName(step);
     await this.refresh();
     if (this.#existingNames.has(name)) await client.call('snapshot.remove', { lab: shell.lab, name });
     // `force` takes the snapshot even if a database holds some writes only in memory. That is safe, because `verify`
@@ -83,10 +90,14 @@ export class StepSnapshots {
     await waitForRun(client, runId, signal);
     // Evaluate the checks only after the snapshot, because observers need a moment to see what the last command has
     // undone.
-    const { all } = listRestartSafeChecks(this.walkthrough().steps, step);
-    const openChecks = await findOpenChecks(all, 'answered', checkTimeoutsMs.take, { client, shell, signal });
-    const trueConditions = all
-      .filter((one) => !openChecks.some(({ check }) => check === one))
+    const { all: precedingChecks } = listRestartSafeChecks(this.walkthrough().steps, step);
+    const openChecks = await findOpenChecks(precedingChecks, 'answered', checkTimeoutsMs.take, {
+      client,
+      shell,
+      signal,
+    });
+    const trueConditions = precedingChecks
+      .filter((check) => !openChecks.some((openCheck) => openCheck.check === check))
       .map(({ condition }) => condition);
     this.#savedOutputs.set(name, shell.saved);
     this.#trueConditions.set(name, trueConditions);
@@ -99,7 +110,7 @@ export class StepSnapshots {
    */
   async restore(step: number, signal: AbortSignal, onRun: (runId: string) => void): Promise<void> {
     const { client, shell } = this.deps;
-    const name = this.#name(step);
+    const name = this.#getSnapshotName(step);
     if (!this.has(step)) throw new LabError('internal', `There is no snapshot of step ${step + 1}.`);
     const { runId } = await client.call('snapshot.restore', { lab: shell.lab, name });
     onRun(runId);
@@ -114,13 +125,15 @@ export class StepSnapshots {
    */
   async verify(step: number, signal: AbortSignal): Promise<void> {
     const { client, shell } = this.deps;
-    const name = this.#name(step);
-    const { all, final } = listRestartSafeChecks(this.walkthrough().steps, step);
+    const name = this.#getSnapshotName(step);
+    const { all: precedingChecks, final: lastTaskChecks } = listRestartSafeChecks(this.walkthrough().steps, step);
     const trueConditions = this.#trueConditions.get(name);
     // If the snapshot is from an earlier run of Quorate, it is unknown which conditions were true. Only the checks of
     // the preceding step's last task are certain then.
     const checks =
-      trueConditions === undefined ? final : all.filter(({ condition }) => trueConditions.includes(condition));
+      trueConditions === undefined
+        ? lastTaskChecks
+        : precedingChecks.filter(({ condition }) => trueConditions.includes(condition));
     const [open] = await findOpenChecks(checks, 'done', checkTimeoutsMs.restore, { client, shell, signal });
     if (open === undefined) return;
     await client.call('snapshot.remove', { lab: shell.lab, name });
@@ -133,12 +146,12 @@ export class StepSnapshots {
   }
 
   /** Returns the name of a step's snapshot, e.g. `step-3-1f2e3d`. */
-  #name(step: number): string {
+  #getSnapshotName(step: number): string {
     const { needs, steps } = this.walkthrough();
-    const before = JSON.stringify([
+    const hashInput = JSON.stringify([
       needs,
       steps.slice(0, step).map(({ blocks }) => listCommandBlocks(blocks).map(({ text }) => text)),
     ]);
-    return `step-${step + 1}-${createHash('sha256').update(before).digest('hex').slice(0, 6)}`;
+    return `step-${step + 1}-${createHash('sha256').update(hashInput).digest('hex').slice(0, 6)}`;
   }
 }

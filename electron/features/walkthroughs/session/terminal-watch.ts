@@ -14,6 +14,10 @@ interface PartialBlock {
   readonly ends: readonly CommandEnd[];
 }
 
+/**
+ * A block that the typed text begins or continues. `key` identifies terminal and block, and `isWhole` is true if the
+ * text reaches the block's last line.
+ */
 interface Match extends PartialBlock {
   readonly command: CommandBlock;
   readonly key: string;
@@ -22,7 +26,8 @@ interface Match extends PartialBlock {
 
 /**
  * Recognises the commands of a walkthrough step among those that the learner types in terminals, and records their
- * outcomes.
+ * outcomes. A step's command is a block of one or more lines. The learner can enter a block at once or line by line, so
+ * partly typed blocks are tracked.
  */
 export class TerminalWatch {
   /**
@@ -45,7 +50,7 @@ export class TerminalWatch {
   started(typed: TypedCommand): ((end: CommandEnd) => void) | null {
     const matches = this.commands().flatMap((command) => this.#match(command, typed) ?? []);
     if (matches.length === 0) return null;
-    const stops = matches.map(({ command }) => this.states.begin(command));
+    const markStoppedCallbacks = matches.map(({ command }) => this.states.begin(command));
     return (end) => {
       if (end.exitCode === 0)
         for (const { key, lines, ends, isWhole } of matches) {
@@ -61,7 +66,7 @@ export class TerminalWatch {
           this.shell.recordEnd(match.command, combineCommandEnds([...match.ends, end], 0)),
           /* isInTerminal */ true,
         );
-      for (const stop of stops) stop();
+      for (const markStopped of markStoppedCallbacks) markStopped();
     };
   }
 
@@ -69,10 +74,13 @@ export class TerminalWatch {
     this.#partialBlocks.clear();
   }
 
+  /**
+   * Compares typed text with the next lines of a block, then with its first lines. Returns null if neither is equal.
+   */
   #match(command: CommandBlock, { terminalId, node, text }: TypedCommand): Match | null {
     if (command.node !== node) return null;
     // Ignore a leading `clear;` or `reset &&`.
-    const typed = normaliseLines(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
+    const typedLines = normaliseLines(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
     // The learner can type the saved values, or the variables that stand for them.
     const forms = [this.shell.fill(command), this.shell.formatForDisplay(command)].map(normaliseLines);
     const key = `${terminalId} ${command.id}`;
@@ -82,10 +90,16 @@ export class TerminalWatch {
     const startingPoints = partialBlock === undefined ? [blockStart] : [partialBlock, blockStart];
     for (const { lines, ends } of startingPoints) {
       const form = forms.find(
-        (formLines) => typed.length > 0 && typed.every((line, at) => line === formLines[lines + at]),
+        (formLines) => typedLines.length > 0 && typedLines.every((line, at) => line === formLines[lines + at]),
       );
       if (form === undefined) continue;
-      return { command, key, ends, lines: lines + typed.length, isWhole: lines + typed.length === form.length };
+      return {
+        command,
+        key,
+        ends,
+        lines: lines + typedLines.length,
+        isWhole: lines + typedLines.length === form.length,
+      };
     }
     return null;
   }
@@ -96,8 +110,8 @@ export class TerminalWatch {
    */
   #chooseMatch(matches: readonly Match[], { exitCode }: CommandEnd): Match | undefined {
     const expected = matches.filter(({ command }) => command.fails === (exitCode !== 0));
-    const likely = expected.length > 0 ? expected : matches;
-    return likely.find(({ command }) => !this.states.isDone(command)) ?? likely.at(-1);
+    const candidates = expected.length > 0 ? expected : matches;
+    return candidates.find(({ command }) => !this.states.isDone(command)) ?? candidates.at(-1);
   }
 }
 

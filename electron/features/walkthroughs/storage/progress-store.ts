@@ -37,6 +37,7 @@ export type AllProgress = Readonly<Record<string, WalkthroughProgress>>;
  */
 export class ProgressStore {
   readonly #listeners = new Set<(all: AllProgress) => void>();
+  /** The end of the queue of writes. It never rejects. */
   #writing: Promise<void> = Promise.resolve();
   readonly #file: StateFile;
   #unwatch: (() => void) | null = null;
@@ -64,11 +65,11 @@ export class ProgressStore {
         if (v.is(laterVersionSchema, tryParseJson(text ?? '')))
           throw new Error(`${this.#file.path} was written by a later version of Quorate, so it is not changed.`);
         const { rest, isDamaged, ...before } = parseFile(text);
-        const { [name]: previousEntry, ...others } = before.walkthroughs;
+        const { [name]: previousEntry, ...otherEntries } = before.walkthroughs;
         walkthroughs =
           progress === null
-            ? others
-            : { ...withoutLab(others, progress.lab), [name]: { ...pickUnknownKeys(previousEntry), ...progress } };
+            ? otherEntries
+            : { ...withoutLab(otherEntries, progress.lab), [name]: { ...pickUnknownKeys(previousEntry), ...progress } };
         return { text: `${JSON.stringify({ ...rest, version: 1, walkthroughs }, null, 2)}\n`, isDamaged };
       });
       for (const listener of this.#listeners) listener(walkthroughs);
@@ -101,7 +102,10 @@ export class ProgressStore {
   }
 }
 
-/** Parses the file and returns every valid entry, so that one damaged entry does not lose the others. */
+/**
+ * Parses the file and returns every valid entry, so that one damaged entry does not lose the others. `rest` is the
+ * whole parsed file, whose unknown keys are written back. `isDamaged` is true if anything was invalid.
+ */
 function parseFile(text: string | null): {
   readonly walkthroughs: AllProgress;
   readonly rest: object;
@@ -110,7 +114,9 @@ function parseFile(text: string | null): {
   const file = v.safeParse(fileSchema, tryParseJson(text ?? ''));
   if (!file.success) return { walkthroughs: {}, rest: {}, isDamaged: text !== null };
   const entries = Object.entries(file.output.walkthroughs);
-  const validEntries = entries.flatMap(([name, one]) => (v.is(progressSchema, one) ? [[name, one] as const] : []));
+  const validEntries = entries.flatMap(([name, entry]) =>
+    v.is(progressSchema, entry) ? [[name, entry] as const] : [],
+  );
   return {
     walkthroughs: Object.fromEntries(validEntries),
     rest: file.output,

@@ -9,11 +9,11 @@ import { walkthroughCourse } from './course.ts';
 /** The folder with the walkthroughs that are shipped with Quorate. */
 export const shippedWalkthroughsFolder = join(packageRoot, 'resources', 'walkthroughs');
 
-const order = walkthroughCourse.flatMap(({ names }) => names);
+const courseOrder = walkthroughCourse.flatMap(({ names }) => names);
 
 /** Returns the walkthrough that follows in the course. Null after the last one, and for a user's file. */
 export const findNextInCourse = (name: string): string | null =>
-  order.includes(name) ? (order[order.indexOf(name) + 1] ?? null) : null;
+  courseOrder.includes(name) ? (courseOrder[courseOrder.indexOf(name) + 1] ?? null) : null;
 
 /**
  * Whether a walkthrough's name is the path of a user's file. The names of shipped walkthroughs have neither slashes nor
@@ -23,9 +23,12 @@ export const isUserWalkthroughPath = (name: string): boolean => /[./\\]/.test(na
 
 /** Returns the names of the shipped walkthroughs, in the order of the course. */
 export async function listShippedWalkthroughs(folder = shippedWalkthroughsFolder): Promise<readonly string[]> {
-  return [...(await shippedFiles(folder)).keys()].sort((a, b) => order.indexOf(a) - order.indexOf(b));
+  return [...(await shippedFiles(folder)).keys()].sort((a, b) => courseOrder.indexOf(a) - courseOrder.indexOf(b));
 }
 
+/**
+ * Returns the paths of the Markdown files in a folder, by name. A name has no leading number: `01-demo.md` is `demo`.
+ */
 async function shippedFiles(folder: string): Promise<ReadonlyMap<string, string>> {
   const files = (await readdir(folder)).filter((file) => file.endsWith('.md')).sort();
   return new Map(files.map((file) => [basename(file, '.md').replace(/^\d+-/, ''), join(folder, file)]));

@@ -94,17 +94,18 @@ export class ValidationFindings {
   }
 
   /**
-   * Returns the position of a key. With `offset`, returns the position of that character in the key's value instead, or
-   * the start of the value if YAML has folded its lines or resolved escapes.
+   * Returns the position of a key. With `offset`, returns a position in the key's value instead:
+   * - In an unquoted value or a literal block (`|`), the position of the character at that offset.
+   * - In any other value, the start of the value, because YAML has folded its lines or resolved its escapes.
    */
   getPosition(path: YamlPath, offset?: number): TextPosition {
     const leaf = this.findLeaf(path);
     if (offset === undefined || leaf?.scalar == null) return findNearestBranch(this.#tree, path).at;
     const lines = leaf.text.slice(0, Math.min(offset, leaf.text.trimEnd().length)).split('\n');
-    const within = { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
+    const positionInValue = { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
     const isAsWritten = this.#yaml.getSource(leaf.scalar) === leaf.text;
-    if (isAsWritten) return { line: leaf.at.line, column: leaf.at.column + within.column - 1 };
-    return this.#yaml.getPositionInBlock(leaf.scalar, within);
+    if (isAsWritten) return { line: leaf.at.line, column: leaf.at.column + positionInValue.column - 1 };
+    return this.#yaml.getPositionInBlock(leaf.scalar, positionInValue);
   }
 
   /** Returns the source text of the value at a path, with its quotes and line ends. */

@@ -44,8 +44,9 @@ interface SectionOptions {
 }
 
 /**
- * Defines the shape (parser and JSON Schema) of a YAML map with fixed keys. A key is optional if it has a default
- * (`otherwise`), and then counts as missing if it has no value. `blank` is the placeholder for an invalid map.
+ * Defines the shape (parser and JSON Schema) of a section, i.e. a YAML map with fixed keys. A key is optional if it has
+ * a default (`otherwise`). An optional key that is written without a value gets its default too. The shape's `blank` is
+ * the placeholder that stands in for an invalid map.
  * @param name names the map in messages, after "a key of"
  */
 export function section<K extends SectionDefinition['keys']>(
@@ -55,16 +56,18 @@ export function section<K extends SectionDefinition['keys']>(
 ): YamlShape<Values<K>> {
   const keyEntries = Object.entries(keys);
   const requiredKeys = keyEntries.flatMap(([key, { otherwise }]) => (otherwise === undefined ? [key] : []));
-  const mapKeys = (value: (key: string, definition: KeyDefinition<unknown>) => unknown) =>
+  const buildObjectFromKeys = (value: (key: string, definition: KeyDefinition<unknown>) => unknown) =>
     Object.fromEntries(keyEntries.map(([key, definition]) => [key, value(key, definition)])) as Values<K>;
-  const blank = mapKeys((_key, { shape, otherwise }) => (otherwise === undefined ? shape.blank : otherwise.value));
+  const blank = buildObjectFromKeys((_key, { shape, otherwise }) =>
+    otherwise === undefined ? shape.blank : otherwise.value,
+  );
   return {
     what: name,
     blank,
     section: { name, keys },
     schema: {
       type: 'object',
-      properties: mapKeys((_key, { shape, help }) => ({ description: help, ...shape.schema })),
+      properties: buildObjectFromKeys((_key, { shape, help }) => ({ description: help, ...shape.schema })),
       ...(requiredKeys.length === 0 ? {} : { required: requiredKeys }),
       patternProperties: { '^x-': {} },
       additionalProperties: options.resembles !== undefined,
@@ -78,10 +81,10 @@ export function section<K extends SectionDefinition['keys']>(
         return blank;
       }
       const writtenKeyByIntended = refuseUnknownKeys(tree, location, { name, keys }, options);
-      return mapKeys((key, { shape, help, otherwise }) => {
-        const branch = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
-        if (otherwise !== undefined && (branch === undefined || isEmptyValue(branch.value))) return otherwise.value;
-        if (branch !== undefined) return shape.read(branch.value, getChildLocation(location, key, branch.at));
+      return buildObjectFromKeys((key, { shape, help, otherwise }) => {
+        const entry = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
+        if (otherwise !== undefined && (entry === undefined || isEmptyValue(entry.value))) return otherwise.value;
+        if (entry !== undefined) return shape.read(entry.value, getChildLocation(location, key, entry.at));
         refuseValue(
           getChildLocation(location, key, location.at),
           location.at,
@@ -112,9 +115,10 @@ const summariseHelp = (help: string) =>
   help.replace(/(?<!e\.g)\.(?: .*)?$/, '').replace(/^./, (letter) => letter.toLowerCase());
 
 /**
- * Reports the unknown keys of a map.
- * @returns for each key that was probably meant, the spelling that the file has. Its value is read anyway, so that one
- *   typo causes only one error
+ * Reports the unknown keys of a map. A key is not reported if it is an accepted spelling, or if the map allows foreign
+ * keys (`resembles`) and the key is no likely typo.
+ * @returns for each key that was probably meant, the spelling that the file has. The caller reads that value anyway, so
+ *   that one typo causes only one error
  */
 function refuseUnknownKeys(
   tree: YamlMapTree,
@@ -123,16 +127,17 @@ function refuseUnknownKeys(
   { synonyms = {}, spellings = {}, resembles }: SectionOptions,
 ): ReadonlyMap<string, string> {
   const knownKeys = Object.keys(keys);
-  const absentKeys = knownKeys.filter((one) => !tree.entries.has(one));
+  const absentKeys = knownKeys.filter((knownKey) => !tree.entries.has(knownKey));
   const writtenKeyByIntended = new Map<string, string>();
   for (const [key, { at, value }] of tree.entries) {
     if (knownKeys.includes(key) || isExtensionKey(key)) continue;
-    const keyWithThisSpelling = knownKeys.find((one) => spellings[one]?.test(key));
+    const keyWithThisSpelling = knownKeys.find((knownKey) => spellings[knownKey]?.test(key));
     if (keyWithThisSpelling !== undefined) {
       if (!writtenKeyByIntended.has(keyWithThisSpelling)) writtenKeyByIntended.set(keyWithThisSpelling, key);
       continue;
     }
-    const candidates = resembles === undefined ? absentKeys : absentKeys.filter((one) => resembles[one]?.(value));
+    const candidates =
+      resembles === undefined ? absentKeys : absentKeys.filter((knownKey) => resembles[knownKey]?.(value));
     const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, candidates);
     if (suggestion == null && resembles !== undefined) continue;
     // In `{ title: a, b }`, YAML reads `b` as a key without a value.

@@ -81,6 +81,7 @@ export const getChildLocation = (location: ValueLocation, key: string | number, 
   at,
 });
 
+/** The limits for the number of entries of a list or map. `least: 1` forbids an empty one. */
 interface CountLimits {
   readonly least?: 1;
   readonly most?: number;
@@ -104,7 +105,7 @@ export function listShape<T>(item: YamlShape<T>, what: string, count: CountLimit
         return [];
       }
       refuseCount(tree.items.length, count, location);
-      return tree.items.map((one, index) => item.read(one, getChildLocation(location, index, one.at)));
+      return tree.items.map((itemTree, index) => item.read(itemTree, getChildLocation(location, index, itemTree.at)));
     },
   };
 }
@@ -135,6 +136,7 @@ export function mapShape<N extends string, T>(
       refuseCount(tree.entries.size, count, location);
       return [...tree.entries].map(([key, { at, value }]) => {
         const entryLocation = getChildLocation(location, key, at);
+        // Validate the key by reading it as if it were a scalar value.
         name.read({ kind: 'leaf', at, size: key.length, value: key, text: key, scalar: null }, entryLocation);
         return [key as N, item.read(value, entryLocation)] as const;
       });

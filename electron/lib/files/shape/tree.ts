@@ -42,8 +42,9 @@ export type YamlTree = YamlLeaf | YamlMapTree | (Part & { readonly kind: 'list';
 export type YamlPath = readonly (string | number)[];
 
 /**
- * Builds the tree of a YAML document for validation, resolving aliases and merges. The time is proportional to the
- * length of the text, because an alias shares the tree of its anchor.
+ * Builds the tree of a YAML document for validation. An alias (`*name`) is replaced by the value with that anchor
+ * (`&name`), and a merge (`<<`) by the keys of the merged maps. The time is proportional to the length of the text,
+ * because an alias shares the tree of its anchor.
  */
 export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readonly faults: readonly YamlFault[] } {
   const anchors = new Map<string, YamlTree>();
@@ -57,10 +58,11 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
     text: '',
     scalar: null,
   });
-  const sum = (parts: readonly YamlTree[]) => parts.reduce((size, part) => size + part.size, 1);
+  const sumSizes = (parts: readonly YamlTree[]) => parts.reduce((size, part) => size + part.size, 1);
   let aliasedSize = 0;
 
-  function resolve(name: string, at: TextPosition): YamlTree {
+  /** Returns the tree of an anchor, or an empty leaf if it is unknown or aliases have exceeded the size limit. */
+  function resolveAlias(name: string, at: TextPosition): YamlTree {
     const tree = anchors.get(name);
     if (tree === undefined) {
       const fix = `Write \`&${name}\` before the value that it repeats. If the \`*\` is part of a text, put that in quotes.`;
@@ -86,14 +88,21 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
     return entries;
   }
 
+  /**
+   * Adds the keys of a merged map that are not there yet. A non-map is only reported if no other fault can be its
+   * cause.
+   */
   function merge(entries: Map<string, YamlBranch>, merged: YamlTree, at: TextPosition): void {
     if (merged.kind === 'map') {
       for (const [key, branch] of merged.entries) if (!entries.has(key)) entries.set(key, branch);
     } else if (faults.length === 0) refuse(at, '`<<` can only take over the keys of a map.', 'Write `<<: *NAME`.');
   }
 
+  /**
+   * Builds the tree of any node, and records its anchor. `fallbackAt` is the position for a value that is not written.
+   */
   function build(node: unknown, fallbackAt: TextPosition): YamlTree {
-    if (isAlias(node)) return resolve(node.source, yaml.getPosition(node));
+    if (isAlias(node)) return resolveAlias(node.source, yaml.getPosition(node));
     if (!isMap(node) && !isSeq(node) && !isScalar(node)) return emptyLeaf(fallbackAt);
     const tree = buildNode(node, fallbackAt);
     if (node.anchor !== undefined) anchors.set(node.anchor, tree);
@@ -104,7 +113,7 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
     const at = yaml.getPosition(node);
     if (isSeq(node)) {
       const items = node.items.map((item) => build(item, at));
-      return { kind: 'list', at, size: sum(items), items };
+      return { kind: 'list', at, size: sumSizes(items), items };
     }
     if (isScalar(node)) {
       const text = typeof node.value === 'string' ? node.value : (node.source ?? '');
@@ -118,7 +127,7 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
       };
     }
     const entries = buildEntries(node);
-    const size = sum([...entries.values()].map(({ value }) => value)) + [...entries.keys()].join('').length;
+    const size = sumSizes([...entries.values()].map(({ value }) => value)) + [...entries.keys()].join('').length;
     return { kind: 'map', at, size, entries, inBraces: isMap(node) && node.flow === true };
   }
 
@@ -129,9 +138,9 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
 export function findNearestBranch(tree: YamlTree, path: YamlPath): YamlBranch & { readonly exists: boolean } {
   let branch: YamlBranch = { at: tree.at, value: tree };
   for (const key of path) {
-    const next = findChild(branch.value, key);
-    if (next === undefined) return { ...branch, exists: false };
-    branch = next;
+    const child = findChild(branch.value, key);
+    if (child === undefined) return { ...branch, exists: false };
+    branch = child;
   }
   return { ...branch, exists: true };
 }

@@ -46,6 +46,7 @@ export const rawTextShape: YamlShape<string> = {
   read: (tree, location) => requireLeaf(tree, location, 'text', getTextFix(tree))?.text ?? '',
 };
 
+/** The shape of a non-empty line of text. `tidy` normalises its whitespace before the length is checked. */
 function oneLine(
   maxLength: number,
   tidy: (written: string) => string,
@@ -59,8 +60,9 @@ function oneLine(
       if (leaf === null) return '';
       const tidied = tidy(leaf.text);
       const refuse = (why: string, fix: string) => refuseValue(location, leaf.at, why, fix);
-      const hidden = refusesHidden ? tidied[findHiddenCharacter(tidied)] : undefined;
-      if (hidden !== undefined) refuse(`has the invisible character ${formatCodePoint(hidden)}`, 'Remove it.');
+      const firstHiddenCharacter = refusesHidden ? tidied[findHiddenCharacter(tidied)] : undefined;
+      if (firstHiddenCharacter !== undefined)
+        refuse(`has the invisible character ${formatCodePoint(firstHiddenCharacter)}`, 'Remove it.');
       else if (tidied === '') refuse('is empty', 'Write a text.');
       else if (tidied.length > maxLength) refuse(`has ${tidied.length} characters`, `Shorten it to ${maxLength}.`);
       return tidied;
@@ -116,14 +118,14 @@ export function wordShape(what: string, pattern: RegExp, rule: string): YamlShap
 
 /** The shape of one of these words. */
 export function enumShape<const W extends string>(...words: readonly [W, ...W[]]): YamlShape<W> {
-  const what = words.map((one) => `\`${one}\``).join(', ');
+  const what = words.map((word) => `\`${word}\``).join(', ');
   return {
     what,
     blank: words[0],
     schema: { enum: words },
     read(tree, location) {
       const text = tree.kind === 'leaf' ? tree.text : '';
-      const match = words.find((one) => one === text);
+      const match = words.find((word) => word === text);
       if (match === undefined)
         refuseForm(tree, location, `one of ${what}`, suggestKnownWord(text, words, 'Use one of these'));
       return match ?? words[0];

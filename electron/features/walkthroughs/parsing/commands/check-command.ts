@@ -12,7 +12,7 @@ import { listShellVariables } from '../../variables.ts';
 export function lintShellCommand(
   { node, text }: { readonly node: string; readonly text: string },
   context: ParseContext,
-  add: ReportProblem,
+  reportError: ReportProblem,
   warn: ReportProblem,
 ): void {
   // `bare` is the command with quoted and escaped text replaced by `_`. `missing` is e.g. a closing quote, and
@@ -20,30 +20,33 @@ export function lintShellCommand(
   const { bare, missing, expanded } = scanShell(text);
   if (context.removed.has(node)) warn(`An earlier command removes ${node}.`);
   if (missing !== null) warn(`This command lacks ${missing}.`);
+  // Finds a line that ends in `\` and spaces, where the backslash is an escape (`_` in `bare`) after whitespace.
   const hasSpaceAfterContinuation = [...text.matchAll(/\\[ \t]+$/gm)].some(
     ({ index }) => bare[index] === '_' && /\s/.test(bare[index - 1] ?? ''),
   );
   if (hasSpaceAfterContinuation)
     warn('A space after `\\` keeps this command from continuing in the next line.', 'Remove the space.');
   // `> ls` and `$ls` are probably meant as a prompt and a command.
-  const [, sign, rest = ''] = /^(> |\$(?=[a-z]))(.*)/.exec(text) ?? [];
-  if (sign !== undefined && !rest.startsWith('.') && looksLikeCommand(rest, context))
-    warn(`\`${sign.trim()}\` is not read as a prompt here.`, 'If it is one, write `$` and a space.');
-  checkVariables(text, expanded, context, add, warn);
+  const [, promptSign, textAfterSign = ''] = /^(> |\$(?=[a-z]))(.*)/.exec(text) ?? [];
+  if (promptSign !== undefined && !textAfterSign.startsWith('.') && looksLikeCommand(textAfterSign, context))
+    warn(`\`${promptSign.trim()}\` is not read as a prompt here.`, 'If it is one, write `$` and a space.');
+  checkVariables(text, expanded, context, reportError, warn);
 }
 
 /** Matches the variables that a shell sets itself. */
 const shellVariables = /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SECONDS|REPLY|IFS|E?UID|PPID|BASH\w*)$/;
 
 /**
- * Reports variables that would be empty. Unknown ones in capitals are accepted, because they can come from the node's
- * environment, e.g. `$PGDATA`.
+ * Reports variables that would be empty when the command runs, and records the variables that the command assigns. A
+ * variable has a value if an earlier command saved its output under that name (`save=NAME`), if this command assigns
+ * it, if the front matter's `find` defines it, or if it is predefined. Unknown names in capitals are accepted, because
+ * they can come from the node's environment, e.g. `$PGDATA`.
  */
 function checkVariables(
   text: string,
   expanded: ReadonlySet<string>,
   context: ParseContext,
-  add: ReportProblem,
+  reportError: ReportProblem,
   warn: ReportProblem,
 ): void {
   const { saved, assigned, nodes } = context;
@@ -55,13 +58,13 @@ function checkVariables(
     // Do not suggest a typo for short names, because any two of them are similar.
     const suggestion = name.length > 2 && !assigned.has(name) ? didYouMean(name, [...saved]) : null;
     const message = `No earlier command saves $${name}.`;
-    if (suggestion !== null) add(message, `Did you mean $${suggestion}?`);
+    if (suggestion !== null) reportError(message, `Did you mean $${suggestion}?`);
     else if (assigned.has(name) && expanded.has(name))
       warn(
         `$${name} is set by another command, which can run in another shell.`,
         `Put both in one fence, or print the value in one with \`save=${name}\`.`,
       );
-    // `$PASSWORD` is the placeholder that a recorded draft has in place of a password.
+    // `$PASSWORD` is reported despite its capitals, because a recorded walkthrough has it in place of a password.
     else if (expanded.has(name) && (/[a-z]/.test(name) || name === 'PASSWORD'))
       warn(message, `Write a value, or add \`save=${name}\` to the command that prints it.`);
   }

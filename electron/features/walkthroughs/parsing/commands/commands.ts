@@ -13,22 +13,25 @@ import { findUntypableText } from './typable.ts';
 
 /** The text of a code block that is meant to run, with its node, options and position. */
 export interface CommandSource extends FenceInfo {
+  /** The node that runs the block, or `quorate` for Quorate's own commands. */
   readonly on: string;
   readonly text: string;
   readonly at: TextPosition;
   /** The line of the file in which the text begins. */
   readonly firstLine: number;
   /**
-   * Whether the block only counts as a command because of the default node. If it cannot run, it is then only shown,
-   * and the file stays valid.
+   * Whether the fence names no node, and only counts as a command because the front matter has a default node. If such
+   * a block cannot run, it is only shown, and the file stays valid.
    */
   readonly isGuess: boolean;
 }
 
 /**
- * Converts a code block of a walkthrough to command blocks, and to samples of the output between them. The block is
- * first split into passages, each of which is a command or output, and the commands are then validated. The options
- * `save` and `fails` apply to the last command.
+ * Converts a code block of a walkthrough to command blocks, and to samples of the output between them.
+ * 1. The text is split into passages. A passage is either a command or the output of one.
+ * 2. The block and its commands are validated.
+ * 3. Each passage becomes a block. The options `save` (store the output in a variable) and `fails` (expect an error)
+ *    apply to the last command.
  */
 export function parseCommandBlocks(source: CommandSource, context: ParseContext): readonly WalkthroughBlock[] {
   const { on, text, at, firstLine, language, isGuess } = source;
@@ -39,26 +42,26 @@ export function parseCommandBlocks(source: CommandSource, context: ParseContext)
   if (!isQuorateCommand) reportUnknownNode(on, context, add);
   if (isQuorateCommand && source.save !== null) add('Only the output of a command on a node can be saved.');
   const isSqlBlock = !isQuorateCommand && isSql(text, language, context);
-  const parts = isSqlBlock
+  const transcriptPassages = isSqlBlock
     ? toSqlPassages(text, source.save !== null, context)
     : splitTranscript(text, isTranscriptLanguage(language), context, (line, why) =>
         problems.warn(getLinePosition(line), ...why),
       );
-  const passages = isQuorateCommand ? parts.flatMap(splitIntoSingleCommands) : parts;
+  const passages = isQuorateCommand ? transcriptPassages.flatMap(splitIntoSingleCommands) : transcriptPassages;
   const commands = passages.filter(({ is }) => is === 'command');
   const blockError = validateBlock(source, commands, isSqlBlock, context);
-  const faults = [
-    ...(blockError === null ? [] : [{ place: at, why: blockError }]),
-    ...commands
-      .flatMap((command) =>
-        validatePassage(command, source, context).map(({ line, why }) => ({ line: command.line + line, why })),
-      )
-      .map(({ line, why }) => ({ place: isSqlBlock ? at : getLinePosition(line), why })),
-  ];
-  for (const { place, why } of faults)
+  const commandErrors = commands.flatMap((command) =>
+    validatePassage(command, source, context).map(({ line, why }) => ({
+      // SQL is wrapped in a call of its client, so the command's lines are not those of the file.
+      place: isSqlBlock ? at : getLinePosition(command.line + line),
+      why,
+    })),
+  );
+  const errors = [...(blockError === null ? [] : [{ place: at, why: blockError }]), ...commandErrors];
+  for (const { place, why } of errors)
     if (isGuess) problems.warn(place, `${why[0]} The block is only shown.`, why[1]);
     else problems.add(place, ...why);
-  if (isGuess && faults.length > 0) return [{ type: 'sample', text }];
+  if (isGuess && errors.length > 0) return [{ type: 'sample', text }];
   return passages.map((passage): WalkthroughBlock => {
     if (passage.is === 'output') return { type: 'sample', text: passage.text.trimEnd() };
     const isLast = passage === commands.at(-1);
@@ -68,12 +71,16 @@ export function parseCommandBlocks(source: CommandSource, context: ParseContext)
     const options = { save: isLast ? source.save : null, fails: isLast && source.fails, volatile: source.volatile };
     return buildCommandBlock(
       { ...options, node: isQuorateCommand ? null : node, text: passage.text, line },
-      faults.length === 0,
+      errors.length === 0,
       context,
     );
   });
 }
 
+/**
+ * Completes a command with its ID. A command on a node is linted. A command of Quorate itself (`node` is null) is
+ * parsed into an `action`, unless its block has errors.
+ */
 function buildCommandBlock(
   command: Omit<CommandBlock, 'type' | 'id' | 'action'>,
   isValid: boolean,
@@ -138,10 +145,10 @@ function validatePassage(
   { nodes }: ParseContext,
 ): ReturnType<typeof findUntypableText> {
   // Remove the word `quorate` from Quorate's own commands, or it would be reported as a program that nodes lack.
-  const faults = findUntypableText(on === 'quorate' ? text.replace('quorate', '') : text);
-  if (host === undefined || host === on || isGuess || !nodes.includes(host)) return faults;
+  const errors = findUntypableText(on === 'quorate' ? text.replace('quorate', '') : text);
+  if (host === undefined || host === on || isGuess || !nodes.includes(host)) return errors;
   return [
-    ...faults,
+    ...errors,
     { line: 0, why: [`This prompt is of ${host}, but the fence names ${on}.`, 'Write a fence for each node.'] },
   ];
 }

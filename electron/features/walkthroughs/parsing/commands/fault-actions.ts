@@ -16,25 +16,39 @@ const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
  * @throws LabError | TypeError for an invalid option
  */
 export function parseLinkArguments(args: string[]): Action<'link'> | string {
-  const amounts = { delay: text, jitter: text, loss: text, rate: text, port: text, for: text };
-  const { values, positionals } = parseActionOptions(args, { ...amounts, cut: flag, 'one-way': flag, network: text });
+  const valueOptions = { delay: text, jitter: text, loss: text, rate: text, port: text, for: text };
+  const { values, positionals } = parseActionOptions(args, {
+    ...valueOptions,
+    cut: flag,
+    'one-way': flag,
+    network: text,
+  });
   const [from, to, ...extraArgs] = positionals;
   if (from === undefined || to === undefined) return '`quorate link` needs two nodes.';
   if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
   const options = values as LinkCommandOptions;
   const fault = { ...parseLinkFault(options), network: options.network };
   const directions = [{ from, to }, ...(values['one-way'] === true ? [] : [{ from: to, to: from }])];
-  return { verb: 'link', links: directions.map((one) => ({ ...one, ...fault })), ...parseFaultDuration(options) };
+  return {
+    verb: 'link',
+    links: directions.map((direction) => ({ ...direction, ...fault })),
+    ...parseFaultDuration(options),
+  };
 }
 
 /** Parses the arguments after `quorate partition $lab`. @throws LabError | TypeError for an invalid option */
 export function parsePartitionAction(args: string[]): Action<'partition'> {
-  // Insert the default value `leader`, because `parseArgs` does not support options with an optional value.
-  const completedArgs = args.flatMap((word, at) =>
-    /^--(?:isolate|bridge|one-way)$/.test(word) && (args[at + 1] ?? '-').startsWith('-') ? [word, 'leader'] : [word],
+  // Insert the default value `leader` after `--isolate`, `--bridge` or `--one-way` if no value follows, because
+  // `parseArgs` does not support options with an optional value.
+  const completedArgs = args.flatMap((arg, index) =>
+    /^--(?:isolate|bridge|one-way)$/.test(arg) && (args[index + 1] ?? '-').startsWith('-') ? [arg, 'leader'] : [arg],
   );
-  const shapes = { isolate: text, bridge: text, 'one-way': text, ring: flag };
-  const { values, positionals } = parseActionOptions(completedArgs, { ...shapes, network: text, for: text });
+  const partitionShapeOptions = { isolate: text, bridge: text, 'one-way': text, ring: flag };
+  const { values, positionals } = parseActionOptions(completedArgs, {
+    ...partitionShapeOptions,
+    network: text,
+    for: text,
+  });
   const options = { ...values, oneWay: values['one-way'] } as PartitionOptions;
   const network = options.network === undefined ? {} : { network: options.network };
   return {

@@ -13,8 +13,9 @@ export interface TranscriptPassage {
 }
 
 /**
- * Matches a shell prompt: `$ `, `root@node-1:~# `, `[root@node-1 ~]# `, `node-1$ `, `~/lab$ `, `➜  ~ `. A `#` alone is
- * not matched, because it can also begin a comment.
+ * Matches a shell prompt: `$ `, `root@node-1:~# `, `[root@node-1 ~]# `, `node-1$ `, `~/lab$ `, `➜  ~ `. Group 1 is the
+ * host name after `@`, and group 2 is a node's name without a user. A `#` alone is not matched, because it can also
+ * begin a comment.
  */
 const prompt =
   /^\s*(?:(?:\(\S+\) )?(?:\[?[\w.-]+@([\w.-]+)(?::[^\s$#]*| [^\s\]]*\])? ?[$#%]|(node-?\d+)(?::[^\s$#]*)? ?[$#>]|~[\w/.-]* ?[$#])|[$%❯]|➜ +\S+(?: git:\(\S+\)(?: ✗)?)?)(?:[ \u00a0]+|$)/;
@@ -29,8 +30,9 @@ export function looksLikeCommand(text: string, { recipe, recipes }: Pick<ParseCo
   const [first = ''] = line.split(/\s/, 1);
   const isProductProgram =
     recipe?.console.some((command) => command.split(' ')[0] === first) === true ||
-    // Of the user's own recipes, only the walkthrough's counts, so that adding a recipe does not change how other
-    // walkthroughs are parsed.
+    // A recipe's `programs` matches the names of its product's programs. All built-in recipes (those without a
+    // `version`) count. Of the user's own recipes, only the walkthrough's recipe counts, so that adding a recipe does
+    // not change how other walkthroughs are parsed.
     [...recipes.values()].some(
       ({ version, info, programs: known }) =>
         (version === undefined || info.kind === recipe?.kind) && known?.test(first) === true,
@@ -60,11 +62,12 @@ export function splitTranscript(
 ): readonly TranscriptPassage[] {
   const lines = text.split('\n');
   // A line such as `# ls` is ambiguous: it is a comment, or a command after root's prompt.
-  const afterHash = (line: string) => /^\s*# +(\S.*)$/.exec(line)?.[1];
+  const getTextAfterHash = (line: string) => /^\s*# +(\S.*)$/.exec(line)?.[1];
   const nonEmptyLines = lines.filter((line) => line.trim() !== '');
-  const hasOnlyHashes = nonEmptyLines.every((line) => afterHash(line) !== undefined);
+  const hasOnlyHashes = nonEmptyLines.every((line) => getTextAfterHash(line) !== undefined);
+  // Such a line counts as a command if it names a known program, or is in lower case in a transcript of only `#` lines.
   const isRootCommand = (line: string) => {
-    const afterPrompt = afterHash(line);
+    const afterPrompt = getTextAfterHash(line);
     return (
       afterPrompt !== undefined &&
       (looksLikeCommand(afterPrompt, context) || (isTranscript && hasOnlyHashes && /^[a-z]/.test(afterPrompt)))
@@ -98,10 +101,12 @@ export function splitTranscript(
     const promptMatch = prompt.exec(line);
     let textAfterPrompt: string | undefined;
     if (promptMatch !== null) textAfterPrompt = line.slice(promptMatch[0].length);
-    else if (isHashPrompt && isRootCommand(line)) textAfterPrompt = afterHash(line);
+    else if (isHashPrompt && isRootCommand(line)) textAfterPrompt = getTextAfterHash(line);
     if (textAfterPrompt === undefined) {
+      // A line without a prompt is output. Warn if it looks like a command, e.g. `# ls`, or `ls -l` right after a command.
+      const followsCommand = passages.at(-1)?.is === 'command';
       if (isRootCommand(line) || (isHashPrompt && isTranscript && /^# [a-z]/.test(line))) warn(index, commentWarning);
-      else if (looksLikeCommand(line, context) && /^\S+ [a-z-]/.test(line) && passages.at(-1)?.is === 'command')
+      else if (looksLikeCommand(line, context) && /^\S+ [a-z-]/.test(line) && followsCommand)
         warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
       if (line.trim() !== '' || passages.at(-1)?.is === 'output') append({ is: 'output', text: line, line: index });
     } else if (textAfterPrompt.trim() !== '') {
@@ -127,6 +132,7 @@ function withContinuationLines(first: string, followingLines: readonly string[])
     // `missing` is null once the command is complete, and `open` is its unclosed quote or here-document, if any.
     if (missing === null || (open === null && prompt.test(line))) break;
     command.push(line.replace(/^>(?: |$)/, ''));
+    // Within a quote or here-document, only a line with the closing delimiter can complete the command.
     if (open === null || line.includes(open)) ({ open, missing } = scanShell(command.join('\n')));
   }
   return command;

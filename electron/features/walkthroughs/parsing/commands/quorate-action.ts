@@ -12,6 +12,7 @@ import { parseActionOptions, describeSurplusArguments } from './options.ts';
 import { splitShellArguments } from './shell-text.ts';
 import { parseDiskFault, type DiskFlags } from '../../../../core/requests/disk-fault.ts';
 
+/** The subcommands of `quorate` that a walkthrough can use. */
 const verbs = [
   ...nodeActions,
   'restore',
@@ -76,6 +77,7 @@ function catchErrors(read: () => ParsedLabAction | string): ParsedLabAction | st
   }
 }
 
+/** Parses the arguments that follow `$lab`. Like all parsers below, it returns the action, or an error message. */
 function parseArguments(verb: string, subcommand: string, args: string[]): ParsedLabAction | string {
   // `restore` is another name for `reconnect`.
   const action = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
@@ -99,6 +101,7 @@ function parseArguments(verb: string, subcommand: string, args: string[]): Parse
   return parseDrill(args);
 }
 
+/** Parses the options of `quorate drill`. For a positional argument, it suggests the option that was probably meant. */
 function parseDrill(args: string[]): ParsedLabAction | string {
   const { values, positionals } = parseActionOptions(args, {
     fault: { type: 'string' },
@@ -108,7 +111,7 @@ function parseDrill(args: string[]): ParsedLabAction | string {
   });
   if (positionals.length > 0) {
     const options = positionals.map(
-      (word) => `--${drillFaults.some((one) => one === word) ? 'fault' : 'target'} ${word}`,
+      (word) => `--${drillFaults.some((fault) => fault === word) ? 'fault' : 'target'} ${word}`,
     );
     return `${describeSurplusArguments(positionals)} Did you mean \`${options.join(' ')}\`?`;
   }
@@ -122,6 +125,7 @@ function parseDrill(args: string[]): ParsedLabAction | string {
   const option = v.getDotPath(parsed.issues[0]) ?? '';
   if (option === 'fault')
     return `There is no fault "${String(drillOptions['fault'])}". Available: ${drillFaults.join(', ')}.`;
+  // The only other way to fail the schema is a text that exceeds its maximum length.
   return `\`--${option}\` is too long.`;
 }
 
@@ -169,6 +173,7 @@ function parseCapture(args: string[]): ParsedLabAction | string {
   };
 }
 
+/** Parses `quorate member add`, `remove` or `replace`. */
 function parseMember(subcommand: string, args: string[]): ParsedLabAction | string {
   if (subcommand === 'add') {
     const { positionals: names } = parseActionOptions(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
@@ -189,6 +194,7 @@ function parseMember(subcommand: string, args: string[]): ParsedLabAction | stri
     : { verb: `${subcommand}-member`, node, force: values['force'] === true };
 }
 
+/** Parses `quorate do`: the ID of a recipe's action, an optional node, and settings. */
 function parseRecipeAction(args: string[]): ParsedLabAction | string {
   const { values, positionals } = parseActionOptions(args, {
     set: { type: 'string', multiple: true },
@@ -203,9 +209,9 @@ function parseRecipeAction(args: string[]): ParsedLabAction | string {
 /** Parses the values of `--set`, each `key=value`, into settings. */
 function parseSettings(set: unknown): Record<string, string> {
   const pairs = ((set ?? []) as string[]).map((text) => {
-    const at = text.indexOf('=');
-    if (at < 1) throw new TypeError(`"${text}" is not a setting, which is written as \`--set key=value\``);
-    return [text.slice(0, at), text.slice(at + 1)];
+    const equalsIndex = text.indexOf('=');
+    if (equalsIndex < 1) throw new TypeError(`"${text}" is not a setting, which is written as \`--set key=value\``);
+    return [text.slice(0, equalsIndex), text.slice(equalsIndex + 1)];
   });
   return Object.fromEntries(pairs) as Record<string, string>;
 }

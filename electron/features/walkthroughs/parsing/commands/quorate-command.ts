@@ -19,20 +19,22 @@ import { findNeededRecipe } from '../../needed-recipe.ts';
 export function parseQuorateCommand(
   { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
   context: ParseContext,
-  add: ReportProblem,
+  report: ReportProblem,
 ): LabAction | null {
   const action = parseQuorateAction(text);
   if (typeof action === 'string') {
-    add(action);
+    report(action);
     return null;
   }
   const { recipe, nodes, removed } = context;
   for (const name of listShellVariables(text))
-    if (context.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
-  if (action.verb === 'deploy') return readDeploy(action.input, context, add);
+    if (context.saved.has(name)) report(`Commands of Quorate cannot use saved outputs such as $${name}.`);
+  if (action.verb === 'deploy') return applyDeploy(action.input, context, report);
   if (recipe?.canResize === false && action.verb.endsWith('-member'))
-    add(`Nodes cannot be added to or removed from ${recipe.title}.`);
+    report(`Nodes cannot be added to or removed from ${recipe.title}.`);
+  // `nodes` lists every node that the lab has had so far, and `removed` marks those that are gone.
   if (action.verb === 'add-member') {
+    // A new member gets the first free name.
     const added = listNumberedNodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
     if (added !== undefined) {
       // A removed node is still in `nodes`, so it only has to lose its mark.
@@ -42,10 +44,11 @@ export function parseQuorateCommand(
   } else if (action.verb === 'replace-member' && removed.has(action.node)) {
     removed.delete(action.node);
   } else if (action.verb === 'do') {
-    if (recipe !== null) refuseUnknownAction(action, context, recipe, add);
+    if (recipe !== null) validateRecipeAction(action, context, recipe, report);
   } else
-    for (const word of listTargets(action))
-      if (!isAuxiliaryName(word, context)) reportUnknownNodeOrRole(word, context, add);
+    for (const nodeOrRole of listTargets(action))
+      if (!isAuxiliaryName(nodeOrRole, context)) reportUnknownNodeOrRole(nodeOrRole, context, report);
+  // A removal that is marked as expected to fail leaves the node in the lab.
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);
   return action;
 }
@@ -61,7 +64,7 @@ function listTargets(action: LabAction): readonly string[] {
 /**
  * Validates a `quorate deploy`, and switches the context to the new lab, which the rest of the walkthrough is about.
  */
-function readDeploy(input: RequestInput, context: ParseContext, add: ReportProblem): LabAction | null {
+function applyDeploy(input: RequestInput, context: ParseContext, report: ReportProblem): LabAction | null {
   try {
     const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: context.recipes, taken: [] });
     const recipeReference = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
@@ -74,22 +77,23 @@ function readDeploy(input: RequestInput, context: ParseContext, add: ReportProbl
     };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    add(error.message, error.fix);
+    report(error.message, error.fix);
     return null;
   }
 }
 
-function refuseUnknownAction(
+/** Reports a `quorate do` whose action, node or settings the recipe does not accept. A role can stand for the node. */
+function validateRecipeAction(
   { id, node, settings }: Extract<LabAction, { verb: 'do' }>,
   { nodes }: ParseContext,
   recipe: NonNullable<ParseContext['recipe']>,
-  add: ReportProblem,
+  report: ReportProblem,
 ): void {
   try {
     const validTargets = node !== null && isRoleName(node, { recipe }) ? [...nodes, node] : nodes;
     readRequestedAction(recipe, validTargets, { action: id, settings, ...(node === null ? {} : { node }) });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    add(error.message, error.fix);
+    report(error.message, error.fix);
   }
 }

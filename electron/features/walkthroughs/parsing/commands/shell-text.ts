@@ -13,16 +13,20 @@ export interface ShellScan {
   readonly expanded: ReadonlySet<string>;
 }
 
-const variable = /\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/y;
-const hereDocument = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][\w.-]*))/y;
+/** Matches `${name}` or `$name` at `lastIndex`. */
+const variablePattern = /\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/y;
+/** Matches `<<EOF`, `<<-EOF`, `<<'EOF'` or `<<"EOF"` at `lastIndex`. One of the groups is the delimiter. */
+const hereDocumentPattern = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][\w.-]*))/y;
 
 /**
  * Scans a shell command by bash's rules for quoting and here-documents (Bash Reference Manual 5.2, sections 3.1.2 and
  * 3.6.6). It builds `bare` from left to right, so the length of `bare` is also the position in the text.
+ * Each round of the loop handles one of five cases: an escape, a character in quotes, a comment, a line of a
+ * here-document, or ordinary syntax.
  */
 export function scanShell(text: string): ShellScan {
   let bare = '';
-  /** The stack of open quotes and `$(`. */
+  /** The stack of open constructs: `'`, `"`, `$'`, and `(` for a `$(` within double quotes. */
   const open: string[] = [];
   /** The delimiters of the here-documents that have been announced, e.g. by `<<EOF`, but have not ended. */
   const pendingDelimiters: string[] = [];
@@ -34,8 +38,9 @@ export function scanShell(text: string): ShellScan {
   while (bare.length < text.length) {
     const at = bare.length;
     const [character, innermost] = [text.charAt(at), open.at(-1)];
-    variable.lastIndex = at;
-    const variableMatch = character === '$' && innermost?.endsWith("'") !== true ? variable.exec(text) : null;
+    variablePattern.lastIndex = at;
+    const isInSingleQuotes = innermost?.endsWith("'") === true;
+    const variableMatch = character === '$' && !isInSingleQuotes ? variablePattern.exec(text) : null;
     if (variableMatch !== null) expanded.add(variableMatch[1] ?? variableMatch[2] ?? '');
     const isEscape = character === '\\' && innermost !== "'";
     const isInQuotes = innermost === "'" || innermost === "$'" || innermost === '"';
@@ -55,10 +60,11 @@ export function scanShell(text: string): ShellScan {
       maskUntil(end);
     } else {
       // Ordinary syntax, which can open a here-document or a quote, or nest within `$(`.
-      hereDocument.lastIndex = at;
-      const document =
-        character === '<' && text[at - 1] !== '<' && !isInArithmetic(bare) ? hereDocument.exec(text) : null;
-      if (document !== null) pendingDelimiters.push(document[1] ?? document[2] ?? document[3] ?? '');
+      hereDocumentPattern.lastIndex = at;
+      const mayBeginHereDocument = character === '<' && text[at - 1] !== '<' && !isInArithmetic(bare);
+      const hereDocumentMatch = mayBeginHereDocument ? hereDocumentPattern.exec(text) : null;
+      if (hereDocumentMatch !== null)
+        pendingDelimiters.push(hereDocumentMatch[1] ?? hereDocumentMatch[2] ?? hereDocumentMatch[3] ?? '');
       if (character === "'" || character === '"')
         open.push(character === "'" && text[at - 1] === '$' ? "$'" : character);
       else if (character === '(' && innermost === '(') open.push('(');
@@ -66,14 +72,16 @@ export function scanShell(text: string): ShellScan {
       bare += character;
     }
   }
-  const quote = pendingDelimiters[0] ?? open.findLast((one) => one !== '(')?.at(-1) ?? null;
-  const closing = quote ?? findMissingKeyword(bare);
+  // The closing character of a quote is the last character of its opening, e.g. `'` for `$'`.
+  const closingQuote = open.findLast((opening) => opening !== '(')?.at(-1);
+  const missingDelimiter = pendingDelimiters[0] ?? closingQuote ?? null;
+  const closing = missingDelimiter ?? findMissingKeyword(bare);
   // The command ends in `|`, `&&` or a backslash.
   const isContinued = /(?:\||&&)\s*$/.test(bare) || (/(?<!\\)\\$/.test(text) && bare.endsWith('_'));
   let missing: string | null = null;
   if (closing !== null) missing = `its closing ${closing}`;
   else if (isContinued) missing = 'its next line';
-  return { bare, open: quote, missing, expanded };
+  return { bare, open: missingDelimiter, missing, expanded };
 }
 
 /** Whether the text ends inside `((`, where `<<` is a shift and not a here-document. */

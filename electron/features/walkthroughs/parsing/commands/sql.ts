@@ -29,6 +29,7 @@ export function isSql(text: string, language: string, context: Recipes): boolean
   // Skip leading SQL comments.
   const start = text.replace(/^(?:\s*--.*\n)*\s*/, '');
   const hasSqlLanguage = isSqlLanguage(language, context);
+  // Matches a prompt such as `postgres=# `.
   const hasSqlPrompt = /^\w+=[#>] /.test(start);
   const beginsWithKeyword = new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, hasSqlLanguage ? 'i' : '').test(start);
   if (hasSqlPrompt || beginsWithKeyword) return true;
@@ -39,9 +40,12 @@ export function isSql(text: string, language: string, context: Recipes): boolean
 }
 
 /**
- * Converts an SQL block to the shell command that runs it, and the output between its prompts. See `SqlClient.command`.
+ * Converts an SQL block to passages: the shell command that runs the SQL with the recipe's client, and the output that
+ * the block shows between its prompts, if any.
+ * @param isSaved whether the command's output is saved in a variable
  */
 export function toSqlPassages(text: string, isSaved: boolean, context: Recipes): readonly TranscriptPassage[] {
+  // If the recipe has no client, the caller reports that. Any client then serves to parse the block.
   const client = findSqlClient(context) ?? allClients(context)[0];
   const { line, printed } = client?.command(text, isSaved) ?? { line: text, printed: '' };
   return [
