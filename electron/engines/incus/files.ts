@@ -17,14 +17,18 @@ interface NewFile {
   readonly mode: number;
 }
 
-const createNoAgentError = () =>
+const createMachineNotRunningError = () =>
   new LabError('node/not-running', 'Incus only reaches the files of a virtual machine while it runs.', {
     fix: 'Start or resume the node.',
   });
 
 /**
- * Writes and reads files in Incus nodes, even stopped ones. For a virtual machine that is not running, only files in
- * its volumes can be read.
+ * Writes and reads files in Incus nodes through the file API of Incus. A node is a container or a "machine" (a virtual
+ * machine). What is accessible depends on the node:
+ * - A running node: everything.
+ * - A stopped container: its root disk, and its volumes through a temporary reader instance.
+ * - A stopped virtual machine: only its volumes, in the same way. The API reaches its root disk through the Incus
+ *   agent, which runs inside it.
  */
 export class IncusNodeFiles {
   constructor(
@@ -37,31 +41,33 @@ export class IncusNodeFiles {
    * @throws LabError 'input/invalid' for paths below `/run`
    */
   async write(id: string, files: readonly NewFile[]): Promise<void> {
+    // `/run` is a tmpfs, so a file that is written there before the node starts would be hidden.
     for (const { path } of files)
       if (!path.startsWith('/') || /^\/(var\/)?run\//.test(path))
         throw new LabError('input/invalid', `Files cannot be copied to ${path}.`, { field: 'path' });
-    if (isMachineId(id) && (await findInstance(this.api, id))?.status !== 'Running') throw createNoAgentError();
+    if (isMachineId(id) && (await findInstance(this.api, id))?.status !== 'Running')
+      throw createMachineNotRunningError();
     for (const file of files) await retryWhileBooting(this.api, () => this.#write(id, file));
   }
 
   /** Reads one file. Returns null if there is no regular file at that path. */
   read(id: string, path: string): Promise<Uint8Array | null> {
-    return this.#withReadableInstance(id, path, (instance) => this.#read(instance, path));
+    return this.#withReadableInstance(id, path, (instancePath) => this.#read(instancePath, path));
   }
 
   /** Reads the last `maxBytes` of a file. Returns null if there is no regular file at that path. */
   readEnd(id: string, path: string, maxBytes: number): Promise<FileEnd | null> {
-    return this.#withReadableInstance(id, path, (instance) => this.#readEnd(instance, path, maxBytes));
+    return this.#withReadableInstance(id, path, (instancePath) => this.#readEnd(instancePath, path, maxBytes));
   }
 
   /** Reads the regular files directly in a folder, keyed by name. Returns null if the path does not exist. */
   readFolder(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
-    return this.#withReadableInstance(id, path, async (instance) => {
-      const names = await this.#listNames(instance, path);
+    return this.#withReadableInstance(id, path, async (instancePath) => {
+      const names = await this.#listNames(instancePath, path);
       if (names === null) return null;
       const files = new Map<string, Uint8Array>();
       for (const name of names) {
-        const content = await this.#read(instance, `${path}/${name}`);
+        const content = await this.#read(instancePath, `${path}/${name}`);
         if (content !== null) files.set(name, content);
       }
       return files;
@@ -70,12 +76,12 @@ export class IncusNodeFiles {
 
   /** Lists the names in a folder. Returns null if the path does not exist. */
   listFolder(id: string, path: string): Promise<readonly string[] | null> {
-    return this.#withReadableInstance(id, path, (instance) => this.#listNames(instance, path));
+    return this.#withReadableInstance(id, path, (instancePath) => this.#listNames(instancePath, path));
   }
 
-  async #listNames(instance: string, path: string): Promise<readonly string[] | null> {
+  async #listNames(instancePath: string, path: string): Promise<readonly string[] | null> {
     // null means that the path is not a folder, and undefined that it does not exist.
-    const names = await this.#requestPath(instance, path, (call) => this.api.folder(call));
+    const names = await this.#requestPath(instancePath, path, (call) => this.api.folder(call));
     if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
     return names ?? null;
   }
@@ -92,7 +98,7 @@ export class IncusNodeFiles {
       path.startsWith(`${mountPoint}/`),
     );
     if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, isMachineId(id), read);
-    if (isMachineId(id) && instance.status !== 'Running') throw createNoAgentError();
+    if (isMachineId(id) && instance.status !== 'Running') throw createMachineNotRunningError();
     return read(getInstancePath(id));
   }
 
@@ -118,6 +124,7 @@ export class IncusNodeFiles {
     await this.#post(id, path, 'directory', 0o755);
   }
 
+  /** Creates a file or a folder that is owned by root. */
   async #post(
     id: string,
     path: string,
@@ -151,23 +158,23 @@ export class IncusNodeFiles {
     });
   }
 
-  async #read(instance: string, path: string): Promise<Uint8Array | null> {
-    return requireWholeFile(await this.#readEnd(instance, path, maxWholeFileBytes), path);
+  async #read(instancePath: string, path: string): Promise<Uint8Array | null> {
+    return requireWholeFile(await this.#readEnd(instancePath, path, maxWholeFileBytes), path);
   }
 
-  async #readEnd(instance: string, path: string, maxBytes: number): Promise<FileEnd | null> {
-    return (await this.#requestPath(instance, path, (call) => this.api.file(call, maxBytes))) ?? null;
+  async #readEnd(instancePath: string, path: string, maxBytes: number): Promise<FileEnd | null> {
+    return (await this.#requestPath(instancePath, path, (call) => this.api.file(call, maxBytes))) ?? null;
   }
 
   /** Requests a path from the file API. Returns undefined if the path does not exist. */
   async #requestPath<T>(
-    instance: string,
+    instancePath: string,
     path: string,
     send: (call: IncusApiRequest) => Promise<T>,
   ): Promise<T | undefined> {
     const call = {
       method: 'GET',
-      path: `${instance}/files`,
+      path: `${instancePath}/files`,
       query: { path },
       what: 'read a file of the node',
     } as const;
@@ -188,6 +195,7 @@ export class IncusNodeFiles {
     isMachine: boolean,
     read: (instance: string) => Promise<T>,
   ): Promise<T> {
+    // `QUORATE_IDLE` keeps the reader from running the node's program, so minimal limits suffice.
     const { api } = this;
     const tag = readInstanceRecord(instance)?.facts['image'] ?? '';
     await this.images.find(tag, isMachine);

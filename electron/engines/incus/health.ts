@@ -47,8 +47,9 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
     }),
   ]);
   const configuredFactor = Number(project.config['user.time-factor']) || 1;
-  api.timeoutFactor = Math.min(Math.max(configuredFactor, 1), 20);
-  const online = hosts.filter(({ isOnline }) => isOnline);
+  const maxTimeoutFactor = 20;
+  api.timeoutFactor = Math.min(Math.max(configuredFactor, 1), maxTimeoutFactor);
+  const onlineHosts = hosts.filter(({ isOnline }) => isOnline);
   const version = server.environment?.server_version ?? null;
   const lacks = [...checkHosts(hosts), ...checkProject(api.project, project.config)];
   const health: EngineHealth = {
@@ -59,7 +60,7 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
     cores: null,
     memoryMiB: null,
     tried: [`${api.addresses[0]}: responds`],
-    message: `Incus ${version} is ready: ${online.length} of ${hosts.length} ${plural(hosts.length, 'host', 'hosts')}, project ${api.project}.`,
+    message: `Incus ${version} is ready: ${onlineHosts.length} of ${hosts.length} ${plural(hosts.length, 'host', 'hosts')}, project ${api.project}.`,
     fix: '',
     ...buildHealthNotes(lacks),
   };
@@ -68,16 +69,16 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
 
 /** Reports offline hosts. New nodes go to the other hosts, so creating nodes is only unsupported if all are offline. */
 function checkHosts(hosts: readonly ClusterHost[]): readonly UnsupportedFeature[] {
-  const offline = hosts.filter(({ isOnline }) => !isOnline);
-  if (offline.length === 0) return [];
-  const message = `${formatList(offline.map(({ name }) => name))} ${plural(offline.length, 'does', 'do')} not respond.`;
-  const abilities = offline.length === hosts.length ? (['nodes'] as const) : [];
-  return [{ abilities, message, why: offline.map((host) => `${host.name}: ${host.message}`).join('\n'), fix: '' }];
+  const offlineHosts = hosts.filter(({ isOnline }) => !isOnline);
+  if (offlineHosts.length === 0) return [];
+  const message = `${formatList(offlineHosts.map(({ name }) => name))} ${plural(offlineHosts.length, 'does', 'do')} not respond.`;
+  const abilities = offlineHosts.length === hosts.length ? (['nodes'] as const) : [];
+  return [{ abilities, message, why: offlineHosts.map((host) => `${host.name}: ${host.message}`).join('\n'), fix: '' }];
 }
 
 /**
- * Reports two problems of the project's configuration: it has no networks for labs, or Quorate may not choose the hosts
- * of nodes.
+ * Reports two problems of the project's configuration: it has no networks (bridges) for labs, or Quorate may not choose
+ * the hosts of nodes.
  */
 function checkProject(project: string, config: Readonly<Record<string, string>>): readonly UnsupportedFeature[] {
   const bridges = (config['restricted.networks.access'] ?? '').split(',').filter((name) => name.trim() !== '');

@@ -14,7 +14,7 @@ type Listener = (host: string, isOnline: boolean) => void;
 export class HostWatch {
   readonly #listeners = new Set<Listener>();
   readonly #onLost: (host: string) => void;
-  #online: ReadonlySet<string> | null = null;
+  #onlineHosts: ReadonlySet<string> | null = null;
   #timer: NodeJS.Timeout | null = null;
 
   /** @param onLost called for each host that goes offline, before the subscribers */
@@ -39,7 +39,7 @@ export class HostWatch {
   }
 
   #schedule(): NodeJS.Timeout {
-    const isInitialPoll = this.#online === null;
+    const isInitialPoll = this.#onlineHosts === null;
     return setTimeout(() => void this.#poll(), isInitialPoll ? 0 : this.interval).unref();
   }
 
@@ -47,8 +47,9 @@ export class HostWatch {
     try {
       const hosts = await listHosts(this.api);
       const online = new Set(hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name));
-      const previouslyOnline = this.#online ?? online;
-      this.#online = online;
+      // The initial poll has nothing to compare with, and so reports no changes.
+      const previouslyOnline = this.#onlineHosts ?? online;
+      this.#onlineHosts = online;
       for (const { name } of hosts)
         if (previouslyOnline.has(name) !== online.has(name)) this.#notify(name, online.has(name));
     } catch (error) {

@@ -35,8 +35,9 @@ const tarTrailerBytes = 1024;
 export const initProgramPath = join(packageRoot, 'resources', 'node-programs', 'init.pl');
 
 /**
- * Packs the files that an Incus node needs in addition to the container image: the init program, and the command that
- * it is to run. In Debian, `/sbin` is a link to `/usr/sbin`.
+ * Packs the files that an Incus node needs in addition to the container image: the init program, and a file that tells
+ * it what to run. That file holds the user, the working folder and the command's arguments, each terminated by a NUL
+ * byte. In Debian, `/sbin` is a link to `/usr/sbin`.
  */
 export async function packInitFiles(config: ImageConfig): Promise<Buffer> {
   const program = [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])];
@@ -104,8 +105,9 @@ interface UploadedImage {
 }
 
 /**
- * Builds an image upload: a tar of metadata, followed by the root file system or disk (doc/reference/image_format.md,
- * "Split tarballs").
+ * Builds an image upload (doc/reference/image_format.md, "Split tarballs"). It is a multipart body with two parts: a
+ * tar of metadata, and the root file system or disk. The second part is streamed from `image.write` while the request
+ * is sent.
  */
 export async function packUpload(image: UploadedImage): Promise<ImageUpload> {
   const { tag, architecture, config, field, write, properties, template } = image;
@@ -121,27 +123,28 @@ export async function packUpload(image: UploadedImage): Promise<ImageUpload> {
     },
     templates: template && { [template.path]: { when: ['start'], template: template.name } },
   });
-  const file = (path: string, text: string) => ({ path, content: Buffer.from(text), mode: 0o644 });
-  const templates = template === undefined ? [] : [file(`templates/${template.name}`, template.text)];
+  const toTarEntry = (path: string, text: string) => ({ path, content: Buffer.from(text), mode: 0o644 });
+  const templates = template === undefined ? [] : [toTarEntry(`templates/${template.name}`, template.text)];
   const boundary = 'quorate-image';
   const formatPartHeader = (name: string) =>
     `--${boundary}\r\nContent-Disposition: form-data; name="${name}"; filename="${name}"\r\n` +
     'Content-Type: application/octet-stream\r\n\r\n';
-  const head = [
+  const leadingPieces = [
     formatPartHeader('metadata'),
-    await packTar([file('metadata.yaml', metadata), ...templates]),
+    await packTar([toTarEntry('metadata.yaml', metadata), ...templates]),
     `\r\n${formatPartHeader(field)}`,
   ];
   const content = new PassThrough();
-  for (const piece of head) content.write(piece);
-  const exported = new PassThrough();
-  exported.on('end', () => content.end(`\r\n--${boundary}--\r\n`)).pipe(content, { end: false });
-  // The reader gets the error through `errored`, possibly only later, so it must not be thrown as unhandled.
+  for (const piece of leadingPieces) content.write(piece);
+  const imageData = new PassThrough();
+  imageData.on('end', () => content.end(`\r\n--${boundary}--\r\n`)).pipe(content, { end: false });
+  // The HTTP client may read the stream's `errored` property only later. Until then, an error must not be thrown as
+  // unhandled.
   content.on('error', () => undefined);
-  const written = write(exported).catch((error: unknown) => void content.destroy(error as Error));
+  const writeFinished = write(imageData).catch((error: unknown) => void content.destroy(error as Error));
   const close = () => {
-    exported.destroy();
-    return written;
+    imageData.destroy();
+    return writeFinished;
   };
   return { content, headers: { 'content-type': `multipart/form-data; boundary=${boundary}` }, close };
 }

@@ -42,8 +42,9 @@ export const getImageAlias = (tag: string, isMachine = false): string =>
 const isLocalOnly = (tag: string) => /^(quorate\/(base|net)|debian):/.test(tag);
 
 /**
- * The node images of an Incus project. They are built by this computer's container engine, and uploaded to the cluster
- * once.
+ * The node images of an Incus project. They are built by this computer's container engine (`containers`), and uploaded
+ * to the cluster once. In the cluster, an image is found by its alias, which is derived from its tag. A tag can have
+ * two images there: one for containers, and a bootable disk for virtual machines (`isMachine`).
  */
 export class ClusterImages {
   /** A cache of the images found in the cluster, by alias. */
@@ -76,6 +77,7 @@ export class ClusterImages {
     return this.containers.import(source, signal);
   }
 
+  /** Builds an image in the container engine unless it exists there, and uploads it unless it is local only. */
   async build(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const { tag } = source;
     if (!(await this.containers.has(tag))) await this.containers.build(source, onLine, signal);
@@ -91,8 +93,9 @@ export class ClusterImages {
    */
   prepareDisk(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const alias = getImageAlias(tag, /* isMachine */ true);
-    const buildDisk = async (report: (line: string) => void, abort: AbortSignal) => {
-      if ((await this.#fetchByAlias(alias))?.disk === (await getDiskVersion())) return;
+    const buildDisk = async (reportLine: (line: string) => void, buildSignal: AbortSignal) => {
+      const isDiskCurrent = (await this.#fetchByAlias(alias))?.disk === (await getDiskVersion());
+      if (isDiskCurrent) return;
       await assertArchitectureSupported(
         this.api,
         tag,
@@ -100,10 +103,10 @@ export class ClusterImages {
       );
       await this.#remove(alias);
       const upload = (image: ImageUpload) => {
-        report(`Copy the disk of ${tag} to the cluster`);
-        return this.#upload(alias, image, abort);
+        reportLine(`Copy the disk of ${tag} to the cluster`);
+        return this.#upload(alias, image, buildSignal);
       };
-      await withMachineImage({ containers: this.containers, tag }, upload, report, abort);
+      await withMachineImage({ containers: this.containers, tag }, upload, reportLine, buildSignal);
     };
     return this.#diskBuilds.join(tag, buildDisk, onLine, signal);
   }
@@ -115,6 +118,7 @@ export class ClusterImages {
     return [...new Set(images.flatMap((image) => readImage(image)?.tag ?? []))]
       .toSorted((a, b) => a.localeCompare(b, 'en'))
       .map((tag) => {
+        // Records are the Incus profiles that hold Quorate's metadata. The kind `saved` is a node in a snapshot.
         const users = records.filter(
           ({ kind, facts }) => (kind === 'node' || kind === 'saved') && facts['image'] === tag,
         );
@@ -132,24 +136,26 @@ export class ClusterImages {
     for (const isMachine of [false, true]) await this.#remove(getImageAlias(tag, isMachine));
   }
 
-  async #upload(name: string, upload: ImageUpload, signal: AbortSignal): Promise<void> {
-    const what = `copy the image ${name}`;
+  /** Uploads an image, and then creates the alias that points to it. */
+  async #upload(alias: string, upload: ImageUpload, signal: AbortSignal): Promise<void> {
+    const what = `copy the image ${alias}`;
     try {
       // An upload stream cannot be replayed on failover, so first make a request that finds a responsive server.
-      await this.#fetchByAlias(name);
+      await this.#fetchByAlias(alias);
       const request = { method: 'POST', path: '/images', timeout: uploadTimeoutMs, upload, what, signal } as const;
-      const body = { name, target: String((await this.api.operation(request)).metadata?.['fingerprint']) };
+      const { metadata } = await this.api.operation(request);
+      const body = { name: alias, target: String(metadata?.['fingerprint']) };
       await this.api.json({ method: 'POST', path: '/images/aliases', body, what, signal });
     } finally {
       await upload.close();
     }
   }
 
-  async #remove(name: string): Promise<void> {
-    const image = await this.#fetchByAlias(name);
-    this.#cache.delete(name);
+  async #remove(alias: string): Promise<void> {
+    const image = await this.#fetchByAlias(alias);
+    this.#cache.delete(alias);
     if (image === null) return;
-    const what = `remove the image ${name}`;
+    const what = `remove the image ${alias}`;
     await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/images/${image.fingerprint}`, what }));
   }
 

@@ -41,7 +41,10 @@ const commandTimeoutMs = 10_000;
 const script = createDockerCommandLines('docker');
 
 /**
- * Creates the `Engine` whose nodes are instances in one project of an Incus cluster.
+ * Creates the `Engine` whose nodes are instances in one project of an Incus cluster. This function only wires the
+ * classes of this folder together.
+ * Incus has no sidecar containers, so `tools` runs their programs inside the nodes. Labs are described by records,
+ * which are Incus profiles. `lacks` holds the unsupported features that the last health check found.
  * @param containers the images of the local container engine. Its calls can fail while that engine is unresponsive
  */
 export function createIncusEngine(remote: IncusRemote, containers: EngineImages): Engine {
@@ -49,6 +52,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
   const targetName = `incus:${remote.name}`;
   const images = new ClusterImages(api, containers);
   const volumes = new ClusterVolumes(api);
+  // `nodes` and `sessions` need each other, so this callback uses `sessions` and `agents`, which are declared below.
   const nodes: ClusterNodes = new ClusterNodes(api, volumes, (id, command) =>
     execInNode({ sessions, agents }, id, command, { timeout: commandTimeoutMs * api.timeoutFactor }),
   );
@@ -58,7 +62,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
   const sessions: IncusSessions = new IncusSessions(api, (id) => nodes.inspectNode(id));
   const agents = new NodeAgents(sessions);
   const inspectNode = (id: string) => sessions.inspectNode(id);
-  const hosts = new HostWatch(api, (host) => sessions.dropHostStreams(host));
+  const hostWatch = new HostWatch(api, (host) => sessions.dropHostStreams(host));
   const listLab = async (lab?: string) => {
     const resources = await listIncusResources(api, targetName, lab);
     for (const node of resources.nodes) sessions.rememberHost(node);
@@ -66,20 +70,20 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
   };
 
   /** Lists each pair of node and attached network, for the nodes of a lab that run or may be running. */
-  const attachedNodes = async (lab: string) =>
+  const listRunningAttachments = async (lab: string) =>
     (await listLab(lab)).nodes
       .filter(({ state }) => state === 'running' || state === 'paused' || state === 'unreachable')
       .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
 
-  const access: Pick<NodeAccess, 'exec' | 'attach'> = {
+  const commandAccess: Pick<NodeAccess, 'exec' | 'attach'> = {
     exec: (id, command, options) => execInNode({ sessions, agents }, id, command, options),
     attach: (id, command, options) => attachToCommand({ sessions, agents }, id, command, options),
   };
-  const tools = new NodeTools(access, containers);
+  const tools = new NodeTools(commandAccess, containers);
   const links = new ClusterLinks({
     api,
     tools,
-    nodes: access,
+    nodes: commandAccess,
     list: listLab,
     inspectNode: (id) => nodes.inspectNode(id),
   });
@@ -106,7 +110,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
     images,
     networks: {
       create: (spec, signal) => createIncusNetwork(api, spec, signal),
-      remove: (name) => removeIncusNetwork(api, name, attachedNodes),
+      remove: (name) => removeIncusNetwork(api, name, listRunningAttachments),
       subnets: async () => listIncusNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
       list: async () => listIncusNetworks(await listRecords(api)),
     },
@@ -123,6 +127,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
       remove: (id, options) => nodes.remove(id, options),
       connect: (id, network, address) => nodes.connect(id, network, address),
       disconnect: (id, network) => nodes.disconnect(id, network),
+      // Throws if no host can run virtual machines.
       checkMachines: async () => void (await listMachineCapableHosts(api, await listHosts(api))),
     },
     volumes: {
@@ -134,8 +139,9 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
     },
     snapshots: new ClusterSnapshots(api, volumes, images),
 
-    ...access,
+    ...commandAccess,
     copyInto: (id, newFiles) => files.write(id, newFiles),
+    // False tells the caller to use another method.
     copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),
     copyEndFrom: (id, path, maxBytes) => files.readEnd(id, path, maxBytes),
@@ -144,7 +150,8 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
 
     list: listLab,
     inspectNode,
-    events: (onEvent, onEnd, signal) => followIncusEvents({ api, hosts, inspectNode }, onEvent, onEnd, signal),
+    events: (onEvent, onEnd, signal) =>
+      followIncusEvents({ api, hosts: hostWatch, inspectNode }, onEvent, onEnd, signal),
     stats: (id) => usage.read(id),
     close: () => {
       agents.close();

@@ -44,12 +44,13 @@ export function buildInstanceBody(
 ): object {
   const { name, volumes = [], vm: isMachine = false } = spec;
   const environment = { ...imageEnvironment, ...spec.environment, ...buildInitVariables(spec, networks) };
-  const disks = volumes.map(({ name: source, path }, index) =>
+  // Incus mounts a volume into a container. A virtual machine gets it as a block device, and mounts it itself.
+  const volumeDevices = volumes.map(({ name: source, path }, index) =>
     isMachine
       ? [getVolumeDeviceName(index), { type: 'disk', pool, source }]
       : [source, { type: 'disk', pool, source, path }],
   );
-  const paths = volumes.map(({ path }) => path);
+  const mountPoints = volumes.map(({ path }) => path);
   return {
     name,
     type: getInstanceType(isMachine),
@@ -57,12 +58,12 @@ export function buildInstanceBody(
     devices: {
       root: { type: 'disk', path: '/', pool },
       ...Object.fromEntries(networks.map((network, index) => [network.name, buildNicDevice(network, index)])),
-      ...(Object.fromEntries(disks) as object),
+      ...(Object.fromEntries(volumeDevices) as object),
       ...(isMachine ? agentDrive : {}),
     },
     config: {
       ...Object.fromEntries(Object.entries(environment).map(([key, value]) => [`environment.${key}`, value])),
-      ...(isMachine ? buildMachineConfig(spec.memoryMiB, environment, paths) : buildContainerConfig(spec)),
+      ...(isMachine ? buildMachineConfig(spec.memoryMiB, environment, mountPoints) : buildContainerConfig(spec)),
     },
   };
 }

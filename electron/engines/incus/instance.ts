@@ -73,6 +73,7 @@ export function toFoundNode(record: IncusRecord, instance: InstanceResponse | nu
   const addresses = readAddresses(labels);
   // If the devices are unknown, the node counts as attached to all its networks.
   const devices = isReachable ? instance.expanded_devices : undefined;
+  // The time at which the node entered its state. It is unknown for the other states.
   let since: number | null = null;
   if (instanceState === 'running') since = startedAt;
   else if (instanceState === 'created') since = Number(facts['createdAt']);

@@ -17,9 +17,10 @@ import { listRecords } from './records.ts';
 const endTimeoutMs = 60_000;
 
 /**
- * A shell script that starts a program detached, so that it outlives the command. The script talks to the program
- * through two named pipes. It relays the program's output up to the `ready` line, and then passes on the current time,
- * which `waitForLinkProgram` sends in reply.
+ * A shell script that starts a program detached, so that the program outlives the script. The steps:
+ * 1. Create two named pipes, and start the program in a new session with these as its stdin and output.
+ * 2. Relay the program's output up to its `ready` line. Fail if that line never comes.
+ * 3. Read one line, the current time that `waitForLinkProgram` sends in reply, and pass it to the program.
  */
 const detachScript = `
 pipes=$(mktemp -d) && mkfifo "$pipes/in" "$pipes/out" || exit
@@ -53,6 +54,8 @@ const neverAborted = new AbortController().signal;
  * Implements link faults for an Incus cluster. Incus has no sidecar containers, so a node with faults runs the program
  * `quorate-links` itself. That program is among the "tools", the files of the sidecar image, which are copied into the
  * node. The node's faults are stored in a record (an Incus profile).
+ * The caller describes a change as `edit`, a function from the lab's current faults to the desired ones. `change` plans
+ * which nodes are affected, copies the tools into them, and sets their faults. If that fails, it rolls back.
  */
 export class ClusterLinks implements EngineLinks {
   constructor(private readonly deps: ClusterLinksDependencies) {}
@@ -61,13 +64,13 @@ export class ClusterLinks implements EngineLinks {
     return withLinksLock(lab, options.signal, async () => {
       // Plan twice: copying the tools into the nodes takes seconds, which must not be deducted from a fault that has a
       // duration.
-      const preliminary = await this.#plan(lab, edit);
-      const hasNewlyFaultedNode = preliminary.changes.some(
+      const preliminaryPlan = await this.#plan(lab, edit);
+      const hasNewlyFaultedNode = preliminaryPlan.changes.some(
         ({ previousFaults, links }) => previousFaults === null && links.length > 0,
       );
-      const newImage = (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminary.image;
+      const newImage = (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminaryPlan.image;
       const getImage = ({ previousFaults }: NodeChange) => previousFaults?.image ?? newImage;
-      const changesOfRunningNodes = preliminary.changes.filter(({ node }) => node.state === 'running');
+      const changesOfRunningNodes = preliminaryPlan.changes.filter(({ node }) => node.state === 'running');
       await waitForAll(
         changesOfRunningNodes.map((change) => this.deps.tools.ensure(change.node, getImage(change), options.signal)),
       );
@@ -103,7 +106,7 @@ export class ClusterLinks implements EngineLinks {
     const { api, inspectNode, list } = this.deps;
     const [node, records] = await Promise.all([inspectNode(id), listRecords(api)]);
     if (node === null || node.state === 'running' || readRecordedFaults(node, records) === null) return wake();
-    await withLinksLock(node.lab, null, async () => {
+    await withLinksLock(node.lab, /* signal */ null, async () => {
       const faults = readRecordedFaults(node, await listRecords(api));
       await wake();
       const resources = await list(node.lab);
@@ -116,34 +119,35 @@ export class ClusterLinks implements EngineLinks {
   }
 
   /**
-   * Applies `edit` to the lab's current faults, and determines which nodes have to change.
+   * Applies `edit` to the lab's current faults, and determines which nodes have to change. Each fault is applied by one
+   * of its two nodes, the "holder". Faults that involve a missing node are dropped.
    * @throws LabError 'engine/unreachable'
    */
   async #plan(lab: string, edit: LinkEdit) {
     const [resources, records] = await Promise.all([this.deps.list(lab), listRecords(this.deps.api)]);
     if (resources.missing.length > 0) throw new LabError('engine/unreachable', resources.missing.join(' '));
-    const desiredLinks = normaliseLinks(edit(normaliseLinks(listFoundLinks(resources)))).filter((link) =>
-      hasBothEnds(resources, link),
-    );
-    const perNode: readonly NodeChange[] = resources.nodes.map((node) => ({
+    const currentLinks = normaliseLinks(listFoundLinks(resources));
+    const desiredLinks = normaliseLinks(edit(currentLinks)).filter((link) => hasBothEnds(resources, link));
+    const faultsByNode: readonly NodeChange[] = resources.nodes.map((node) => ({
       node,
       previousFaults: readRecordedFaults(node, records),
       links: desiredLinks.filter((link) => getFaultHolder(link) === node.node),
     }));
-    const changes = perNode.filter(
-      ({ previousFaults, links }) =>
-        JSON.stringify(normaliseLinks(filterUnexpiredLinks(previousFaults?.links ?? []))) !== JSON.stringify(links),
-    );
+    const changes = faultsByNode.filter(({ previousFaults, links }) => {
+      const previousLinks = normaliseLinks(filterUnexpiredLinks(previousFaults?.links ?? []));
+      return JSON.stringify(previousLinks) !== JSON.stringify(links);
+    });
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
     // The sidecar image that another node with faults already uses, if any.
-    const image = perNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.image ?? '';
+    const image = faultsByNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.image ?? '';
     return { resources, desiredLinks, changes, image };
   }
 
   /**
-   * Sets the faults of one node. A fault is recorded before it takes effect and until it has been removed, so that
-   * `heal` finds it even if Quorate is killed in between.
+   * Sets the faults of one node. For a node that is not running, they are only recorded. Otherwise, new faults are
+   * recorded before they take effect, and the record of ended faults is removed last. That way `heal` finds every
+   * fault, even if Quorate is killed in between.
    */
   async #setFaults(
     resources: FoundResources,
@@ -169,11 +173,11 @@ export class ClusterLinks implements EngineLinks {
       'sh',
       ...wrapWithNodeTools(image, buildLinkProgram(links, resources).command),
     ];
-    const starter = await this.deps.nodes.attach(node.id, command, { tty: false, direct: true });
+    const detachProcess = await this.deps.nodes.attach(node.id, command, { tty: false, direct: true });
     try {
-      await waitForLinkProgram(starter, node.node, links);
+      await waitForLinkProgram(detachProcess, node.node, links);
     } finally {
-      starter.endInput();
+      detachProcess.endInput();
     }
   }
 
@@ -189,6 +193,7 @@ export class ClusterLinks implements EngineLinks {
 const hasBothEnds = ({ nodes }: FoundResources, { from, to }: LabLink): boolean =>
   [from, to].every((name) => nodes.some(({ node }) => node === name));
 
+/** Formats the shell command with which a user would set a node's faults, or end them if there are none. */
 function formatCommand(resources: FoundResources, node: FoundNode, { links, image }: RecordedFaults): string {
   const program = links.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(links, resources).command;
   const detach = links.length === 0 ? [] : ['setsid', '-f'];

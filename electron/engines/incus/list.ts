@@ -37,6 +37,7 @@ export async function listIncusResources(api: IncusApi, targetName: string, lab?
  * are reported as unreachable: they exist, and may be running.
  */
 async function listNodes(api: IncusApi, records: readonly IncusRecord[]): Promise<readonly FoundNode[]> {
+  // A record that no instance uses belongs to a node that does not exist.
   const nodeRecords = records.filter(({ kind, isUsed }) => kind === 'node' && isUsed);
   if (nodeRecords.length === 0) return [];
   const instances = await fetchInstances(api, nodeRecords);
@@ -64,14 +65,14 @@ async function fetchInstances(
     // Incus may be waiting for one lost host. Fetch each instance separately, so that those on the other hosts are
     // still found.
     const instances = new Map<string, InstanceResponse | null>();
-    const fetchOne = async ({ name }: IncusRecord) => {
+    const fetchIntoMap = async ({ name }: IncusRecord) => {
       const instance = await findInstance(api, name).catch((error: unknown) => {
         if (isErrorWithCode(error, 'engine/unreachable')) return 'host-offline' as const;
         throw error;
       });
       if (instance !== null) instances.set(name, instance === 'host-offline' ? null : instance);
     };
-    await Promise.all(records.map(fetchOne));
+    await Promise.all(records.map(fetchIntoMap));
     return instances;
   }
 }

@@ -22,7 +22,8 @@ export async function getDiskVersion(): Promise<string> {
 
 /**
  * Builds a bootable disk from a container image, and passes it to `upload` as an Incus virtual machine image. The build
- * runs in the container engine, so this computer needs neither QEMU nor Linux.
+ * runs in the container engine, so this computer needs neither QEMU nor Linux. It yields a temporary image that
+ * contains the file `disk.qcow2`, which is streamed into the upload.
  * @throws LabError 'image/unavailable' | 'image/build-failed'
  */
 export async function withMachineImage<T>(
@@ -39,14 +40,14 @@ export async function withMachineImage<T>(
   try {
     const tar = Readable.from([await packBuildContext({ ...context, files }, tag)]);
     await containers.build({ tag: temporaryTag, tar }, onLine, signal);
-    const disk = await getContainerImageFiles(containers, temporaryTag);
+    const diskImageFiles = await getContainerImageFiles(containers, temporaryTag);
     return await upload(
       await packUpload({
         tag,
         architecture,
         config,
         field: 'rootfs.img',
-        write: (target) => writeDisk(disk, target, signal),
+        write: (target) => writeDisk(diskImageFiles, target, signal),
         properties: { 'quorate.disk': await getDiskVersion() },
         // Incus passes no environment variables to a virtual machine, but it puts rendered templates on the drive of
         // its agent.
@@ -61,7 +62,7 @@ export async function withMachineImage<T>(
 /** Extracts `disk.qcow2` from the built image and writes it to `target`. */
 async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signal: AbortSignal): Promise<void> {
   const entries = extract();
-  const copy = async () => {
+  const copyDiskEntry = async () => {
     let isFound = false;
     for await (const entry of entries) {
       const isDisk = entry.header.name === 'disk.qcow2';
@@ -72,6 +73,6 @@ async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signa
     if (!isFound) throw new LabError('image/build-failed', 'The build for virtual machines produced no disk.');
   };
   // Wait for both, because the image cannot be removed before its export has finished.
-  await waitForAll([files.writeTo(entries, signal), copy()]);
+  await waitForAll([files.writeTo(entries, signal), copyDiskEntry()]);
   target.end();
 }

@@ -33,8 +33,8 @@ export function buildMachineConfig(
   environment: Readonly<Record<string, string>>,
   paths: readonly string[],
 ): Readonly<Record<string, string>> {
-  const volumes = paths.map((path, index) => `${getVolumeDeviceName(index)} ${path}`).join('\n');
-  const variables = Object.entries(environment).map(([name, value]) => `export ${name}=${formatShellLine([value])}`);
+  const volumeLines = paths.map((path, index) => `${getVolumeDeviceName(index)} ${path}`).join('\n');
+  const exportLines = Object.entries(environment).map(([name, value]) => `export ${name}=${formatShellLine([value])}`);
   return {
     'limits.memory': `${memoryMiB + machineOverheadMiB}MiB`,
     'limits.cpu': '1',
@@ -42,7 +42,7 @@ export function buildMachineConfig(
     'security.csm': 'true',
     'security.secureboot': 'false',
     'user.volumes': JSON.stringify(paths),
-    'user.node': [...variables, `volumes=${formatShellLine([volumes])}`].join('\n'),
+    'user.node': [...exportLines, `volumes=${formatShellLine([volumeLines])}`].join('\n'),
   };
 }
 
@@ -58,9 +58,9 @@ export async function listMachineCapableHosts(
   api: IncusApi,
   hosts: readonly ClusterHost[],
 ): Promise<readonly string[]> {
-  const online = hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
+  const onlineHosts = hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
   const servers = await Promise.all(
-    online.map((target) =>
+    onlineHosts.map((target) =>
       // `driver` is e.g. `lxc | qemu`.
       api.json<{ readonly environment: { readonly driver: string } }>({
         method: 'GET',
@@ -70,11 +70,11 @@ export async function listMachineCapableHosts(
       }),
     ),
   );
-  const capable = online.filter((_name, index) => servers[index]?.environment.driver.includes('qemu'));
-  if (capable.length > 0) return capable;
+  const capableHosts = onlineHosts.filter((_name, index) => servers[index]?.environment.driver.includes('qemu'));
+  if (capableHosts.length > 0) return capableHosts;
   throw new LabError(
     'input/invalid',
-    `No host of the cluster can run virtual machines (asked: ${formatList(online)}).`,
+    `No host of the cluster can run virtual machines (asked: ${formatList(onlineHosts)}).`,
     {
       field: 'vm',
       fix: 'Use containers, or ask an administrator of the cluster: `incus warning list` says what is missing.',

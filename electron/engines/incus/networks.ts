@@ -27,9 +27,10 @@ async function listProjectBridges(api: IncusApi): Promise<readonly string[]> {
 }
 
 /**
- * Creates a lab network by claiming a free bridge of the project. Claims and networks are stored as records, which are
- * Incus profiles. Profile names are unique, so two processes can neither claim the same bridge nor create two networks
- * with the same name.
+ * Creates a lab network. Quorate cannot create networks in Incus, so it borrows one of the bridges that an
+ * administrator has assigned to the project. A "claim" reserves that bridge. Claims and networks are stored as records,
+ * which are Incus profiles. Profile names are unique, so two processes can neither claim the same bridge nor create two
+ * networks with the same name.
  * @throws LabError 'engine/subnet-taken' | 'engine/conflict' | 'engine/refused' if no bridge is free
  */
 export async function createIncusNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
@@ -38,6 +39,7 @@ export async function createIncusNetwork(api: IncusApi, spec: NetworkSpec, signa
   const overlapping = records.find(
     ({ facts, kind }) => kind === 'network' && overlapsAnySubnet(spec.subnet, [facts['subnet'] ?? '']),
   );
+  // A network with the same name is reported as a conflict instead, when its record is created below.
   if (overlapping !== undefined && overlapping.name !== spec.name)
     throw new LabError(
       'engine/subnet-taken',
@@ -67,7 +69,8 @@ async function claimBridge(
     const claim = records.find(({ name }) => name === getClaimName(bridge));
     if (claim !== undefined) {
       const isClaimInUse = records.some(({ kind, name }) => kind === 'network' && name === claim.facts['network']);
-      if (isClaimInUse || Date.now() - Number(claim.facts['createdAt']) < staleClaimMs) continue;
+      const isClaimRecent = Date.now() - Number(claim.facts['createdAt']) < staleClaimMs;
+      if (isClaimInUse || isClaimRecent) continue;
       await removeRecord(api, claim.name);
     }
     const facts = { network, createdAt: String(Date.now()) };
@@ -101,11 +104,14 @@ export async function removeIncusNetwork(
   const network = records.find((record) => record.kind === 'network' && record.name === name);
   if (network === undefined) return;
   const lab = network.labels[labelKeys.lab] ?? '';
-  const users = (await listRunningAttachments(lab))
+  const attachedNodes = (await listRunningAttachments(lab))
     .filter((attachment) => attachment.network === name)
     .map(({ node }) => node);
-  if (users.length > 0)
-    throw new LabError('engine/conflict', `Nodes are still attached to the network ${name}: ${users.join(', ')}.`);
+  if (attachedNodes.length > 0)
+    throw new LabError(
+      'engine/conflict',
+      `Nodes are still attached to the network ${name}: ${attachedNodes.join(', ')}.`,
+    );
   await removeRecord(api, name);
   await removeRecord(api, getClaimName(network.facts['bridge'] ?? ''));
   // Also remove leftover records: those of this network's nodes that have no instance, and those of the lab's link

@@ -14,11 +14,13 @@ import { getContainerImageFiles } from './image-files.ts';
 const checkTimeoutMs = 60_000;
 const copyTimeoutMs = 600_000;
 
+/** Returns the folder of the tools in a node, e.g. `/usr/lib/quorate/net-3f2a9c81` for `quorate/net:3f2a9c81`. */
 const getToolsFolder = (image: string): string => `/usr/lib/quorate/${image.replace(/^.*\//, '').replace(':', '-')}`;
 
 /**
- * A shell script that unpacks the tools into a temporary folder and renames it once complete, so that two processes can
- * copy at the same time.
+ * A shell script that unpacks the tools from stdin into the folder `$1`. It unpacks into a temporary folder (`$1.$$`),
+ * checks that `quorate-links` is there, and then renames the folder. If another process has copied the tools in the
+ * meantime, the rename fails, which counts as success.
  */
 const unpackScript = `
 mkdir -p "$1.$$" && tar -x -C "$1.$$" --exclude=dev/* --exclude=usr/share/* --exclude=var/* && [ -x "$1.$$/usr/local/bin/quorate-links" ] &&
@@ -29,8 +31,8 @@ exit $code
 `;
 
 /**
- * A shell script that runs a command in a chroot of the tools folder. Its bind mounts are private to the command, and
- * disappear with it.
+ * A shell script that runs a command (`$@`) in a chroot of the tools folder (`$0`). Its bind mounts are private to the
+ * command, and disappear with it.
  */
 const chrootScript = 'mount --rbind /dev "$0/dev" && mount --rbind /proc "$0/proc" && exec chroot "$0" "$@"';
 
@@ -61,6 +63,7 @@ export class NodeTools implements EngineSidecars {
     return this.nodes.attach(node.id, wrapWithNodeTools(image, command), { tty: false, direct: true, signal });
   }
 
+  // There are no sidecar containers to list or remove.
   list = (): Promise<readonly string[]> => Promise.resolve([]);
   remove = (): Promise<void> => Promise.resolve();
 
@@ -69,34 +72,39 @@ export class NodeTools implements EngineSidecars {
    * @throws LabError 'node/not-running' | 'engine/refused' | 'image/unavailable'
    */
   ensure(node: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
-    const copyIfMissing = async (_onLine: unknown, abort: AbortSignal) => {
+    const copyIfMissing = async (_onLine: unknown, copySignal: AbortSignal) => {
       const checkCommand = ['test', '-d', getToolsFolder(image)];
-      if ((await this.nodes.exec(node.id, checkCommand, { timeout: checkTimeoutMs, signal: abort })).exitCode !== 0)
-        await this.#copy(node, image, AbortSignal.any([abort, AbortSignal.timeout(copyTimeoutMs)]));
+      if (
+        (await this.nodes.exec(node.id, checkCommand, { timeout: checkTimeoutMs, signal: copySignal })).exitCode !== 0
+      )
+        await this.#copy(node, image, AbortSignal.any([copySignal, AbortSignal.timeout(copyTimeoutMs)]));
     };
     return this.#copies.join(`${node.id} ${image}`, copyIfMissing, () => undefined, signal);
   }
 
+  /** Exports the image's files from the container engine, and pipes them into `unpackScript` in the node. */
   async #copy({ id, node }: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
     const files = await getContainerImageFiles(this.containers, image);
-    const tar = await this.nodes.attach(id, ['sh', '-fc', unpackScript, 'sh', getToolsFolder(image)], {
+    const unpackProcess = await this.nodes.attach(id, ['sh', '-fc', unpackScript, 'sh', getToolsFolder(image)], {
       tty: false,
       direct: true,
       signal,
     });
     let output = '';
     const collectOutput = (bytes: Uint8Array) => (output += Buffer.from(bytes).toString());
-    tar.onData(collectOutput);
-    tar.onError(collectOutput);
-    const exited = new Promise<number | null>((resolve) => tar.onEnd(resolve));
-    const input = new Writable({ write: (bytes: Uint8Array, _encoding, sent) => tar.write(bytes, () => sent()) });
+    unpackProcess.onData(collectOutput);
+    unpackProcess.onError(collectOutput);
+    const exited = new Promise<number | null>((resolve) => unpackProcess.onEnd(resolve));
+    const input = new Writable({
+      write: (bytes: Uint8Array, _encoding, sent) => unpackProcess.write(bytes, () => sent()),
+    });
     const stopExport = new AbortController();
     // Resolves to the export's error message, or to '' on success.
     const exportError = files.writeTo(input, AbortSignal.any([signal, stopExport.signal])).then(
       () => '',
       (error: unknown) => String(error),
     );
-    void exportError.then(() => tar.endInput());
+    void exportError.then(() => unpackProcess.endInput());
     const exitCode = await exited;
     stopExport.abort();
     input.destroy();

@@ -57,6 +57,7 @@ export class ClusterNodes {
    * unresponsive.
    */
   async inspectNode(id: string): Promise<FoundNode | null> {
+    // `away` means that the host is unresponsive. The record is then fetched by itself, as it is stored cluster-wide.
     const instance = await this.#fetchInstance(id);
     if (instance === null) return null;
     const embeddedRecord = instance === 'away' ? null : readInstanceRecord(instance);
@@ -116,6 +117,7 @@ export class ClusterNodes {
   async remove(id: string, { keepVolumes = false }: { readonly keepVolumes?: boolean } = {}): Promise<void> {
     const record = await findRecord(this.api, getInstanceName(id));
     if (record === null || record.facts['id'] !== id) return;
+    // The record is in use if the node's instance exists.
     if (record.isUsed) {
       const { host = '' } = record.facts;
       // Fail early if the host is offline, because Incus would wait for it.
@@ -142,16 +144,22 @@ export class ClusterNodes {
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
     if (node.attached.some((attachment) => attachment.network === network)) return;
     const { bridge } = getNetworkFromRecords(await listRecords(this.api), network);
-    const index = Object.keys(readAddresses(node.labels)).indexOf(network);
+    const interfaceIndex = Object.keys(readAddresses(node.labels)).indexOf(network);
     // A node configures its own addresses, which are fixed at creation.
-    if (index === -1 || readAddresses(node.labels)[network] !== address)
+    if (interfaceIndex === -1 || readAddresses(node.labels)[network] !== address)
       throw new LabError('engine/refused', `${node.node} was not created with the address ${address} in ${network}.`);
-    await this.#setDevice(id, network, buildNicDevice({ bridge, address }, index), `attach the node to ${network}`);
-    if (node.state !== 'running') return;
-    const result = await this.run(
+    await this.#setDevice(
       id,
-      isMachineId(id) ? ['sh', '-c', configureHotplugScript, 'sh', deriveMacAddress(address)] : ['init', 'address'],
+      network,
+      buildNicDevice({ bridge, address }, interfaceIndex),
+      `attach the node to ${network}`,
     );
+    if (node.state !== 'running') return;
+    // `init address` makes the node's init program set its addresses.
+    const setAddressCommand = isMachineId(id)
+      ? ['sh', '-c', configureHotplugScript, 'sh', deriveMacAddress(address)]
+      : ['init', 'address'];
+    const result = await this.run(id, setAddressCommand);
     if (result.exitCode !== 0)
       throw new LabError('engine/refused', `${node.node} did not get its address in ${network} back.`, {
         detail: result.stderr,
@@ -182,7 +190,10 @@ export class ClusterNodes {
     }
   }
 
-  /** Performs a state action, and ignores its failure if the node is in one of the desired states anyway. */
+  /**
+   * Performs a state action of Incus, e.g. `freeze`. A failure is ignored if the node is in one of the desired states
+   * anyway. A failure on a stopped node becomes 'node/not-running', unless the action is `start`.
+   */
   async #changeState(
     id: string,
     action: string,

@@ -28,6 +28,7 @@ export class PinnedAgent extends Agent {
     this.#fingerprint = serverFingerprint;
   }
 
+  /** Opens a TLS connection, and hands it to `callback` only after the fingerprint has been checked. */
   override createConnection(
     options: RequestOptions,
     callback?: (error: Error | null, stream: Duplex) => void,

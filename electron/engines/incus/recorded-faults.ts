@@ -24,8 +24,9 @@ type FaultedNode = Pick<FoundNode, 'id' | 'name' | 'lab' | 'state' | 'since'>;
 const getRecordName = ({ name }: Pick<FaultedNode, 'name'>): string => `${name}-links`;
 
 /**
- * Reads a node's faults from its record, or returns null if it has none. `quorate-links` exits with its node, so the
- * record is stale, and ignored, if the node has since been restarted outside Quorate.
+ * Reads a node's faults from its record, or returns null if it has none. A record is ignored in two cases. Its `id`
+ * belongs to an earlier node with the same name. Or its `since`, the start time of the node, shows a restart outside
+ * Quorate, which ended `quorate-links`.
  */
 export function readRecordedFaults(node: FaultedNode, records: readonly IncusRecord[]): RecordedFaults | null {
   const { facts } = records.find(({ kind, name }) => kind === 'links' && name === getRecordName(node)) ?? {};

@@ -2,9 +2,9 @@ import type { IncusApi } from './api.ts';
 
 /**
  * The metadata that Quorate stores in Incus about a node, a network, a snapshot or another object of a lab. Each record
- * is an Incus profile that no other instance uses.
- * Profiles are used because they are stored cluster-wide. The configuration of an instance is unavailable while its
- * host is offline, and users of a restricted project cannot label networks.
+ * is an Incus profile, a named set of settings. Only the instance that a record describes uses its profile.
+ * Profiles are chosen because they are stored cluster-wide. In contrast, the configuration of an instance is
+ * unavailable while its host is offline, and users of a restricted project cannot label networks.
  */
 export interface IncusRecord {
   /** The name of the profile, which is also that of the object. */
@@ -48,7 +48,7 @@ export async function listRecords(api: IncusApi): Promise<readonly IncusRecord[]
 /** Parses a profile into a record. Returns null for a profile that Quorate did not create. */
 export function readRecord({ name, config, used_by: usedBy }: ProfileResponse): IncusRecord | null {
   const { kind: storedKind, ...facts } = pickPrefixed(factPrefix, config);
-  const kind = kinds.find((one) => one === storedKind);
+  const kind = kinds.find((knownKind) => knownKind === storedKind);
   if (kind === undefined) return null;
   return { name, kind, facts, labels: pickPrefixed(labelPrefix, config), isUsed: (usedBy ?? []).length > 0 };
 }

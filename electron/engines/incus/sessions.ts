@@ -9,10 +9,12 @@ import { getInstancePath, isMachineId } from './instance.ts';
 import { retryWhileBooting } from './machines.ts';
 
 /**
- * A shell wrapper that runs a command in its own process session and returns its exit code. When the client
- * disconnects, Incus kills the process that it started. That is only this waiting shell, so the command can finish, as
- * it does on a container engine. The exec marker (an environment variable by which the command can be found and killed)
- * is set through `env`, so that it identifies the command and not the shell.
+ * A shell wrapper that runs a command in its own process session, waits for it, and returns its exit code. When the
+ * client disconnects, Incus kills the process that it started. That process is only the wrapper, so the command can
+ * finish, as it does on a container engine.
+ * Descriptor 3 hands stdin to the command, since a background job would get /dev/null. The first argument is the exec
+ * marker, an environment variable by which the command can be found and killed. It is set through `env`, so that the
+ * wrapper does not carry it.
  */
 const newSessionScript = `exec 3<&0; setsid env "$@" <&3 3<&- & exec 3<&- </dev/null; wait $!`;
 
@@ -48,14 +50,19 @@ export class IncusSessions implements NodeSessions {
   }
 
   /**
-   * Waits until the agent of a booting virtual machine responds. It probes by reading a file, because a command would
-   * be accepted first and only fail afterwards.
+   * Waits until the Incus agent in a booting virtual machine responds. Returns at once for a container, for a machine
+   * that is not running, and for one that has responded since its start (`node.since`). It probes by reading a file,
+   * because a command would be accepted first and only fail afterwards.
    */
   async waitForBoot(id: string, signal?: AbortSignal): Promise<void> {
     const node = isMachineId(id) ? await this.inspectNode(id) : null;
     if (node?.state !== 'running' || this.#booted.get(id) === node.since) return;
     const call = { method: 'GET', path: `${getInstancePath(id)}/files`, query: { path: '/etc/hostname' } } as const;
-    await retryWhileBooting(this.api, () => this.api.file({ ...call, what: `reach ${node.node}` }, 0), signal);
+    await retryWhileBooting(
+      this.api,
+      () => this.api.file({ ...call, what: `reach ${node.node}` }, /* maxBytes */ 0),
+      signal,
+    );
     this.#booted.set(id, node.since);
   }
 
@@ -73,6 +80,7 @@ export class IncusSessions implements NodeSessions {
   }
 }
 
+/** Requests the command from Incus, which responds with a secret for each websocket, and then opens these sockets. */
 async function startExec(
   api: IncusApi,
   id: string,
@@ -121,10 +129,12 @@ async function openSockets(
   open: (secret: string) => Promise<WebSocket>,
 ): Promise<ExecSockets> {
   const control = await open(secrets['control'] ?? '');
-  const others = Object.entries(secrets).filter(([name]) => name !== 'control');
-  const opened = await Promise.allSettled(others.map(async ([name, secret]) => [name, await open(secret)] as const));
-  const sockets = opened.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  const failed = opened.find((result) => result.status === 'rejected');
+  const otherSecrets = Object.entries(secrets).filter(([name]) => name !== 'control');
+  const openResults = await Promise.allSettled(
+    otherSecrets.map(async ([name, secret]) => [name, await open(secret)] as const),
+  );
+  const sockets = openResults.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const failed = openResults.find((result) => result.status === 'rejected');
   if (failed === undefined) return { ...Object.fromEntries(sockets), control } as unknown as ExecSockets;
   for (const socket of [control, ...sockets.map(([, socket]) => socket)]) socket.terminate();
   throw failed.reason;
@@ -139,7 +149,7 @@ function trackExitCode(
   operation: string,
   stream: ExecStream,
 ): () => { readonly running: boolean; readonly code: number | null } {
-  let state: { readonly running: boolean; readonly code: number | null } = { running: true, code: null };
+  let status: { readonly running: boolean; readonly code: number | null } = { running: true, code: null };
   let isRequested = false;
   const fetchExitCode = async () => {
     if (isRequested) return;
@@ -150,13 +160,14 @@ function trackExitCode(
         timeout: exitCodeTimeoutMs,
       });
       const code = metadata?.['return'];
-      state = { running: false, code: typeof code === 'number' ? code : null };
+      status = { running: false, code: typeof code === 'number' ? code : null };
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      state = { running: false, code: null };
+      status = { running: false, code: null };
     }
   };
+  // `over` is emitted when the command has exited. `close` can come without it if the stream is destroyed.
   stream.once('over', () => void fetchExitCode());
   stream.once('close', () => void fetchExitCode());
-  return () => state;
+  return () => status;
 }

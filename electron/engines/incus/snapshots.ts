@@ -23,10 +23,13 @@ const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
 });
 
 /**
- * Implements snapshots on Incus. A snapshot has one record (an Incus profile that holds metadata) of kind `snapshot`.
- * For each node, it has a copy of the instance that never runs, a copy of each volume, and a record of kind `saved`.
- * The copies stay on the node's host. A record of kind `note` marks an operation in progress. Incus's own snapshots are
- * not used, because they are removed with the node.
+ * Implements snapshots on Incus. Incus's own snapshots are not used, because they are removed with the node. A snapshot
+ * consists of copies and of records, which are Incus profiles that hold metadata:
+ * - One record of kind `snapshot`, with Quorate's description of the snapshot as its `text`.
+ * - For each node, a record of kind `saved`, a copy of the instance that never runs, and a copy of each volume. The
+ *   copies stay on the node's host.
+ * - While the snapshot is being taken or restored, a record of kind `note`, whose `work` names that operation.
+ * The records reuse the names that Docker's snapshots give their volumes.
  */
 export class ClusterSnapshots {
   constructor(
@@ -92,17 +95,20 @@ export class ClusterSnapshots {
     });
   }
 
+  /**
+   * Lists the snapshots of one lab or all labs by grouping their records. A node counts as saved once its copy exists.
+   */
   async list(lab?: string): Promise<readonly FoundSnapshot[]> {
     const snapshotRecords = (await listRecords(this.api)).filter(
       ({ labels }) =>
         labels[labelKeys.snapshotOf] !== undefined && (lab === undefined || labels[labelKeys.snapshotOf] === lab),
     );
     // The distinct snapshots. The key only serves to remove duplicates.
-    const ids = new Map(
+    const snapshotIds = new Map(
       snapshotRecords.map((record) => [JSON.stringify(readSnapshotId(record)), readSnapshotId(record)]),
     );
     return Promise.all(
-      [...ids.values()].map(async (id): Promise<FoundSnapshot> => {
+      [...snapshotIds.values()].map(async (id): Promise<FoundSnapshot> => {
         const parts = snapshotRecords.filter((record) => belongsToSnapshot(record, id));
         const saved = parts.filter(({ kind, isUsed }) => kind === 'saved' && isUsed);
         const operation = parts.find(({ kind }) => kind === 'note')?.facts['work'];
@@ -132,6 +138,7 @@ export class ClusterSnapshots {
     for (const { name } of parts.filter(({ kind }) => kind !== 'saved')) await removeRecord(this.api, name);
   }
 
+  /** Marks a lab as being saved or restored or, if `operation` is null, removes the mark. */
   async markOperation(snapshot: SnapshotId, operation: SnapshotOperation | null): Promise<void> {
     const name = getSnapshotMarkerName(snapshot.lab);
     await removeRecord(this.api, name);
@@ -145,6 +152,7 @@ export class ClusterSnapshots {
     const what = `remove the saved disk of ${labels[labelKeys.node]}`;
     if (isUsed) {
       const instance = await findInstance(this.api, instanceName);
+      // Incus reports this status for an instance whose host is offline.
       if (instance?.status === 'Error')
         throw createHostOfflineError(facts['host'] ?? '', `the saved disk of ${labels[labelKeys.node]}`);
       await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, what }));

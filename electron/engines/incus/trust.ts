@@ -35,16 +35,17 @@ export async function addRemote(
     throw new LabError('input/invalid', `"${name}" is not a valid name for a remote: ${nameProblem}.`, {
       field: 'name',
     });
-  if ((await remotes.list()).some((one) => one.name === name))
+  if ((await remotes.list()).some((existingRemote) => existingRemote.name === name))
     throw new LabError('input/taken', `There is already a remote named ${name}.`, {
       field: 'name',
       fix: `Choose another name, or remove it first: \`quorate remote remove ${name}\``,
     });
-  const { text, addresses, fingerprint } = parseTrustToken(request.token);
+  const { text: tokenText, addresses, fingerprint } = parseTrustToken(request.token);
+  // The real project is known only once the cluster has accepted the certificate.
   const provisionalRemote = { name, project: 'default', addresses, fingerprint, ...createClientCertificate('quorate') };
   const api = new IncusApi(provisionalRemote);
   try {
-    await sendToken(api, text);
+    await sendToken(api, tokenText);
     const { restricted, projects } = await fetchOwnCertificate(api, provisionalRemote);
     const project = chooseProject(restricted, projects ?? [], request.project);
     const hosts = await listHosts(api);
@@ -91,6 +92,7 @@ async function withApi<T>(remote: IncusRemote, use: (api: IncusApi) => Promise<T
 export const getCertificateFingerprint = ({ certificate }: Pick<IncusRemote, 'certificate'>): string =>
   new X509Certificate(certificate).fingerprint256.replaceAll(':', '').toLowerCase();
 
+/** Redeems the token, so that the cluster trusts this connection's certificate. Explains an expired or used token. */
 async function sendToken(api: IncusApi, token: string): Promise<void> {
   const body = { type: 'client', trust_token: token };
   try {
@@ -116,6 +118,7 @@ async function revokeCertificate(api: IncusApi, remote: Pick<IncusRemote, 'certi
   await api.json({ method: 'DELETE', path, timeout: 10_000, what: 'remove the certificate of this computer' });
 }
 
+/** Returns the requested project, or else the certificate's only one. Throws if the certificate is unrestricted. */
 function chooseProject(
   isRestricted: boolean,
   projects: readonly string[],
@@ -128,14 +131,14 @@ function chooseProject(
       { field: 'token', fix: newTokenHint },
     );
   const [firstProject] = projects;
-  const options = { field: 'project', fix: `It is valid for: ${projects.join(', ') || 'none'}.` };
+  const errorOptions = { field: 'project', fix: `It is valid for: ${projects.join(', ') || 'none'}.` };
   if (requestedProject !== undefined && !projects.includes(requestedProject))
-    throw new LabError('input/unknown', `This token is not valid for the project ${requestedProject}.`, options);
+    throw new LabError('input/unknown', `This token is not valid for the project ${requestedProject}.`, errorOptions);
   if (requestedProject !== undefined) return requestedProject;
   if (firstProject !== undefined && projects.length === 1) return firstProject;
   throw new LabError(
     'input/invalid',
     'This token is not valid for exactly one project. Choose one with --project.',
-    options,
+    errorOptions,
   );
 }

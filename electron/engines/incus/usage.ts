@@ -25,17 +25,17 @@ export class ClusterUsage {
    * @throws LabError 'node/not-running'
    */
   async read(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }> {
-    let before = this.#lastSamples.get(id);
-    if (before === undefined) {
-      before = { at: performance.now(), nanos: (await this.#fetchState(id)).cpu.usage };
+    let previous = this.#lastSamples.get(id);
+    if (previous === undefined) {
+      previous = { at: performance.now(), nanos: (await this.#fetchState(id)).cpu.usage };
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
     const { cpu, memory } = await this.#fetchState(id);
     const current = { at: performance.now(), nanos: cpu.usage };
     this.#lastSamples.set(id, current);
-    const elapsedNanos = (current.at - before.at) * 1e6;
+    const elapsedNanos = (current.at - previous.at) * 1e6;
     return {
-      cpuPercent: (Math.max(0, current.nanos - before.nanos) / elapsedNanos) * 100,
+      cpuPercent: (Math.max(0, current.nanos - previous.nanos) / elapsedNanos) * 100,
       memoryMiB: Math.max(0, memory.usage) / (1024 * 1024),
     };
   }

@@ -17,7 +17,10 @@ export interface VolumeResponse {
 
 const labelPrefix = 'user.quorate-label.';
 
-/** Manages the custom volumes of an Incus project, all in one storage pool. Each volume is stored on one host. */
+/**
+ * Manages the custom volumes of an Incus project, all in one storage pool. Each volume is stored on one host. A
+ * container's volume is a file system, and a virtual machine's is a block device (`isDisk`).
+ */
 export class ClusterVolumes {
   #pool: Promise<string> | null = null;
 
@@ -71,7 +74,7 @@ export class ClusterVolumes {
       path: await this.#getVolumesPath(),
       query: { target: host },
       what: `create the volume ${name}`,
-      body: volumeBody(name, labels, isDisk),
+      body: buildVolumeBody(name, labels, isDisk),
     });
   }
 
@@ -88,7 +91,7 @@ export class ClusterVolumes {
       path: await this.#getVolumesPath(),
       query: { target: host },
       what: `copy the volume ${from}`,
-      body: { ...volumeBody(to, labels, isDisk), source },
+      body: { ...buildVolumeBody(to, labels, isDisk), source },
       timeout: copyTimeoutMs,
       signal,
     });
@@ -110,8 +113,10 @@ export class ClusterVolumes {
   }
 
   /**
-   * Prepares the volumes of a new node. Existing ones are reused if `spec.takesOver` is set, and recreated otherwise.
-   * @returns the names of the new volumes, and the labels that the new instance inherits from reused ones
+   * Prepares the volumes of a new node. A volume that already exists is reused if the node replaces its previous
+   * instance (`spec.takesOver`), and recreated otherwise.
+   * @returns `made`: the names of the new volumes. `labels`: the labels that the new instance inherits from reused
+   *   volumes
    * @throws LabError 'engine/conflict' if a volume with that name belongs to another node
    */
   async prepare(
@@ -124,10 +129,10 @@ export class ClusterVolumes {
     let inheritedLabels = {};
     for (const { name } of volumeSpecs) {
       const existingVolume = existing.find((volume) => volume.name === name);
-      if (
+      const belongsToOtherNode =
         existingVolume !== undefined &&
-        (existingVolume.labels[labelKeys.lab] !== spec.lab || existingVolume.labels[labelKeys.node] !== spec.node)
-      )
+        (existingVolume.labels[labelKeys.lab] !== spec.lab || existingVolume.labels[labelKeys.node] !== spec.node);
+      if (belongsToOtherNode)
         throw new LabError(
           'engine/conflict',
           `A volume named ${name} already exists and does not belong to ${spec.name}.`,
@@ -145,7 +150,7 @@ export class ClusterVolumes {
           name,
           host,
           { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node },
-          spec.vm === true,
+          /* isDisk */ spec.vm === true,
         );
       createdNames.push(name);
     }
@@ -162,7 +167,7 @@ export class ClusterVolumes {
  * @param isDisk whether it is a block volume for a virtual machine. Such a volume is marked as shared, so that a second
  *   machine can read it while the first is stopped
  */
-function volumeBody(name: string, labels: Readonly<Record<string, string>>, isDisk: boolean): object {
+function buildVolumeBody(name: string, labels: Readonly<Record<string, string>>, isDisk: boolean): object {
   const config = Object.fromEntries(Object.entries(labels).map(([key, value]) => [labelPrefix + key, value]));
   return isDisk
     ? { name, type: 'custom', content_type: 'block', config: { ...config, 'security.shared': 'true' } }

@@ -11,7 +11,7 @@ const addressCache = new WeakMap<FoundNode['labels'], ReadonlyMap<string, string
 export function getLabelledAddresses({ labels }: FoundNode): ReadonlyMap<string, string> {
   const addresses =
     addressCache.get(labels) ??
-    new Map(Object.entries(parseAddressLabel(labels)).map(([network, one]) => [network, String(one)]));
+    new Map(Object.entries(parseAddressLabel(labels)).map(([network, address]) => [network, String(address)]));
   addressCache.set(labels, addresses);
   return addresses;
 }

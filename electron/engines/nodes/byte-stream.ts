@@ -3,8 +3,9 @@ import { LabError, type ErrorReason } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 
 /**
- * Receives the events of a socket in a node. `absent` means that nothing listens on its path yet. `close` is called
- * last.
+ * Receives the events of a socket in a node. `at` is the time at which the data arrived in the node, if the relay
+ * measured it. `listening` means that a process listens on the socket's path, and `absent` that none does yet. `close`
+ * is called last.
  */
 export interface SocketListener {
   data(bytes: Uint8Array, at: Millis | null): void;
@@ -23,7 +24,7 @@ export interface SocketInput {
 export const endOfFile = 'end of file';
 
 /** The close reason with which `relay.pl` reports that a connection was not accepted in time. */
-const notAccepted = 'no answer';
+const notAcceptedReason = 'no answer';
 
 class SocketError extends LabError {
   /** @param why the reason as given by the node's kernel or by the relay */
@@ -69,7 +70,7 @@ export function createSocketStream(path: string, open: (listener: SocketListener
     close: (reason) => {
       if (reason === endOfFile) stream.push(null);
       else if (!stream.destroyed)
-        stream.destroy(new SocketError(path, reason, reason === notAccepted ? 'no-response' : undefined));
+        stream.destroy(new SocketError(path, reason, reason === notAcceptedReason ? 'no-response' : undefined));
     },
   });
   return stream;

@@ -27,7 +27,7 @@ export interface CopyProgram {
 const stopTimeoutMs = 2000;
 
 /**
- * Starts a copy program in a node. It bypasses the node's agent, whose streams are slower.
+ * Starts a copy program in a node. With `direct`, the program bypasses the node's agent, whose streams are slower.
  * @param listen adds the listener for the program's output
  * @throws LabError 'node/not-running' | 'engine/*'
  */
@@ -40,26 +40,30 @@ export async function startCopyProgram(
   const asUser = user === undefined ? [] : ['runuser', '-u', user, '--'];
   const command = [...asUser, ...buildNodeProgramCommand(name), '--', ...args];
   const attached = await engine.attach(node.id, command, { tty: false, direct: true });
-  let stderr = '';
+  let stderrTail = '';
   listen(attached);
-  attached.onError((bytes) => (stderr = (stderr + Buffer.from(bytes).toString()).slice(-4000)));
+  attached.onError((bytes) => {
+    stderrTail = (stderrTail + Buffer.from(bytes).toString()).slice(-4000);
+  });
   const exited = new Promise<number | null>((done) => attached.onEnd(done));
   const ended = exited.then(async (code) => {
     if (code === null) throw await explainLostCommand(engine, node, 'during the copy');
-    if (code !== 0) throw createCopyError(node, code, stderr);
+    if (code !== 0) throw createCopyError(node, code, stderrTail);
   });
   // Avoid an unhandled rejection if the program fails before anybody awaits it.
   ended.catch(() => undefined);
   const stop = async () => {
     attached.endInput();
     attached.resume();
-    if ((await withFallback(exited, stopTimeoutMs, 'late')) === 'late') await attached.kill();
+    const hasTimedOut = (await withFallback(exited, stopTimeoutMs, 'late')) === 'late';
+    if (hasTimedOut) await attached.kill();
   };
   return { attached, ended, stop };
 }
 
 function createCopyError({ node }: FoundNode, code: number, stderr: string): LabError {
-  const fallbackDetail = code === 137 ? 'Its program was killed. The node may be out of memory.' : `Exit code ${code}.`;
+  const wasKilled = code === 137;
+  const fallbackDetail = wasKilled ? 'Its program was killed. The node may be out of memory.' : `Exit code ${code}.`;
   const fix = stderr.includes('Permission denied')
     ? { fix: 'Choose another path, or copy as the owner of the files with `quorate cp --user NAME`.' }
     : {};

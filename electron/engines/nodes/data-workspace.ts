@@ -41,8 +41,10 @@ export function readResourcePrograms(...path: readonly string[]): ReadonlyMap<st
 }
 
 /**
- * A temporary folder in a node, for the files of one operation that saves or loads a product's data. The node removes
- * it by itself if this process is killed. `resources/node-programs/data/data-workspace` describes its layout.
+ * A temporary folder in a node, for the files of one operation that saves or loads a product's data. A "holder" process
+ * in the node owns the folder, and removes it when its stdin closes. So the folder disappears even if this process is
+ * killed. `place` is the node, together with its engine. `resources/node-programs/data/data-workspace` describes the
+ * folder's layout.
  */
 export class DataWorkspace {
   readonly folder = `/var/tmp/quorate-data.${randomUUID().slice(0, 8)}`;
@@ -74,7 +76,10 @@ export class DataWorkspace {
     return [`${this.folder}/bin/data-workspace`, mode, script.trim()];
   }
 
-  /** Builds the command that gives the received files their names, and makes them the arguments of later scripts. */
+  /**
+   * Builds the command that gives the received files their names, and makes them the arguments of later scripts.
+   * @param unpacks whether packed files are also unpacked
+   */
   unpackCommand(names: readonly string[], unpacks: boolean): readonly string[] {
     return [`${this.folder}/bin/data-unpack`, unpacks ? 'unpack' : 'keep', ...names];
   }
@@ -102,6 +107,7 @@ export class DataWorkspace {
     if (exitCode !== 0 && exitCode !== null) throw this.#createError('command/failed', 'removed');
   }
 
+  /** Starts the holder and sends it the tar of programs. Its first output, the free space, shows that it is ready. */
   async #start(programs: Buffer): Promise<void> {
     const { engine, node } = this.place;
     const command = ['sh', '-c', bootstrapScript, this.folder, String(programs.length)];
@@ -115,8 +121,8 @@ export class DataWorkspace {
       holder.endInput();
       return this.#createError('command/timeout', 'created');
     });
-    if (outputOrExitCode === null || typeof outputOrExitCode === 'number')
-      throw this.#createError('command/failed', 'created');
+    const hasHolderExited = outputOrExitCode === null || typeof outputOrExitCode === 'number';
+    if (hasHolderExited) throw this.#createError('command/failed', 'created');
     this.freeBytes = Number(Buffer.from(outputOrExitCode).toString());
   }
 
@@ -127,6 +133,7 @@ export class DataWorkspace {
   }
 }
 
+/** Packs the workspace's `bin` folder: the recipe's programs, Quorate's own, and two scripts made from the setup. */
 function packPrograms({ asUser = [], programs, discard }: WorkspaceSetup): Promise<Buffer> {
   const files = new Map([
     ...(programs?.() ?? []),

@@ -28,16 +28,19 @@ const partSizing = {
 /**
  * A transfer of files into a node, where `resources/node-programs/receive-files.pl` receives them. The destination is
  * not changed until {@link end}.
+ * Files normally travel as frames over the program's stdin (`send`). A large file can instead be uploaded in parts
+ * through the engine (`sendLarge`), and the program then appends each part.
  * This class sends the frames `W` (request a location for uploaded parts), `A` (append an uploaded part) and `E` (end).
- * The node sends `W` with the location, and `X` when it accepts no more input.
+ * The node sends `W` with the location, and `X` when it accepts no more input. The state is `starting` until the node's
+ * first frame, then `reading`, and `over` after `X`, an exit or a cancellation.
  */
 export class InboundCopy {
   #state: 'starting' | 'reading' | 'over' = 'starting';
   /** Resolves whichever wait for the node is pending. */
-  #wake = () => {};
+  #resolvePendingWait = () => {};
   #program!: CopyProgram;
 
-  readonly #cancelling = new AbortController();
+  readonly #uploadAbort = new AbortController();
   /** The node's response to the last `W` frame: the owner, mode and folder for uploaded parts. */
   #uploadLocation: string | null = null;
 
@@ -76,7 +79,7 @@ export class InboundCopy {
    */
   async sendLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
     if (size < partSizing.minBytes) return 0;
-    // E.g. `0 0 384 /path/to/folder`.
+    // The owner, group, mode and folder for the parts, e.g. `0 0 384 /path/to/folder`.
     const location = await this.#requestUploadLocation();
     const [, uid, gid, mode, folder] = /^(\d+) (\d+) (\d+) (.+)$/s.exec(location) ?? [];
     if (folder === undefined) return 0;
@@ -96,12 +99,13 @@ export class InboundCopy {
       };
       // Errors are ignored here: if the disk is full or the node is gone, sending frames will fail too, with a better
       // message.
-      const wasUploaded = await engine.copyLargeInto(node.id, file, this.#cancelling.signal).catch(() => false);
+      const wasUploaded = await engine.copyLargeInto(node.id, file, this.#uploadAbort.signal).catch(() => false);
       const bytesInTargetTime = Math.floor((length * partSizing.targetMs) / (Date.now() - startedAt + 1));
       partBytes = Math.min(partSizing.maxBytes, Math.max(partSizing.minBytes, bytesInTargetTime));
       // The node appends one part while the next is uploaded. This round trip waits until it has appended the previous
       // one.
       await this.#requestUploadLocation();
+      // With length 0, the node only removes what a failed upload has left.
       await this.send(encodeCopyFrame('A', wasUploaded ? length : 0, Buffer.from(path)));
       if (!wasUploaded) break;
       offset += length;
@@ -124,25 +128,27 @@ export class InboundCopy {
 
   /** Waits until the receiving program has started. @throws LabError if it has exited */
   async #waitForReceiver(): Promise<void> {
-    if (this.#state === 'starting') await new Promise<void>((resolve) => (this.#wake = resolve));
+    if (this.#state === 'starting') await new Promise<void>((resolve) => (this.#resolvePendingWait = resolve));
     if (this.#state !== 'over') return;
     await this.#program.ended;
     throw new LabError('command/failed', 'The copy has ended early.');
   }
 
+  /** Sends `W`, and waits for the node's response. @throws LabError if the transfer is over before that */
   async #requestUploadLocation(): Promise<string> {
     this.#uploadLocation = null;
     await this.send(encodeCopyFrame('W'));
     while (this.#uploadLocation === null) {
-      if (this.#state !== 'over') await new Promise<void>((resolve) => (this.#wake = resolve));
+      if (this.#state !== 'over') await new Promise<void>((resolve) => (this.#resolvePendingWait = resolve));
       await this.#waitForReceiver();
     }
     return this.#uploadLocation;
   }
 
+  /** Writes to the program's stdin. Resolves when the bytes are sent, or earlier if the node sends a frame or exits. */
   #write(bytes: Uint8Array): Promise<void> {
     return new Promise((sent) => {
-      this.#wake = sent;
+      this.#resolvePendingWait = sent;
       if (bytes.length === 0 || this.#state === 'over') sent();
       else this.#program.attached.write(bytes, sent);
     });
@@ -150,7 +156,7 @@ export class InboundCopy {
 
   #setState(state: 'reading' | 'over'): void {
     if (this.#state !== 'over') this.#state = state;
-    if (state === 'over') this.#cancelling.abort();
-    this.#wake();
+    if (state === 'over') this.#uploadAbort.abort();
+    this.#resolvePendingWait();
   }
 }

@@ -30,7 +30,7 @@ export class LabSockets {
   /** Closes the sockets of every node that is not in `nodes`, or whose state is `gone`. */
   retainOnly(nodes: readonly Pick<FoundNode, 'id' | 'state'>[]): void {
     for (const [id, sockets] of this.#byId) {
-      const node = nodes.find((one) => one.id === id && one.state !== 'gone');
+      const node = nodes.find((candidate) => candidate.id === id && candidate.state !== 'gone');
       if (node !== undefined) continue;
       sockets.close();
       this.#byId.delete(id);

@@ -33,23 +33,25 @@ export interface RequestOnDisconnect {
   readonly refused: string;
 }
 
-const newline = 10;
+const newlineByte = 10;
 
 /** How long the relay has to send its hello frame. The relay waits equally long for the reply. */
 const helloTimeoutMs = 15_000;
 
 /**
  * Gives access to the sockets in one node. All connections are multiplexed over one relay program in the node,
- * `resources/node-programs/relay.pl`. The relay starts with the first connection, and exits on `close`.
+ * `resources/node-programs/relay.pl`. The relay starts with the first connection, and exits on `close`. Both sides send
+ * frames: a one-letter type, the id of a connection, and a payload. The relay's first frame is a hello. If the relay
+ * exits, all connections close, and the next connection starts a new relay.
  * A path is a Unix socket, or has a prefix that `relay.pl` documents, such as `tcp:`, `file:` or `peer:`. Data from a
  * `peer:` path carries the time at which it arrived in the node.
  */
 export class NodeSockets {
   readonly #connections = new Map<number, SocketListener>();
   #nextId = 1;
-  #attached: AttachedProcess | null = null;
-  #attaching = false;
-  #closed = false;
+  #relay: AttachedProcess | null = null;
+  #isStartingRelay = false;
+  #isClosed = false;
   #requestOnDisconnect = '';
   #stopWaitingForHello: () => void = () => {};
   /**
@@ -133,39 +135,40 @@ export class NodeSockets {
 
   /** Closes all connections, and stops the relay by closing its stdin. In a paused node, the relay exits later. */
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#stopWaitingForHello();
     if (this.#requestOnDisconnect !== '') this.setRequestOnDisconnect(null);
-    this.#attached?.endInput();
+    this.#relay?.endInput();
     for (const connection of [...this.#connections.values()]) connection.close('closed');
   }
 
+  /** Registers a connection, and opens it once the relay runs. Writes are buffered until then. */
   #connect(path: string, listener: SocketListener): SocketInput {
     const id = this.#nextId++;
-    let ended = false;
+    let isClosed = false;
     const end = (reason: string) => {
-      if (ended) return;
-      ended = true;
+      if (isClosed) return;
+      isClosed = true;
       this.#connections.delete(id);
       listener.close(reason);
     };
     this.#connections.set(id, { ...listener, close: end });
     /** Data written before the relay was ready; null afterwards. */
     let unsent: Uint8Array[] | null = [];
-    this.#whenReady(() => {
-      if (ended) return;
+    this.#whenRelayReady(() => {
+      if (isClosed) return;
       this.#send('O', id, new TextEncoder().encode(path));
       for (const bytes of unsent ?? []) this.#send('D', id, bytes);
       unsent = null;
     }, end);
     return {
       write: (bytes) => {
-        if (ended) return;
+        if (isClosed) return;
         if (unsent === null) this.#send('D', id, bytes);
         else unsent.push(bytes);
       },
       close: () => {
-        if (!ended && unsent === null) this.#send('C', id, new Uint8Array(0));
+        if (!isClosed && unsent === null) this.#send('C', id, new Uint8Array(0));
         end('closed');
       },
     };
@@ -173,24 +176,25 @@ export class NodeSockets {
 
   readonly #waitingForRelay: { run: () => void; fail: (reason: string) => void }[] = [];
 
-  #whenReady(run: () => void, fail: (reason: string) => void): void {
-    if (this.#attached !== null) {
+  #whenRelayReady(run: () => void, fail: (reason: string) => void): void {
+    if (this.#relay !== null) {
       run();
       return;
     }
     this.#waitingForRelay.push({ run, fail });
-    if (!this.#attaching) void this.#attach();
+    if (!this.#isStartingRelay) void this.#startRelay();
   }
 
-  async #attach(): Promise<void> {
-    this.#attaching = true;
+  /** Starts the relay, sets the deadline for its hello, and opens the waiting connections. On failure, closes them. */
+  async #startRelay(): Promise<void> {
+    this.#isStartingRelay = true;
     try {
       const attached = await this.engine.attach(this.nodeId, buildNodeProgramCommand('relay'), { tty: false });
-      if (this.#closed) {
+      if (this.#isClosed) {
         attached.endInput();
         return;
       }
-      this.#attached = attached;
+      this.#relay = attached;
       const timeoutMs = helloTimeoutMs * this.timeoutFactor;
       const timeoutMessage = `the relay has not responded within ${timeoutMs / 1000} s`;
       this.#stopWaitingForHello = nodeTimers.after(timeoutMs, () => this.#handleStartFailure(timeoutMessage));
@@ -211,25 +215,26 @@ export class NodeSockets {
       if (!(error instanceof LabError)) throw error;
       for (const { fail } of this.#waitingForRelay.splice(0)) fail(error.message);
     } finally {
-      this.#attaching = false;
+      this.#isStartingRelay = false;
     }
   }
 
+  /** Closes all connections with the reason. Ignores the exit of a relay that has already been given up or replaced. */
   #handleRelayExit(attached: AttachedProcess, reason: string): void {
-    if (this.#attached !== attached) return;
-    this.#attached = null;
+    if (this.#relay !== attached) return;
+    this.#relay = null;
     this.#stopWaitingForHello();
     for (const connection of [...this.#connections.values()]) connection.close(reason);
   }
 
   /** Sends a frame: `O` open, `D` data, `C` close, `H` hello, `W` set the request that is sent on disconnect. */
   #send(type: 'O' | 'D' | 'C' | 'H' | 'W', id: number, bytes: Uint8Array): void {
-    this.#attached?.write(encodeFrame(type, id, bytes));
+    this.#relay?.write(encodeFrame(type, id, bytes));
   }
 
   /** Delivers timestamped data, whose first line is the node's uptime in milliseconds. */
   #receiveTimed(connection: SocketListener, bytes: Uint8Array): void {
-    const newlineIndex = bytes.indexOf(newline);
+    const newlineIndex = bytes.indexOf(newlineByte);
     const uptimeMs = Number(new TextDecoder().decode(bytes.subarray(0, newlineIndex)));
     this.#clockOffsetMs = Math.min(this.#clockOffsetMs, Date.now() - uptimeMs);
     connection.data(bytes.subarray(newlineIndex + 1), uptimeMs + this.#clockOffsetMs);
@@ -240,7 +245,7 @@ export class NodeSockets {
    * `OCI runtime exec failed`.
    */
   #handleStartFailure(reason: string): void {
-    const attached = this.#attached;
+    const attached = this.#relay;
     if (attached === null) return;
     attached.endInput();
     this.#handleRelayExit(attached, reason.trim());

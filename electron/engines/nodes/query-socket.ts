@@ -21,15 +21,15 @@ export interface SocketRequest {
 /**
  * Writes one line to a Unix socket in a node, and reads the response.
  * @returns everything that arrives until the server closes the socket
- * @throws LabError 'source/silent' if the response is empty or incomplete at the timeout; 'source/unreadable' as soon
- *   as it exceeds 4 MiB
+ * @throws LabError 'source/silent' if the socket closes without a response, or is still open at the timeout;
+ *   'source/unreadable' as soon as the response exceeds 4 MiB
  */
 export function querySocket(sockets: NodeSockets, request: SocketRequest): Promise<string> {
   const { node, socket, line, onAbsent = () => {} } = request;
   const timeoutMs = request.timeout * sockets.timeoutFactor;
   return new Promise((resolve, reject) => {
     const stream = sockets.open(socket);
-    let text = '';
+    let response = '';
     const unresponsiveError = (why: string) => new LabError('source/silent', `${node}: ${socket}: ${why}`);
     const cancelTimer = nodeTimers.after(timeoutMs, () => {
       reject(unresponsiveError(`no answer within ${timeoutMs / 1000} s`));
@@ -37,7 +37,7 @@ export function querySocket(sockets: NodeSockets, request: SocketRequest): Promi
     });
     stream.onAbsent(onAbsent);
     stream.onText((piece) => {
-      if (text.length + piece.length <= maxResponseChars) text += piece;
+      if (response.length + piece.length <= maxResponseChars) response += piece;
       else {
         cancelTimer();
         reject(
@@ -51,8 +51,8 @@ export function querySocket(sockets: NodeSockets, request: SocketRequest): Promi
     });
     stream.onClose((reason) => {
       cancelTimer();
-      if (text === '') reject(unresponsiveError(reason));
-      else resolve(text);
+      if (response === '') reject(unresponsiveError(reason));
+      else resolve(response);
     });
     stream.write(`${line}\n`);
   });

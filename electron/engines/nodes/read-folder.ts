@@ -24,6 +24,7 @@ export async function readNodeFolder(
 ): Promise<NodeFolder | null> {
   const response = await readNodeFile(sockets, `folder:${path}`, timeoutMs);
   if (response === null) return null;
+  // The relay responds with one value per line. An empty line stands for no value.
   const [bytes = '', inodes = '', refusal = '', ...names] = response.toString().split('\n');
   return {
     names,

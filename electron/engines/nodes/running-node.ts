@@ -14,8 +14,9 @@ export async function explainLostCommand(
   { lab, node, id }: FoundNode,
   during: string,
 ): Promise<LabError> {
+  // `missing` has a message for each engine that could not be listed.
   const { nodes, missing } = await engine.list(lab).catch(() => ({ nodes: [], missing: ['no response'] }));
-  const state = nodes.find((one) => one.id === id)?.state;
+  const state = nodes.find((candidate) => candidate.id === id)?.state;
   if (state === undefined && missing.length > 0)
     return new LabError('engine/unreachable', `The engine of ${node} stopped responding ${during}.`);
   if (state === undefined || state === 'stopped') return new LabError('node/not-running', `${node} stopped ${during}.`);

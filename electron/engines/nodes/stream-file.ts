@@ -12,7 +12,8 @@ export type ByteChunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 const stallTimeoutMs = 120_000;
 
 /**
- * Streams the stdout of a command in a node. Truncated output always ends with an error.
+ * Streams the stdout of a command in a node. The command is paused while the consumer falls behind, and killed if the
+ * consumer stops early. Truncated output always ends with an error.
  * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
  */
 export async function* streamOutput(
@@ -22,6 +23,7 @@ export async function* streamOutput(
 ): AsyncGenerator<Uint8Array> {
   const attached = await engine.attach(node.id, command, { tty: false, direct: true, signal });
   let stderr = '';
+  // Undefined while the command runs, and null if it was lost without an exit code.
   let exitCode: number | null | undefined;
   let stallTimer: NodeJS.Timeout | undefined;
   const createStallError = () =>
@@ -36,7 +38,8 @@ export async function* streamOutput(
   attached.onError((bytes) => (stderr = (stderr + Buffer.from(bytes).toString()).slice(-4000)));
   attached.onData((bytes) => {
     clearTimeout(stallTimer);
-    if (!output.push(Buffer.from(bytes))) attached.pause();
+    const readerWantsMore = output.push(Buffer.from(bytes));
+    if (!readerWantsMore) attached.pause();
   });
   attached.onEnd((code) => {
     clearTimeout(stallTimer);
@@ -59,6 +62,7 @@ export async function* streamOutput(
 export async function streamIntoNode(endpoint: CopyEndpoint, path: string, content: ByteChunks): Promise<void> {
   const copy = await InboundCopy.start(endpoint, { path, name: '.' });
   try {
+    // `F` begins a file with this mode, and each `B` carries its next bytes.
     await copy.send(encodeCopyFrame('F', 0o644));
     for await (const bytes of content) await copy.send(encodeCopyFrame('B', 0, bytes));
     await copy.end();

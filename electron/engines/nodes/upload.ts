@@ -4,8 +4,10 @@ import { encodeCopyFrame } from './copy-frames.ts';
 import type { InboundCopy } from './inbound-copy.ts';
 
 /**
- * One upload from the user interface into a folder of a node. It converts the parts that the page sends into copy
- * frames, and holds only one part in memory at a time.
+ * One upload from the user interface into a folder of a node. The page sends parts, each with some bytes in base64. A
+ * part that begins a file or folder also has an `entry`, with its path and size. This class converts the parts into the
+ * frames that the node expects: `D` (a folder), `F` (a file) and `B` (the file's next bytes). It holds only one part in
+ * memory at a time.
  */
 export class FolderUpload {
   readonly #sentFolders = new Set<string>();

@@ -26,7 +26,8 @@ for name; do
 done`;
 
 /**
- * Tracks the uploads from the user interface into nodes. An upload whose page has gone away times out, and changes
+ * Tracks the uploads from the user interface into nodes. The page calls `findExistingNames` to learn what it would
+ * replace, then `start`, `write` for each part, and `end`. An upload whose page has gone away times out, and changes
  * nothing.
  */
 export class Uploads {
@@ -98,6 +99,10 @@ export class Uploads {
     }, timeoutMs).unref();
   }
 
+  /**
+   * Runs one step of an upload, and cancels the upload if the step fails or times out. The timer keeps running
+   * afterwards.
+   */
   async #runWithTimeout(id: string, timeoutMs: number, work: (upload: FolderUpload) => Promise<void>): Promise<void> {
     const entry = this.#activeUploads.get(id);
     if (entry === undefined) throw new LabError('input/unknown', 'The copy was interrupted. Nothing was changed.');

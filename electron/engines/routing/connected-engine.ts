@@ -14,8 +14,9 @@ const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
 const maxConcurrentNodeCalls = 10;
 
 /**
- * One engine that is in use. It combines the `EngineWatch` that maintains the connection with the last known listing of
- * the engine's labs.
+ * One engine that is in use. It combines the `EngineWatch` that maintains the connection with the engine's last known
+ * listing: the nodes and networks of its labs. The listing is also stored on disk (`labStore`), so that later processes
+ * know which engines to query.
  */
 export class ConnectedEngine {
   /**

@@ -23,16 +23,18 @@ import { listEngineTargets } from '../discovery/targets.ts';
 const storedEngineTimeoutMs = 10_000;
 
 /**
- * Manages the set of engines in use, which usually has one member. The main engine is the first that discovery found.
- * Further engines come from three sources: they responded to the same discovery, had labs in an earlier process, or
- * were selected with `--on`.
+ * Manages the set of engines in use, which usually has one member. Discovery is the search for a container engine at
+ * the usual addresses, and the main engine is the first that it found. Further engines come from three sources: they
+ * responded to the same discovery, had labs in an earlier process (the "stored" engines), or were selected with `--on`.
+ * Each engine is a `ConnectedEngine`, whose `watch` tracks its health. Two routes to the same engine count as one. A
+ * lab is "hidden" if an earlier engine has a lab of the same name.
  */
 export class EngineTargets {
   readonly #main: ConnectedEngine;
   readonly #host: HostEnvironment;
-  readonly #allTargets: () => Promise<readonly EngineTarget[]>;
+  readonly #listAllTargets: () => Promise<readonly EngineTarget[]>;
   readonly #labStore: LabStore | null;
-  #others: readonly ConnectedEngine[] = [];
+  #otherEngines: readonly ConnectedEngine[] = [];
   /** The engines at the last change, and whether each was ready. */
   #previousReadiness: ReadonlyMap<ConnectedEngine, boolean> = new Map();
   #connectingStoredEngines: Promise<void> | null = null;
@@ -54,15 +56,15 @@ export class EngineTargets {
   ) {
     const { main = new EngineWatch(), kept = null, host = thisHost(), targets = listEngineTargets } = options;
     this.#host = host;
-    this.#allTargets = () => targets(host);
+    this.#listAllTargets = () => targets(host);
     this.#labStore = kept;
     this.#main = new ConnectedEngine(main, kept);
     let previousDiscovery: DetectedEngine | null = null;
     main.onChange(() => {
-      const { found } = main;
+      const { found: discovery } = main;
       // After each new discovery, also use the other engines that responded to it.
-      if (found !== previousDiscovery) for (const other of found?.others ?? []) this.#add(other);
-      previousDiscovery = found;
+      if (discovery !== previousDiscovery) for (const other of discovery?.others ?? []) this.#add(other);
+      previousDiscovery = discovery;
       this.#onEnginesChanged();
     });
   }
@@ -74,7 +76,7 @@ export class EngineTargets {
 
   /** All engines in use, starting with the main one. */
   get inUse(): readonly ConnectedEngine[] {
-    return [this.#main, ...this.#others];
+    return [this.#main, ...this.#otherEngines];
   }
 
   /** The default engine for new labs: the main one or, while that is unresponsive, the first other container engine. */
@@ -87,8 +89,9 @@ export class EngineTargets {
   }
 
   /**
-   * Finds other local container engines that could run a lab; see `Engines.alternatives`. Docker is probed again, since
-   * it may have been started after discovery.
+   * Finds the other local container engines that could run a lab; there are none if the user has chosen an engine. If
+   * Podman is preferred, Docker is probed again, since it may have been started after discovery. `dockerFix` then says
+   * how to make an installed Docker usable.
    */
   async alternatives(): Promise<AlternativeEngines> {
     if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
@@ -199,10 +202,12 @@ export class EngineTargets {
    */
   async list(check: boolean): Promise<readonly EngineTargetInfo[]> {
     await this.#waitForMainEngine();
-    const used = this.inUse.flatMap(({ target }) => target ?? []);
-    const unused = (await this.#allTargets()).filter(({ name }) => used.every((other) => other.name !== name));
-    const offered = await Promise.all(unused.map(async (target) => (await target.isOffered?.()) ?? true));
-    const choices = [...used, ...unused.filter((_target, index) => offered[index])];
+    const targetsInUse = this.inUse.flatMap(({ target }) => target ?? []);
+    const unused = (await this.#listAllTargets()).filter(({ name }) =>
+      targetsInUse.every((other) => other.name !== name),
+    );
+    const isOfferedByIndex = await Promise.all(unused.map(async (target) => (await target.isOffered?.()) ?? true));
+    const choices = [...targetsInUse, ...unused.filter((_target, index) => isOfferedByIndex[index])];
     return Promise.all(
       choices.map(async ({ name, title }) => ({
         name,
@@ -218,20 +223,20 @@ export class EngineTargets {
    * of the labs that they had.
    */
   async forgetRemoved(): Promise<readonly string[]> {
-    const targets = await this.#allTargets();
-    const stillExists = await Promise.all(
-      this.#others.map(async ({ isReady, target }) => {
+    const targets = await this.#listAllTargets();
+    const stillExistsByIndex = await Promise.all(
+      this.#otherEngines.map(async ({ isReady, target }) => {
         const configured = targets.find(({ name }) => name === target?.name);
         return isReady || (configured !== undefined && ((await configured.isOffered?.()) ?? true));
       }),
     );
-    const removed = this.#others.filter((_connected, index) => stillExists[index] === false);
-    const labs = removed.flatMap(({ lastListing }) =>
+    const removedEngines = this.#otherEngines.filter((_connected, index) => stillExistsByIndex[index] === false);
+    const labs = removedEngines.flatMap(({ lastListing }) =>
       [...lastListing.nodes, ...lastListing.networks].map(({ lab }) => lab),
     );
-    for (const connected of removed) connected.forget();
-    this.#others = this.#others.filter((connected) => !removed.includes(connected));
-    await Promise.all(removed.map(({ watch }) => watch.close()));
+    for (const connected of removedEngines) connected.forget();
+    this.#otherEngines = this.#otherEngines.filter((connected) => !removedEngines.includes(connected));
+    await Promise.all(removedEngines.map(({ watch }) => watch.close()));
     return [...new Set(labs)];
   }
 
@@ -246,15 +251,19 @@ export class EngineTargets {
     if (this.#main.watch.current().state === 'looking') await this.#main.watch.check();
   }
 
-  /** Connects to the engines that had labs when another process last used them. */
+  /**
+   * Connects to the engines that had labs when another process last used them. Each is added even if it does not
+   * respond in time, so that its labs are shown as unreachable.
+   */
   async #connectStoredEngines(): Promise<void> {
     const storedListings = (await this.#labStore?.read()) ?? new Map<string, FoundResources>();
     const unused = [...storedListings].filter(([name]) => this.inUse.every(({ target }) => target?.name !== name));
     if (unused.length === 0) return;
-    const targets = await this.#allTargets();
-    const searches = unused.map(async ([name, storedListing]) => {
+    const targets = await this.#listAllTargets();
+    const connectionAttempts = unused.map(async ([name, storedListing]) => {
       const target = targets.find((other) => other.name === name) ?? createRemovedTarget(name);
       const connect = () => this.#connectTo(target);
+      // A placeholder result, so that the engine has a target before it has ever responded.
       const pendingDiscovery = {
         health: discoveryPendingHealth,
         engine: null,
@@ -264,13 +273,14 @@ export class EngineTargets {
       };
       const connected = new ConnectedEngine(new EngineWatch(connect, pendingDiscovery), this.#labStore, storedListing);
       await withFallback(connected.watch.checkWithRetries(), storedEngineTimeoutMs, undefined, { ref: false });
-      this.#use(connected);
+      this.#startUsing(connected);
     });
-    await Promise.all(searches);
+    await Promise.all(connectionAttempts);
   }
 
+  /** Connects to the target with this name, and adds its engine. Throws if the target is unknown or not ready. */
   async #connect(name: string): Promise<ConnectedEngine> {
-    const targets = await this.#allTargets();
+    const targets = await this.#listAllTargets();
     const target = targets.find((other) => other.name === name);
     if (target === undefined) throw createUnknownTargetError(name, [...new Set(targets.map((other) => other.name))]);
     const detected = await this.#connectTo(target);
@@ -287,7 +297,7 @@ export class EngineTargets {
   async #checkTargetHealth(name: string): Promise<EngineHealth> {
     const connected = this.inUse.find(({ target }) => target?.name === name);
     if (connected !== undefined) return connected.watch.check();
-    const target = (await this.#allTargets()).find((other) => other.name === name) ?? createRemovedTarget(name);
+    const target = (await this.#listAllTargets()).find((other) => other.name === name) ?? createRemovedTarget(name);
     if (target.checkHealth !== undefined) return target.checkHealth();
     const { health, close } = await target.connect(this.#main.engine.images);
     await close();
@@ -298,31 +308,32 @@ export class EngineTargets {
   #add(detected: DetectedEngine): ConnectedEngine {
     const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#labStore);
     const existing = this.inUse.find((other) => other.isSame(connected));
-    if (existing === undefined) this.#use(connected);
+    if (existing === undefined) this.#startUsing(connected);
     else void connected.watch.close();
     return existing ?? connected;
   }
 
-  #use(connected: ConnectedEngine): void {
-    this.#others = [...this.#others, connected];
+  #startUsing(connected: ConnectedEngine): void {
+    this.#otherEngines = [...this.#otherEngines, connected];
     connected.watch.onChange(() => this.#onEnginesChanged());
     this.#onEnginesChanged();
   }
 
+  /** Drops the engines that have turned out to be duplicates, and notifies the listeners. */
   #onEnginesChanged(): void {
     // An engine is a duplicate if an earlier entry leads to the same engine.
-    const duplicates = this.#others.filter(
+    const duplicates = this.#otherEngines.filter(
       (other) => this.inUse.find((connected) => connected.isSame(other)) !== other,
     );
-    this.#others = this.#others.filter((other) => !duplicates.includes(other));
+    this.#otherEngines = this.#otherEngines.filter((other) => !duplicates.includes(other));
     for (const { watch } of duplicates) void watch.close();
     const previousReadiness = this.#previousReadiness;
     this.#previousReadiness = new Map(this.inUse.map((connected) => [connected, connected.isReady]));
-    const hasNewEngine = this.inUse.some(
+    const hasNewlyAvailableEngine = this.inUse.some(
       (connected) => !previousReadiness.has(connected) || (connected.isReady && !previousReadiness.get(connected)),
     );
     // Notify these listeners first, so that a health listener that lists all labs gets those of the new engine.
-    if (hasNewEngine) for (const listener of [...this.#availabilityListeners]) listener();
+    if (hasNewlyAvailableEngine) for (const listener of [...this.#availabilityListeners]) listener();
     for (const listener of [...this.#healthListeners]) listener(this.current());
   }
 }

@@ -12,9 +12,9 @@ import type { DetectedEngine } from '../target.ts';
 const retryDelaysMs = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_000, 60_000];
 
 /**
- * Maintains the connection to one engine and tracks its health. Discovery starts with the first `check`, and until it
- * has finished the health state is `looking`, so nothing has to wait for it at startup. When the engine's event stream
- * closes, discovery of the same engine is retried for some minutes.
+ * Maintains the connection to one engine and tracks its health. Discovery, the search for the engine, starts with the
+ * first `check`. Until it has finished, the health state is `looking`, so nothing has to wait for it at startup. When
+ * the engine's event stream closes, the engine may be lost, so it is checked again, with retries for some minutes.
  */
 export class EngineWatch {
   private health: EngineHealth = discoveryPendingHealth;
@@ -22,7 +22,7 @@ export class EngineWatch {
   private lastFound: DetectedEngine | null = null;
   private pendingCheck: Promise<EngineHealth> | null = null;
   private retryTimer: NodeJS.Timeout | null = null;
-  private closed = false;
+  private isClosed = false;
   private readonly listeners = new Set<(health: EngineHealth) => void>();
 
   /**
@@ -66,7 +66,7 @@ export class EngineWatch {
   async checkWithRetries(attempt = 0): Promise<EngineHealth> {
     const health = await this.check();
     const delayMs = retryDelaysMs[attempt];
-    if (health.state !== 'ready' && delayMs !== undefined && !this.closed)
+    if (health.state !== 'ready' && delayMs !== undefined && !this.isClosed)
       this.retryTimer = setTimeout(() => void this.checkWithRetries(attempt + 1), delayMs).unref();
     return health;
   }
@@ -101,7 +101,7 @@ export class EngineWatch {
 
   /** Closes the engine, and the Podman service if this process started it. */
   async close(): Promise<void> {
-    this.closed = true;
+    this.isClosed = true;
     if (this.retryTimer !== null) clearTimeout(this.retryTimer);
     await this.pendingCheck?.catch(() => undefined);
     // Reset the health first, because callers such as `list` expect an engine while it is `ready`.
@@ -109,6 +109,7 @@ export class EngineWatch {
     await this.closeEngine();
   }
 
+  /** Checks the current engine. If there is none, or it is no longer ready, closes it and runs discovery. */
   private async checkOrDiscover(): Promise<EngineHealth> {
     if (this.detected?.engine) {
       const health = await this.detected.engine.health();
@@ -119,7 +120,7 @@ export class EngineWatch {
     }
     // Search for the same engine again, since a different one would not have its labs.
     const detected = await (this.lastFound?.redetect ?? this.detect)();
-    if (this.closed) {
+    if (this.isClosed) {
       await detected.close();
       return this.health;
     }
@@ -134,13 +135,14 @@ export class EngineWatch {
     if (detected.engine !== null) this.watchForLoss(detected.engine);
   }
 
+  /** Subscribes to the engine's events only to learn when the stream closes. */
   private watchForLoss(engine: Engine): void {
     const onLost = () => void this.handleLoss(engine);
     engine.events(() => undefined, onLost, new AbortController().signal).catch(onLost);
   }
 
   private async handleLoss(engine: Engine): Promise<void> {
-    if (!this.closed && this.detected?.engine === engine) await this.checkWithRetries();
+    if (!this.isClosed && this.detected?.engine === engine) await this.checkWithRetries();
   }
 
   private async closeEngine(): Promise<void> {

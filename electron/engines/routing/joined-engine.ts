@@ -9,24 +9,28 @@ import type { ConnectedEngine } from './connected-engine.ts';
 const resubscribeDelayMs = 1000;
 
 /**
- * Combines all engines in use into one `Engines`, which merges their listings and events and routes each call to the
- * engine that has the lab or node. Without an engine, most calls throw `engine/unreachable` or `engine/denied`. `list`
- * reports the problem in `missing` instead, and `events` waits for an engine. An event subscription also ends when an
- * engine is added, so after `onEnd` a caller should call `events` again and then list everything.
+ * Combines all engines in use into one `Engines`, which merges their listings and events, and routes each call to the
+ * engine that has the lab or node. `labIndex` remembers which engine that is. Its `record…` methods take in what an
+ * engine reported, and return what callers may see: a lab is hidden if an earlier engine has one of the same name.
+ * Without an engine, most calls throw `engine/unreachable` or `engine/denied`. `list` reports the problem in `missing`
+ * instead, and `events` waits for an engine. An event subscription also ends when an engine is added, so after `onEnd`
+ * a caller should call `events` again and then list everything.
  */
 export function joinEngines(targets: EngineTargets): Engines {
-  const labIndex = new LabEngineIndex(() => targets.inUse.length > 1);
+  // While several engines are in use, each listed node and network is annotated with its engine target.
+  const shouldAnnotate = () => targets.inUse.length > 1;
+  const labIndex = new LabEngineIndex(shouldAnnotate);
   const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
 
   const listAll = async (): Promise<FoundResources> => {
     const requestedAt = Date.now();
     const responses = await Promise.all(
-      targets.inUse.map(async (connected) => ({ connected, found: await connected.engine.list() })),
+      targets.inUse.map(async (connected) => ({ connected, listing: await connected.engine.list() })),
     );
-    if (responses.every(({ found }) => found.missing.length > 0))
-      return { ...emptyListing, missing: responses.flatMap(({ found }) => found.missing) };
+    const haveAllFailed = responses.every(({ listing }) => listing.missing.length > 0);
+    if (haveAllFailed) return { ...emptyListing, missing: responses.flatMap(({ listing }) => listing.missing) };
     // Order matters: if two engines have a lab of the same name, the first one wins.
-    const listings = responses.map(({ connected, found }) => labIndex.recordAll(connected, found, requestedAt));
+    const listings = responses.map(({ connected, listing }) => labIndex.recordAll(connected, listing, requestedAt));
     return {
       ...emptyListing,
       nodes: listings.flatMap(({ nodes }) => nodes),
@@ -46,6 +50,7 @@ export function joinEngines(targets: EngineTargets): Engines {
     return connected;
   };
 
+  /** Returns the engine that has a lab or its snapshots, or else the preferred engine. */
   const getForLab = async (lab: string): Promise<Engine> => {
     const connected = await findEngineOfLab(lab);
     if (connected !== null) return connected.engine;
@@ -62,15 +67,16 @@ export function joinEngines(targets: EngineTargets): Engines {
     return labIndex.findByNode(id) ?? preferred;
   };
 
+  /** Subscribes to the events of all ready engines. The whole subscription ends when that of any engine does. */
   const events = async (
     onEvent: (event: EngineEvent) => void,
     onEnd: () => void,
     signal: AbortSignal,
   ): Promise<void> => {
     await targets.whenReady(signal);
-    const following = new AbortController();
+    const subscriptionAbort = new AbortController();
     const stopAndNotify = () => {
-      if (following.signal.aborted) return;
+      if (subscriptionAbort.signal.aborted) return;
       stop();
       onEnd();
     };
@@ -80,16 +86,17 @@ export function joinEngines(targets: EngineTargets): Engines {
       clearTimeout(retryTimer);
       unsubscribe();
       signal.removeEventListener('abort', stop);
-      following.abort();
+      subscriptionAbort.abort();
     };
     signal.addEventListener('abort', stop, { once: true });
     const subscriptions = targets.inUse
       .filter(({ isReady }) => isReady)
       .map((connected) => {
-        const send = (event: EngineEvent) => {
-          if (labIndex.recordEvent(connected, event)) onEvent(event);
+        const forwardEvent = (event: EngineEvent) => {
+          const isVisible = labIndex.recordEvent(connected, event);
+          if (isVisible) onEvent(event);
         };
-        return connected.engine.events(send, stopAndNotify, following.signal);
+        return connected.engine.events(forwardEvent, stopAndNotify, subscriptionAbort.signal);
       });
     const failures = (await Promise.allSettled(subscriptions)).filter((result) => result.status === 'rejected');
     if (failures.length === 0) return;
@@ -102,6 +109,9 @@ export function joinEngines(targets: EngineTargets): Engines {
     throw failures[0]?.reason;
   };
 
+  /**
+   * Merges the responses of all ready engines. If none is ready, queries the preferred one, which throws the reason.
+   */
   const queryAllEngines = async <T>(query: (engine: Engine) => Promise<readonly T[]>): Promise<readonly T[]> => {
     const ready = targets.inUse.filter(({ isReady }) => isReady);
     const queried = ready.length === 0 ? [targets.preferred] : ready;
