@@ -219,7 +219,7 @@ export class NodeSockets {
     }
   }
 
-  /** Closes all connections with the reason. Ignores the exit of a relay that has already been given up or replaced. */
+  /** Closes all connections with the reason. Does nothing if `attached` is no longer the current relay. */
   #handleRelayExit(attached: AttachedProcess, reason: string): void {
     if (this.#relay !== attached) return;
     this.#relay = null;
