@@ -78,7 +78,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     return wire;
   };
 
-  const call = async (id: number, name: string, input: unknown) => {
+  const handleCall = async (id: number, name: string, input: unknown) => {
     const canceller = new AbortController();
     openRequests.set(id, { kind: 'call', close: () => canceller.abort() });
     try {
@@ -122,7 +122,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     const opensRequest = frame.t === 'call' || frame.t === 'sub' || frame.t === 'stream';
     if (opensRequest && openRequests.has(frame.id))
       throw new LabError('input/invalid', 'The id of the frame is already in use.');
-    if (frame.t === 'call') void call(frame.id, frame.name, frame.input);
+    if (frame.t === 'call') void handleCall(frame.id, frame.name, frame.input);
     else if (frame.t === 'sub') subscribe(frame.id, frame.name, frame.input);
     else if (frame.t === 'stream') attachStream(frame.id, frame.terminalId);
     else if (frame.t === 'ack') openRequests.get(frame.id)?.source?.ack(frame.bytes);

@@ -29,7 +29,7 @@ export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isN
     id: 'health',
     title: 'Wait until every member is Online and has its role',
     timeout: 90_000,
-    unmet: (view) => missingHealth(withMembersNamedByNode(view), nodes, isNew),
+    unmet: (view) => describeUnmetHealth(withMembersNamedByNode(view), nodes, isNew),
     script: nodes.map((node) => lxdClientCommand(dialect, node, 'cluster', 'list')),
   };
 }
@@ -46,7 +46,8 @@ export function memberJoinedStep(dialect: LxdDialect, nodes: readonly string[], 
       const view = withMembersNamedByNode(labView);
       const isAnotherMemberDown = view.members.some(({ name, status }) => name !== node && status !== 'Online');
       return (
-        checkMemberJoined(view, node, 'Online') ?? (isAnotherMemberDown ? null : missingHealth(view, nodes, false))
+        checkMemberJoined(view, node, 'Online') ??
+        (isAnotherMemberDown ? null : describeUnmetHealth(view, nodes, false))
       );
     },
   };
@@ -79,11 +80,17 @@ export function missingOnlineStatus(view: LabView, node: string): string | null 
 }
 
 /** Returns the first unmet health condition, or null if the cluster is healthy. */
-function missingHealth(view: LabView, nodes: readonly string[], isNew: boolean): string | null {
-  return checkMembership(view, nodes) ?? checkMemberStatuses(view, 'Online') ?? missingRoles(view, nodes.length, isNew);
+function describeUnmetHealth(view: LabView, nodes: readonly string[], isNew: boolean): string | null {
+  return (
+    checkMembership(view, nodes) ?? checkMemberStatuses(view, 'Online') ?? describeUnmetRoles(view, nodes.length, isNew)
+  );
 }
 
-function missingRoles(view: LabView, memberCount: number, isNew: boolean): string | null {
+/**
+ * Describes what the database still lacks: a single leader, a response from every replica, quorum, or the expected
+ * roles. Null if nothing.
+ */
+function describeUnmetRoles(view: LabView, memberCount: number, isNew: boolean): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
   if (database === undefined) return 'no response from the database yet';
   const leaderProblem = checkSingleLeader(database);
@@ -96,9 +103,10 @@ function missingRoles(view: LabView, memberCount: number, isNew: boolean): strin
   const countWithRole = (...roles: readonly string[]) => view.members.filter(({ role }) => roles.includes(role)).length;
   const actual = { voters: countWithRole('leader', 'voter'), standbys: countWithRole('stand-by') };
   // LXD keeps a single voter until there are three members, so the second of two members is a stand-by.
+  const membersBeyondVoters = Math.max(memberCount - defaults.voters, 0);
   const expected = {
     voters: memberCount >= defaults.voters ? defaults.voters : 1,
-    standbys: memberCount === 2 ? 1 : Math.min(Math.max(memberCount - defaults.voters, 0), defaults.standbys),
+    standbys: memberCount === 2 ? 1 : Math.min(membersBeyondVoters, defaults.standbys),
   };
   const hasWrongVoterCount = isNew ? actual.voters !== expected.voters : actual.voters < expected.voters;
   if (hasWrongVoterCount) return `${actual.voters} of ${expected.voters} voters`;

@@ -46,7 +46,7 @@ export function guardLocalData(
   const { node, found } = lab;
   if (inventory === 'known')
     return guardNodeLocalEntities(lab, memberLocalKinds, consent, 'Move them to another member, or delete them.');
-  const isRunning = found.nodes.some((one) => one.node === node && one.state === 'running');
+  const isRunning = found.nodes.some((container) => container.node === node && container.state === 'running');
   const findLoss = async (operator: Operator): Promise<DataLoss | null> => {
     const listLocalData = isRunning ? listOnRunningNode : listOnStoppedNode;
     const names = await tryRead(listLocalData(operator, dialect, node));

@@ -16,14 +16,17 @@ const configSchema = v.object({ config: v.record(v.string(), v.unknown()) });
 /**
  * Matches a listener on all addresses, e.g. `:9100`. Any other address belongs to one member and must not be copied.
  */
-const wildcard = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
+const wildcardAddressPattern = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
 
 /**
- * Returns the step that copies member-specific settings from `peer` to a new member, because a join leaves them empty:
- * those of networks, e.g. `parent`, and listeners such as `core.metrics_address`. A setting that the new member
- * rejects, e.g. for an interface that only the peer has, is skipped and named in the step's result.
+ * Returns the step that copies member-specific settings from the existing member `peer` to the new member `node`,
+ * because a join leaves these settings empty. There are two kinds: listeners such as `core.metrics_address`, and
+ * settings of networks such as `parent`.
+ * The new member may reject a setting, e.g. for an interface that only the peer has. Such a setting is skipped, and
+ * named in the step's result.
  */
 export function memberConfigStep(dialect: LxdDialect, peer: string, node: string): StepOf<'procedure'> {
+  /** Sends a GET request to the REST API on a node, and validates the response. */
   async function query<T>(
     operator: Operator,
     queriedNode: string,
@@ -57,8 +60,9 @@ export function memberConfigStep(dialect: LxdDialect, peer: string, node: string
         typeof value === 'string' && !nodeObject.config[key] && value !== '' ? { key, value } : [],
       );
     };
+    // Each change has a description (`what`), and the arguments (`words`) of the client command that makes it.
     const changes = (await listMissingSettings('/1.0'))
-      .filter(({ key, value }) => key.endsWith('_address') && wildcard.test(value))
+      .filter(({ key, value }) => key.endsWith('_address') && wildcardAddressPattern.test(value))
       .map(({ key, value }) => ({ what: key, words: ['config', 'set', `${key}=${value}`] }));
     const networkNames = new Set(
       memberSpecificKeys?.filter(({ entity }) => entity === 'network').map(({ name }) => name),

@@ -40,7 +40,7 @@ export function planLxdMemberAddition(
   if (!settings.form && members.size === 0) return [createNodeStep, daemonsReadyStep(dialect, [addresses])];
   const peer = requirePeer(lab, members, node);
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  const join = getJoinTemplateForAddedNode(settings);
+  const joinPreseed = getJoinTemplateForAddedNode(settings);
   // The row of a join that hung is not in the member list, so `cluster remove` does not find it and it is deleted
   // separately.
   const undo = [removeMember(dialect, peer, node, /* force */ true), removePendingRow(dialect, peer, node)];
@@ -54,15 +54,18 @@ export function planLxdMemberAddition(
     ...(hasJoined ? [] : [memberOnlineStep(dialect, peer)]),
     ...(hasJoined
       ? []
-      : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, join }, undo)),
+      : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, join: joinPreseed }, undo)),
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, peer, node),
   ];
 }
 
 /**
- * Plans removing a node: `cluster remove`, by force if the node is not running, and then the removal of its container.
- * For a node that is not a member, only the remains of an unfinished join are removed from the cluster.
+ * Plans removing a node. Each case first guards the node's instances and volumes, and also removes its container:
+ * - A member is removed with `cluster remove`, by force if it is not running.
+ * - The last member with the older version during an upgrade is deleted from the database directly.
+ * - For a node that is not a member, only the remains of an unfinished join are removed from the cluster.
+ * - In a lab without a cluster, nothing else is needed.
  * @throws LabError 'input/invalid' if the database would lose its quorum
  */
 export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & RemovalRequest): readonly Step[] {
@@ -82,7 +85,7 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
     title: `Wait until ${node} is removed from all lists`,
     // The members update their own lists of database servers with the next heartbeat, every ten seconds.
     timeout: 60_000,
-    unmet: (currentView) => missingRemoval(currentView, node),
+    unmet: (currentView) => describeUnmetRemoval(currentView, node),
     script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   });
   const awaitingUpgrade = listNodesAwaitingUpgrade(view, node);
@@ -102,8 +105,9 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
   // Members that wait for an upgrade serve no clients, but they still vote.
   const viewWithAllVotes = { ...view, databases: view.databases.map(withBlockedVoters) };
   // Without quorum, no daemon lists the members, so an empty list does not mean that there is no cluster.
-  if (view.members.length === 0 && viewWithAllVotes.databases.some((one) => getQuorum(one).members.length > 1))
-    refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
+  const isClusterWithoutMemberList =
+    view.members.length === 0 && viewWithAllVotes.databases.some((database) => getQuorum(database).members.length > 1);
+  if (isClusterWithoutMemberList) refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
   const members = listLxdMemberNodes(lab);
   if (!readLxdSettings(dialect, request).form && members.size === 0)
     return [...guardLocalData(dialect, lab, 'unknown'), removeContainerStep];
@@ -146,11 +150,15 @@ function listLeftoverAddresses({ databases }: LabView, node: string): readonly s
   return leftovers.flatMap(({ address }) => address ?? []);
 }
 
-function missingRemoval(view: LabView, node: string): string | null {
+function describeUnmetRemoval(view: LabView, node: string): string | null {
   if (withMembersNamedByNode(view).members.some(({ name }) => name === node)) return `${node} is still a member`;
   return checkVoterRemoved(view, node);
 }
 
+/**
+ * Returns a running member other than `node`, on which the cluster commands run.
+ * @throws LabError 'node/not-running'
+ */
 function requirePeer(lab: CurrentLabState, members: ReadonlySet<string>, node: string): string {
   const peer = choosePeerMember(lab, members, node);
   if (peer === null) throw new LabError('node/not-running', 'No other member is running.');

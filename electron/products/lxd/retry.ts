@@ -33,24 +33,28 @@ const lostTokenError = 'No matching cluster join operation found';
 export const retryBootstrap =
   (dialect: LxdDialect, { node }: LxdNode): Retry =>
   (command, _output, timedOut) =>
-    timedOut && isPreseed(command) ? resetNode(dialect, node) : null;
+    timedOut && isPreseedCommand(command) ? resetNode(dialect, node) : null;
 
 /**
- * Retries a join that hung, lost its token, or failed because the database did not respond. Before the retry, it resets
- * the node, removes its traces from the cluster, and creates a new token, because each token works only once.
+ * Retries a join that hung, lost its token, or failed because the database did not respond. Before the retry, the node
+ * is reset, its traces are removed from the cluster, and a new token is created, because each token works only once.
+ * @param peer the member that the node contacts
+ * @param join the template of the join preseed, i.e. of the input of `lxd init --preseed`
  */
 export const retryJoin =
   (dialect: LxdDialect, peer: LxdNode, addresses: LxdNode, join: string): Retry =>
   (command, output, timedOut) => {
     const canRetry = timedOut || output.includes(transactionError) || output.includes(lostTokenError);
-    if (!isPreseed(command) || !canRetry) return null;
-    const api = apiAddress(addresses);
+    if (!isPreseedCommand(command) || !canRetry) return null;
+    const separateApiAddress = apiAddress(addresses);
     return [
       // After an error, the database may have no leader yet.
       ...(timedOut ? [] : [waitForApi(dialect, peer.node)]),
       ...resetAfterFailedJoin(dialect, peer.node, addresses),
       ...(usesPlaceholder(join, 'TOKEN') ? [addMember(dialect, peer.node, addresses.node)] : []),
-      ...(api === null ? [] : [setConfig(dialect, addresses.node, 'core.https_address', `${api}:8443`)]),
+      ...(separateApiAddress === null
+        ? []
+        : [setConfig(dialect, addresses.node, 'core.https_address', `${separateApiAddress}:8443`)]),
     ];
   };
 
@@ -88,4 +92,4 @@ export const retryOnLeaderLoss =
 const waitForApi = ({ client }: LxdDialect, node: string): NodeCommand =>
   on(node, 'sh', '-c', `until ${client} query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done`);
 
-const isPreseed = ({ words }: NodeCommand) => words.includes('--preseed');
+const isPreseedCommand = ({ words }: NodeCommand) => words.includes('--preseed');

@@ -15,7 +15,7 @@ import { requestDaemon, type DaemonRequest } from './observe/daemon-request.ts';
  * A series (the numbered writes of one test client) is an LXD project whose name has this prefix. Each write is an
  * empty profile in that project, named by its number.
  */
-const prefix = 'quorate-canary-';
+const projectPrefix = 'quorate-canary-';
 
 /** The time after which the daemon has given up on a request: it tries a transaction for 10 s, and then once more. */
 const daemonTimeoutMs = 25_000;
@@ -77,11 +77,15 @@ function oneAtATime(send: (request: Parameters<SendRequest>[0]) => Promise<unkno
     });
 }
 
+/**
+ * Creates the operations of the test client. `mark` creates a series, `write` and `read` handle one numbered record,
+ * `list` returns the records of all series, and `cleanUp` deletes series. An error's `detail` is its HTTP status.
+ */
 function createConnection(sendRequest: SendRequest): TestConnection {
   const { request: requestTimeoutMs } = clientTimeoutsMs;
   const profilesPath = (series: string, name = '') =>
-    `/1.0/profiles${name}?project=${encodeURIComponent(prefix + series)}`;
-  const projectPath = (series: string) => `/1.0/projects/${encodeURIComponent(prefix + series)}`;
+    `/1.0/profiles${name}?project=${encodeURIComponent(projectPrefix + series)}`;
+  const projectPath = (series: string) => `/1.0/projects/${encodeURIComponent(projectPrefix + series)}`;
   /** Sends a request, and returns undefined instead of failing if the response has this HTTP status. */
   const sendIgnoringStatus = (
     status: 404 | 409,
@@ -99,14 +103,19 @@ function createConnection(sendRequest: SendRequest): TestConnection {
    * Lists the writes through the projects, because listing the profiles themselves takes the daemon several queries per
    * profile.
    */
-  const list = async () =>
+  const listWrites = async () =>
     groupBySeries(parseRecords(await sendIgnoringStatus(404, { path: '/1.0/projects?recursion=1' })));
   return {
     // Creates the project of the series. The status 409 means that it exists already.
     mark: async (series) => {
-      const body = { name: prefix + series, description: 'Writes of a drill', config: { 'features.profiles': 'true' } };
+      const body = {
+        name: projectPrefix + series,
+        description: 'Writes of a drill',
+        config: { 'features.profiles': 'true' },
+      };
       await sendIgnoringStatus(409, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
         // Incus 6.0 responds with the status 500 if the project exists, so look whether it does.
+        // `sendIgnoringStatus` wraps a 5xx response, so the original error is then the `cause`.
         const hasResponded = error instanceof LabError && error.cause instanceof LabError;
         if (!hasResponded) throw error;
         const existingProject = await sendIgnoringStatus(404, { path: projectPath(series) });
@@ -114,18 +123,18 @@ function createConnection(sendRequest: SendRequest): TestConnection {
       });
     },
     // Returns false if the project of the series does not exist.
-    write: async (series, n) =>
-      (await sendIgnoringStatus(404, { path: profilesPath(series), body: { name: `${n}` } }, requestTimeoutMs)) !==
+    write: async (series, record) =>
+      (await sendIgnoringStatus(404, { path: profilesPath(series), body: { name: `${record}` } }, requestTimeoutMs)) !==
       undefined,
-    read: async (series, n) =>
-      (await sendIgnoringStatus(404, { path: profilesPath(series, `/${n}`) }, requestTimeoutMs)) !== undefined,
-    list,
+    read: async (series, record) =>
+      (await sendIgnoringStatus(404, { path: profilesPath(series, `/${record}`) }, requestTimeoutMs)) !== undefined,
+    list: listWrites,
     cleanUp: async (seriesToDelete) => {
-      for (const [series, numbers] of await list()) {
+      for (const [series, numbers] of await listWrites()) {
         if (!seriesToDelete.includes(series)) continue;
         // Only an empty project can be deleted.
-        for (const n of numbers)
-          await sendIgnoringStatus(404, { method: 'DELETE', path: profilesPath(series, `/${n}`) });
+        for (const record of numbers)
+          await sendIgnoringStatus(404, { method: 'DELETE', path: profilesPath(series, `/${record}`) });
         await sendIgnoringStatus(404, { method: 'DELETE', path: projectPath(series) });
       }
     },
@@ -145,6 +154,8 @@ function parseRecords(metadata: unknown): readonly (readonly [string, string])[]
     throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.');
   return metadata.flatMap(({ name, used_by: urls }) => {
     const numbers = (urls ?? []).flatMap((url) => /^\/1\.0\/profiles\/(\d+)\?/.exec(url)?.[1] ?? []);
-    return name.startsWith(prefix) ? ['mark', ...numbers].map((n) => [name.slice(prefix.length), n] as const) : [];
+    return name.startsWith(projectPrefix)
+      ? ['mark', ...numbers].map((record) => [name.slice(projectPrefix.length), record] as const)
+      : [];
   });
 }

@@ -15,6 +15,10 @@ import { findDqliteDatabase, findDqliteQuorum } from './action-helpers.ts';
 /**
  * Returns the actions that repair the TLS certificates with which the members of an LXD or Incus cluster authenticate
  * each other.
+ * All members share the *cluster certificate* (`cluster.crt`), which they present to whoever connects. Each member also
+ * has its own *server certificate* (`server.crt`), with which it authenticates to the others. The *trust store* is the
+ * table `certificates`, which must list every server certificate. It is in the global database, and each member has a
+ * local copy.
  */
 export function certificateActions(dialect: LxdDialect): readonly RecipeAction[] {
   const { folder } = dialect;
@@ -103,7 +107,8 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
 function runningMembers({ found, view }: ActionRequest): readonly string[] {
   const isMember = (node: string) =>
     findDqliteDatabase(view)?.replicas.some(
-      (one) => one.node === node && one.address !== null && one.role !== 'removed' && one.role !== 'leftover',
+      (replica) =>
+        replica.node === node && replica.address !== null && replica.role !== 'removed' && replica.role !== 'leftover',
     ) === true;
   return found.nodes.filter(({ node, state }) => state === 'running' && isMember(node)).map(({ node }) => node);
 }
@@ -127,9 +132,9 @@ function requireMember(lab: ActionRequest, node: string): void {
 function chooseCertificateSource(lab: ActionRequest, node: string): string {
   const nodesWithWarning = (lab.view?.warnings ?? [])
     .filter(({ code }) => code === 'replica/blocked')
-    .map((one) => one.node);
+    .map((warning) => warning.node);
   const source = runningMembers(lab).find(
-    (one) => one !== node && listNodesServingApi(lab.view).includes(one) && !nodesWithWarning.includes(one),
+    (member) => member !== node && listNodesServingApi(lab.view).includes(member) && !nodesWithWarning.includes(member),
   );
   if (source !== undefined) return source;
   throw new LabError('input/invalid', 'No other member works, so it is not known which certificate is right.', {
@@ -161,39 +166,42 @@ function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
       field: actionField,
       fix: 'Start the other members first.',
     });
-  const trust = async (operator: Operator) => {
+  /** Inserts the rows, makes the working daemons reload them, restarts the others, and returns a summary. */
+  const addCertificates = async (operator: Operator) => {
     const certificates = await Promise.all(
       nodes.map((node) => readMemberCertificate(operator, dialect, node, getMemberName(lab.view, node))),
     );
-    const insert = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ values }) => values).join(', ')}`;
+    const insertStatement = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ values }) => values).join(', ')}`;
     for (const node of nodes)
-      await operator.run(on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insert));
+      await operator.run(on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insertStatement));
     const canQuery = async (node: string) =>
       (await operator.attempt(withTimeout(10, lxdClientCommand(dialect, node, 'query', '/1.0/projects')))).exitCode ===
       0;
     const canQueryByIndex = await Promise.all(nodes.map(canQuery));
     const workingMembers = certificates.filter((_, index) => canQueryByIndex[index] === true);
     const hasFallenBackByIndex = await Promise.all(nodes.map((node) => hasFallenBack(operator, dialect, lab, node)));
-    const toRestart = nodes.filter(
+    const nodesToRestart = nodes.filter(
       (_, index) => canQueryByIndex[index] !== true || hasFallenBackByIndex[index] === true,
     );
     if (workingMembers[0] !== undefined)
-      await operator.run(withRetries(lxdSqlCommand(dialect, workingMembers[0].node, 'global', insert)));
+      await operator.run(withRetries(lxdSqlCommand(dialect, workingMembers[0].node, 'global', insertStatement)));
     for (const certificate of workingMembers) await operator.run(reloadTrustStore(dialect, certificate));
     // Restart the daemons that cannot reach the cluster or that use the wrong certificate. A starting daemon overwrites
     // its local copy with the global trust store. So the rows also go into the patch file, which the daemon runs on the
     // global database first.
-    const patch = `${dialect.folder}/database/patch.global.sql`;
-    for (const node of toRestart) await operator.read({ ...on(node, 'tee', '-a', patch), stdin: [`${insert};`] });
-    for (const command of toRestart.flatMap((node) => killAndRestartDaemon(dialect, node))) await operator.run(command);
+    const patchFile = `${dialect.folder}/database/patch.global.sql`;
+    for (const node of nodesToRestart)
+      await operator.read({ ...on(node, 'tee', '-a', patchFile), stdin: [`${insertStatement};`] });
+    for (const command of nodesToRestart.flatMap((node) => killAndRestartDaemon(dialect, node)))
+      await operator.run(command);
     const restartNote =
-      toRestart.length === 0
+      nodesToRestart.length === 0
         ? ''
-        : `; started the ${plural(toRestart.length, 'daemon', 'daemons')} of ${formatList(toRestart)} again`;
+        : `; started the ${plural(nodesToRestart.length, 'daemon', 'daemons')} of ${formatList(nodesToRestart)} again`;
     return `The cluster trusts ${formatList(nodes)}${restartNote}`;
   };
   return [
-    procedureStep('trust', 'Add the certificates of the members', trust),
+    procedureStep('trust', 'Add the certificates of the members', addCertificates),
     commandsStep(
       'ready',
       'Wait for the daemons',
@@ -214,10 +222,10 @@ async function hasFallenBack(
   lab: ActionRequest,
   node: string,
 ): Promise<boolean> {
-  const address = findDqliteDatabase(lab.view)?.replicas.find((one) => one.node === node)?.address;
-  const login = ['--cert', `${folder}/cluster.crt`, '--key', `${folder}/cluster.key`];
+  const address = findDqliteDatabase(lab.view)?.replicas.find((replica) => replica.node === node)?.address;
+  const clientCertificateArgs = ['--cert', `${folder}/cluster.crt`, '--key', `${folder}/cluster.key`];
   const { stdout } = await operator.attempt(
-    on(node, 'curl', '-sk', '-m', '10', ...login, `https://${address}/internal/database`),
+    on(node, 'curl', '-sk', '-m', '10', ...clientCertificateArgs, `https://${address}/internal/database`),
   );
   return stdout.startsWith('426');
 }
@@ -235,10 +243,10 @@ async function readMemberCertificate(
     throw new LabError('command/failed', `${folder}/server.crt on ${node} is not a certificate.`);
   const certificate = new X509Certificate(text);
   // LXD's `sql` command splits its argument at every semicolon, even within quotes.
-  const literal = `'${name.replaceAll("'", "''").replaceAll(';', "' || char(59) || '")}'`;
+  const nameSqlLiteral = `'${name.replaceAll("'", "''").replaceAll(';', "' || char(59) || '")}'`;
   return {
     node,
-    values: `('${fingerprint}', 2, ${literal}, '${certificate.toString()}')`,
+    values: `('${fingerprint}', 2, ${nameSqlLiteral}, '${certificate.toString()}')`,
     body: JSON.stringify({ type: 'server', name, certificate: certificate.raw.toString('base64') }),
   };
 }

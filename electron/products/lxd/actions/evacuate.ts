@@ -10,12 +10,12 @@ const findMemberStatus = (view: LabView | null, node: string): string | null =>
   view === null ? null : (withMembersNamedByNode(view).members.find(({ name }) => name === node)?.status ?? null);
 
 /**
- * Returns the actions that evacuate a member for maintenance and restore it afterwards. The `--force` of these commands
- * only skips the confirmation prompt.
+ * Returns the actions that evacuate a member for maintenance, i.e. move its instances to other members, and that
+ * restore it afterwards. The `--force` of these commands only skips the confirmation prompt.
  */
 export function evacuateActions(dialect: LxdDialect): readonly RecipeAction[] {
   const newerVersionNote = dialect.kind === 'lxd' ? ' From LXD 6.9 on, it hands that over, too.' : '';
-  const action = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
+  const createAction = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
     nodeAction({
       info: { id: verb, title, help, group: 'Members', parameters: [] },
       hasNothingToDo: (lab) => {
@@ -51,11 +51,11 @@ export function evacuateActions(dialect: LxdDialect): readonly RecipeAction[] {
       },
     });
   return [
-    action(
+    createAction(
       'evacuate',
       'Evacuate NODE',
       `Moves the instances to other members, so that you can work on the node. The node stays a member and keeps its database role.${newerVersionNote}`,
     ),
-    action('restore', 'Restore NODE', 'Ends the evacuation and moves the instances back.'),
+    createAction('restore', 'Restore NODE', 'Ends the evacuation and moves the instances back.'),
   ];
 }

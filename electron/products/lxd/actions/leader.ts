@@ -23,7 +23,8 @@ const probeCallCount = 40;
  * node. Each shows the effect on a client that calls the API of another member.
  */
 export function leaderActions(dialect: LxdDialect): readonly RecipeAction[] {
-  const action = (
+  /** Builds an action from the steps that take down the leader. `peer` is another member, whose API is called. */
+  const createAction = (
     id: string,
     title: string,
     help: string,
@@ -38,19 +39,19 @@ export function leaderActions(dialect: LxdDialect): readonly RecipeAction[] {
     },
   });
   return [
-    action(
+    createAction(
       'stop-leader',
       'Stop the leader gracefully',
       `Sends SIGTERM, so the leader transfers its role before it exits. Meanwhile, ${probeCallCount} calls to another member show whether clients notice.`,
       (leader, peer) => [
         {
           ...commandsStep('stop', `Stop ${leader} and call the API of ${peer} meanwhile`, []),
-          chains: [stopDaemon(dialect, leader), [countFailures(dialect, peer)]],
+          chains: [stopDaemon(dialect, leader), [buildCountFailuresCommand(dialect, peer)]],
           undo: startLxdDaemon(dialect, leader),
         },
       ],
     ),
-    action(
+    createAction(
       'kill-leader',
       'Kill the leader',
       'Sends SIGKILL, so connections break immediately and the others elect a new leader. Measures how long calls to another member fail.',
@@ -61,7 +62,7 @@ export function leaderActions(dialect: LxdDialect): readonly RecipeAction[] {
         measureOutageStep(dialect, peer),
       ],
     ),
-    action(
+    createAction(
       'cut-leader',
       "Kill the leader's node",
       'The node vanishes with its address. The others wait for it, so the outage is much longer than after a kill of the daemon. Measures how long calls to another member fail.',
@@ -83,7 +84,7 @@ function assertQuorumWithoutLeader(lab: ActionRequest, leader: string): void {
 }
 
 /** Builds the command that calls the API repeatedly and prints, e.g., `0 of 40 calls failed.` */
-function countFailures({ client: program }: LxdDialect, peer: string): NodeCommand {
+function buildCountFailuresCommand({ client: program }: LxdDialect, peer: string): NodeCommand {
   const script =
     `failed=0; for call in {1..${probeCallCount}}; do ` +
     `timeout 2 ${program} query /1.0/cluster/members >/dev/null || failed=$((failed + 1)); sleep 0.1; done; ` +

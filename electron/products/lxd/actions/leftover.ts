@@ -68,6 +68,9 @@ export function leftoverActions(dialect: LxdDialect): readonly RecipeAction[] {
   ];
 }
 
+/**
+ * Plans the exercise: guards the node's local data, kills its daemon, and deletes its row from the table of members.
+ */
 function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   const { leader, canLose } = requireKnownQuorum(lab, dialect);
@@ -122,6 +125,7 @@ function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): read
   ];
 }
 
+/** Plans `remove-raft-node` on the leader, and shows the Raft servers before and after. */
 function planLeftoverRemoval(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
   const leader = requireDqliteLeader(lab, dialect);
   const address = resolveLeftoverAddress(lab, leader);
@@ -152,20 +156,20 @@ function planLeftoverRemoval(dialect: LxdDialect, lab: ActionRequest): readonly 
  * @throws LabError 'input/invalid' if no address was given and there is not exactly one leftover
  */
 function resolveLeftoverAddress({ settings, view }: ActionRequest, leader: string): string {
-  const given = String(settings.address ?? '').trim();
+  const givenAddress = String(settings.address ?? '').trim();
   const field = 'settings.address';
-  if (given !== '') {
+  if (givenAddress !== '') {
     // A host and port, e.g. `10.55.60.171:8443` or `[fd00::1]:8443`. A leading hyphen would be parsed as an option.
-    if (/^[[\]\w.:][[\]\w.:-]*$/.test(given)) return given;
-    throw new LabError('input/invalid', `"${given.slice(0, 40)}" is not an address.`, {
+    if (/^[[\]\w.:][[\]\w.:-]*$/.test(givenAddress)) return givenAddress;
+    throw new LabError('input/invalid', `"${givenAddress.slice(0, 40)}" is not an address.`, {
       field,
       fix: 'E.g. 10.55.60.171:8443',
     });
   }
   const memberAddresses = new Set(view?.members.map((member) => stripScheme(member.address)));
   const leftovers = listRaftAddresses(view, leader).filter((address) => !memberAddresses.has(address));
-  const [only] = leftovers;
-  if (only !== undefined && leftovers.length === 1) return only;
+  const [firstLeftover] = leftovers;
+  if (firstLeftover !== undefined && leftovers.length === 1) return firstLeftover;
   throw leftovers.length === 0
     ? new LabError('input/invalid', 'There is no leftover: every Raft server is a member.', { field: actionField })
     : new LabError('input/invalid', `There are ${leftovers.length} leftovers.`, {

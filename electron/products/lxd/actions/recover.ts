@@ -41,19 +41,24 @@ export function recoverLxdQuorumAction(dialect: LxdDialect): RecipeAction {
   });
 }
 
+/**
+ * Plans the recovery on `lab.node`, the survivor. The steps check what would be lost, stop the survivor's daemon, make
+ * it the only voter, start it again, and remove the lost members. The same plan resumes an interrupted recovery.
+ */
 function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   // `gaveUp` lists the nodes that an interrupted recovery gave up. That recovery has passed its checks already, and may
   // have removed some of the lost members.
   const isResumed = lab.gaveUp !== undefined;
+  // Throws if the lab is not in a state that calls for this recovery.
   if (!isResumed) refuseRecovery(lab);
-  const lost = listLostNodes(lab, node);
-  const removesContainers = lab.settings.containers === true && lost.length > 0;
+  const lostNodes = listLostNodes(lab, node);
+  const removesContainers = lab.settings.containers === true && lostNodes.length > 0;
   const members = isResumed && lab.view !== null ? withMembersNamedByNode(lab.view).members : [];
   // A first run removes every lost member. A resumed run skips those that the member list no longer has.
   const needsRemoval = (lostNode: string) => members.length === 0 || members.some(({ name }) => name === lostNode);
   return [
-    ...(isResumed ? [] : [checkRecoveryLossesStep(dialect, lab, lost)]),
+    ...(isResumed ? [] : [checkRecoveryLossesStep(dialect, lab, lostNodes)]),
     commandsStep('list-database', 'List the database members from local data', [
       [lxdAdminCommand(dialect, node, 'cluster', 'list-database')],
     ]),
@@ -85,11 +90,11 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
     commandsStep('list', 'List the members, which still include the lost ones', [
       [lxdClientCommand(dialect, node, 'cluster', 'list')],
     ]),
-    ...lost
+    ...lostNodes
       .filter(needsRemoval)
       .map((lostNode) =>
         commandsStep(`remove:${lostNode}`, `Remove the lost member ${lostNode}`, [
-          [removeMember(dialect, node, getMemberName(lab.view, lostNode), true)],
+          [removeMember(dialect, node, getMemberName(lab.view, lostNode), /* force */ true)],
         ]),
       ),
     {
@@ -99,7 +104,7 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
       node,
       timeout: 60_000,
       unmet: (view) => {
-        const stillPresent = listStillPresent(view, lost, lab);
+        const stillPresent = listStillPresent(view, lostNodes, lab);
         if (stillPresent.length > 0)
           return `${stillPresent.join(', ')} still ${stillPresent.length === 1 ? 'counts' : 'count'}`;
         const leader = findDqliteQuorum(view)?.leader ?? null;
@@ -108,13 +113,13 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
       },
       script: [lxdClientCommand(dialect, node, 'cluster', 'list')],
     },
-    ...(removesContainers ? removeContainerSteps(lab, lost) : []),
+    ...(removesContainers ? removeContainerSteps(lab, lostNodes) : []),
     commandsStep('after', 'List the members', [[lxdClientCommand(dialect, node, 'cluster', 'list')]]),
   ];
 }
 
-function removeContainerSteps(lab: ActionRequest, lost: readonly string[]): readonly Step[] {
-  const nodes = lost.filter((lostNode) => lab.found.nodes.some(({ node }) => node === lostNode));
+function removeContainerSteps(lab: ActionRequest, lostNodes: readonly string[]): readonly Step[] {
+  const nodes = lostNodes.filter((lostNode) => lab.found.nodes.some(({ node }) => node === lostNode));
   if (nodes.length === 0) return [];
   return [
     {
@@ -131,10 +136,10 @@ function removeContainerSteps(lab: ActionRequest, lost: readonly string[]): read
  * Returns those of the `lost` nodes that are still members or Raft servers. A server whose container is gone can only
  * be recognised by its address.
  */
-function listStillPresent(view: LabView, lost: readonly string[], { subnets }: ActionRequest): readonly string[] {
+function listStillPresent(view: LabView, lostNodes: readonly string[], { subnets }: ActionRequest): readonly string[] {
   const servers =
     findDqliteDatabase(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
-  return lost.filter((lostNode) => {
+  return lostNodes.filter((lostNode) => {
     const addresses = Object.values(getNodeAddresses(lostNode, subnets).address).map((host) => `${host}:${apiPort}`);
     const isServer = servers.some(({ address }) => addresses.includes(address));
     return isServer || withMembersNamedByNode(view).members.some(({ name }) => name === lostNode);

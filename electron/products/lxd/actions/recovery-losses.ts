@@ -33,17 +33,18 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
   );
   const database = findDqliteDatabase(lab.view);
   if (database === undefined) throw new LabError('source/silent', 'The members of the database are unknown.');
-  const others = new Set([...lost, ...lab.found.nodes.map((one) => one.node).filter((one) => one !== node)]);
+  const labNodes = lab.found.nodes.map((container) => container.node);
+  const others = new Set([...lost, ...labNodes.filter((name) => name !== node)]);
   // The recovery discards the replica of every other node in favour of the survivor's, and removes the lost nodes.
   const changes = [
     ...[...others].map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
-    ...lost.map((one): GuardedChange => ({ does: 'remove', node: one })),
+    ...lost.map((lostNode): GuardedChange => ({ does: 'remove', node: lostNode })),
   ];
   return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
     const comparison = await compareReplicas(operator, dialect, lab);
     // A node that has writes which the survivor lacks, and that is not lost.
     const betterSurvivor =
-      typeof comparison === 'string' ? undefined : comparison.ahead.find((one) => !lost.includes(one));
+      typeof comparison === 'string' ? undefined : comparison.ahead.find((name) => !lost.includes(name));
     const advice =
       betterSurvivor === undefined
         ? 'To keep everything, bring back enough members for a majority.'
@@ -66,6 +67,8 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
  */
 function createComparer(comparison: DqliteComparison | string, lab: NodeActionRequest): ReplicaComparer {
   if (typeof comparison === 'string') return { findMissingWrites: () => Promise.resolve(comparison) };
+  // `ahead` lists the nodes with writes that the survivor lacks, and `missingWrites` describes those writes.
+  // `uncertain` lists the unreadable nodes that may have such writes. `tables` is the content of the database.
   const { ahead, missingWrites, uncertain, tables } = comparison;
   return {
     findMissingWrites: async (_operator, { source, survivor }) => {
@@ -75,13 +78,13 @@ function createComparer(comparison: DqliteComparison | string, lab: NodeActionRe
       return `${formatList(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${survivor} lacks: ${missingWrites}`;
     },
     findNodeLocalData: async (_operator, node) => {
-      const stored = describeMemberLocalData(
+      const localDataDescription = describeMemberLocalData(
         tables,
         ({ name, address }) => (findNodeByAddress(lab, address ?? '') ?? name) === node,
       );
-      return stored === null
+      return localDataDescription === null
         ? null
-        : { what: `${node} has the only copy of ${stored}`, instead: `Bring ${node} back.` };
+        : { what: `${node} has the only copy of ${localDataDescription}`, instead: `Bring ${node} back.` };
     },
   };
 }
@@ -112,7 +115,7 @@ async function compareReplicas(
   const unknownPrefix = `It is not known which writes ${lab.node} lacks`;
   if (survivor === undefined) return `${unknownPrefix}, because its database cannot be read`;
   try {
-    const others = replicas.filter((one) => one !== survivor);
+    const others = replicas.filter((replica) => replica !== survivor);
     return compareDqliteReplicas({
       survivor,
       others,
@@ -127,8 +130,10 @@ async function compareReplicas(
 
 /** Finds the node with this Raft address, by what the replicas report or else by the labels of the containers. */
 function findNodeByAddress({ view, found }: NodeActionRequest, address: string): string | null {
-  const reported = findDqliteDatabase(view)?.replicas.find((one) => one.address === address);
+  const reported = findDqliteDatabase(view)?.replicas.find((replica) => replica.address === address);
   if (reported !== undefined) return reported.node;
-  const labelled = found.nodes.find((one) => [...getLabelledAddresses(one).values()].includes(parseRaftHost(address)));
+  const labelled = found.nodes.find((container) =>
+    [...getLabelledAddresses(container).values()].includes(parseRaftHost(address)),
+  );
   return labelled?.node ?? null;
 }

@@ -26,6 +26,7 @@ interface ResourceKind {
   readonly noun: 'storage pool' | 'network';
   readonly group: string;
   readonly subcommand: 'storage' | 'network';
+  /** The ID of the action that creates the resource. The IDs of the other actions are derived from it. */
   readonly id: string;
   /** The default name, which is not in use in a new lab. */
   readonly name: string;
@@ -96,6 +97,7 @@ function perMemberText(key: string, help: string, example: string): Parameter {
   return { key, title, help: `${help} ${format}`, type: 'text', default: '', max: 400 };
 }
 
+/** Returns the chosen driver as the only type argument of a pool, after checking that it fits the other settings. */
 function poolDriver({ settings, request }: Pick<ActionRequest, 'settings' | 'request'>): readonly string[] {
   const driver = String(settings['driver'] ?? 'dir');
   if (driver === 'dir' && String(settings['size'] ?? '').trim() !== '')
@@ -120,6 +122,10 @@ export const poolActions = (dialect: LxdDialect): readonly RecipeAction[] => bui
 /** Returns the actions that create and delete networks. */
 export const networkActions = (dialect: LxdDialect): readonly RecipeAction[] => buildResourceActions(dialect, network);
 
+/**
+ * Returns three actions for a kind of resource: to create one, to create one in the wrong order as a lesson, and to
+ * delete one.
+ */
 function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): readonly RecipeAction[] {
   const { noun, group, id } = resource;
   const parameters: readonly Parameter[] = [
@@ -201,7 +207,7 @@ function planCreation(
       const value = getValue(member);
       return value === null ? [] : [`${key}=${value}`];
     });
-  const define = (member: string) =>
+  const buildDefineCommand = (member: string) =>
     clientCommand('create', '--target', member, name, ...typeArgs, ...getMemberConfigArgs(member));
   const finalCommand = clientCommand('create', name, ...typeArgs, ...resource.config);
   const existing = findLxdEntity(lab, resource.noun, name);
@@ -214,18 +220,25 @@ function planCreation(
       : {};
   const lacksDefinition = (member: string) =>
     !isPending || !existing.on.some(({ node }) => getMemberName(lab.view, node) === member);
-  const definedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(lacksDefinition);
-  const definedLate = inWrongOrder ? members.slice(-1).filter(lacksDefinition) : [];
+  const membersDefinedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(lacksDefinition);
+  const membersDefinedLate = inWrongOrder ? members.slice(-1).filter(lacksDefinition) : [];
   return [
-    ...(definedFirst.length === 0
+    ...(membersDefinedFirst.length === 0
       ? []
-      : [commandsStep('define', `Define ${name} on ${definedFirst.join(', ')}`, [definedFirst.map(define)], undo)]),
+      : [
+          commandsStep(
+            'define',
+            `Define ${name} on ${membersDefinedFirst.join(', ')}`,
+            [membersDefinedFirst.map(buildDefineCommand)],
+            undo,
+          ),
+        ]),
     commandsStep('pending', `Show that ${name} is pending`, [[clientCommand('list'), clientCommand('show', name)]]),
-    ...definedLate.flatMap((member) => [
+    ...membersDefinedLate.flatMap((member) => [
       commandsStep('refused', `Try to create ${name} without a definition on ${member}`, [
         [{ ...finalCommand, refused: true as const }],
       ]),
-      commandsStep('define-last', `Define ${name} on ${member}, too`, [[define(member)]]),
+      commandsStep('define-last', `Define ${name} on ${member}, too`, [[buildDefineCommand(member)]]),
     ]),
     commandsStep('create', `Create ${name} on all members`, [[finalCommand]]),
     commandsStep('list', `List the ${resource.noun}s`, [[clientCommand('list')]]),
@@ -243,9 +256,9 @@ function readPerMemberSetting(lab: ActionRequest, key: string): (member: string)
     .filter((word) => word !== '');
   const members = listLxdMemberNames(lab);
   const matches = entries.map((word) => /^([\w.-]+)=(.+)$/.exec(word));
-  const [only] = entries;
+  const [firstEntry] = entries;
   const isOneValueForAll = entries.length === 1 && matches[0] === null;
-  if (isOneValueForAll) return () => only ?? null;
+  if (isOneValueForAll) return () => firstEntry ?? null;
   const values = new Map<string, string>();
   for (const [index, match] of matches.entries()) {
     const [, member = '', value = ''] = match ?? [];

@@ -25,8 +25,8 @@ import { startLxdDaemon, stopOrKillDaemon } from './daemon.ts';
 const rolesTimeoutMs = 150_000;
 
 /**
- * Returns the actions that set a member's failure domain, and that stop a voter to show which member takes over its
- * vote.
+ * Returns two actions about database roles. The first sets a member's failure domain, a name for members that are
+ * likely to fail together, such as a rack. The second stops a voter, to show which member takes over its vote.
  */
 export function roleActions(dialect: LxdDialect): readonly RecipeAction[] {
   return [
@@ -115,6 +115,10 @@ function readDomainSetting({ settings }: Pick<ActionRequest, 'settings'>): strin
   });
 }
 
+/**
+ * Plans stopping a voter, and waiting until another member has its vote. Refuses a non-voter, and a voter that the
+ * majority needs.
+ */
 function planRoleHandover(dialect: LxdDialect, lab: NodeActionRequest) {
   const { node } = lab;
   const peer = chooseCommandNode(lab, node);
@@ -155,11 +159,13 @@ function voteTakeoverStep(
   listCommand: NodeCommand,
 ): StepOf<'wait'> {
   const { found, view } = lab;
-  const others = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
-  const nonVoters = others.filter((other) => !votersBefore.includes(other));
+  const otherRunningNodes = found.nodes
+    .filter((container) => container.state === 'running' && container.node !== node)
+    .map((container) => container.node);
+  const nonVoters = otherRunningNodes.filter((other) => !votersBefore.includes(other));
   const domain = findFailureDomain(view, node);
   const listNewVoters = (currentView: LabView) =>
-    listVoters(currentView).filter((one) => one !== node && !votersBefore.includes(one));
+    listVoters(currentView).filter((voter) => voter !== node && !votersBefore.includes(voter));
   return {
     kind: 'wait',
     id: 'settled',
@@ -176,7 +182,7 @@ function voteTakeoverStep(
     tells: (currentView) => {
       const newVoters = listNewVoters(currentView);
       if (newVoters.length === 0)
-        return `No member could take over the vote of ${node}: ${formatList(others)} already had one`;
+        return `No member could take over the vote of ${node}: ${formatList(otherRunningNodes)} already had one`;
       return newVoters
         .map((newVoter) => {
           const newVoterDomain = findFailureDomain(currentView, newVoter) ?? findFailureDomain(view, newVoter);

@@ -22,7 +22,8 @@ const waitingLogLine = 'Wait for other cluster nodes to upgrade their versions';
 
 /**
  * Describes the two versions of LXD or Incus and the rolling upgrade between them. Upgrading a member replaces its
- * container by one with the next version and the same data volume.
+ * container by one with the next version and the same data volume. An upgraded member is blocked, i.e. serves no
+ * requests, until all members are upgraded.
  */
 export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
   const blockedStatusNote =
@@ -48,9 +49,11 @@ export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
  * member serves requests. Stopped members are ignored, because the user skipped them with `force`.
  */
 function allServingStep({ found, node }: NodeActionRequest): Step {
-  const running = found.nodes.filter((one) => one.state === 'running' || one.node === node).map((one) => one.node);
+  const running = found.nodes
+    .filter((container) => container.state === 'running' || container.node === node)
+    .map((container) => container.node);
   const unmet = (view: LabView) => {
-    const waiting = running.filter((one) => !listNodesServingApi(view).includes(one));
+    const waiting = running.filter((name) => !listNodesServingApi(view).includes(name));
     return waiting.length === 0
       ? null
       : `${formatList(waiting)} ${plural(waiting.length, 'serves', 'serve')} no requests yet`;
@@ -66,8 +69,9 @@ function allServingStep({ found, node }: NodeActionRequest): Step {
 }
 
 /**
- * Plans the upgrade of one member. If its container already has the next version, the plan only starts it and waits for
- * its daemon.
+ * Plans the upgrade of one member: prepares the next image, stops the daemon, removes the container but keeps its data
+ * volume, and starts a new container. If the container already has the next version, the plan only starts it and waits
+ * for its daemon.
  */
 function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
@@ -84,7 +88,7 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
   const servingNodes = listNodesServingApi(view);
   // Query the versions on the node itself, unless its daemon is already down, e.g. after an interrupted upgrade.
   const queryNode = servingNodes.includes(node) ? node : servingNodes[0];
-  const isRunning = found.nodes.some((one) => one.node === node && one.state === 'running');
+  const isRunning = found.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'running');
   const startNextVersionSteps = [
     nodesStep(request, [addresses], nodeKind),
     commandsStep(
@@ -145,8 +149,8 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
 function assertOthersRespond({ found, view, upgraded = [] }: ActionRequest, node: string): void {
   if (view === null) return;
   const unresponsive = found.nodes
-    .map((one) => one.node)
-    .filter((one) => one !== node && !upgraded.includes(one) && !listNodesServingApi(view).includes(one));
+    .map((foundNode) => foundNode.node)
+    .filter((name) => name !== node && !upgraded.includes(name) && !listNodesServingApi(view).includes(name));
   if (unresponsive.length === 0) return;
   const names = formatList(unresponsive);
   throw new LabError(
@@ -173,7 +177,7 @@ function waitUntilReadyOrBlocked({ admin, log }: LxdDialect, node: string): Node
  * container, which an upgrade deletes.
  */
 function assertHasDataVolume({ found: { nodes } }: ActionRequest, node: string): void {
-  const container = nodes.find((one) => one.node === node);
+  const container = nodes.find((foundNode) => foundNode.node === node);
   if (container === undefined || container.labels[labelKeys.volumes] !== undefined) return;
   throw new LabError('input/invalid', `${node} has its data in its container, so an upgrade would delete it.`, {
     field: 'node',

@@ -60,10 +60,16 @@ export interface ClusterAssessment {
  * votes do not count.
  */
 export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
+  // The facts are complete once both the table of members and the leader's list of Raft servers are known.
   const isComplete = facts.rows !== null && findLeaderServerList(facts.servers) !== null;
   return facts.debouncer.round(facts.now, (hasPersisted) => crossCheck(facts, hasPersisted), { isComplete });
 }
 
+/**
+ * Builds the database view, detects a rolling upgrade, finds the impaired members and applies their faults.
+ *
+ * @param hasPersisted the debouncer's test of whether a problem has existed long enough to be reported
+ */
 function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): ClusterAssessment {
   const { lab, config, product, about, servers, rows, members, unreachable, evidence, folder } = facts;
   const reported = buildDqliteDatabaseView({ servers, rows, lasts: hasPersisted, about });

@@ -9,7 +9,10 @@ import {
   type ClusterEvidence,
 } from './evidence.ts';
 
-/** What is needed to find the cause of an LXD error and to advise on it. */
+/**
+ * What is needed to find the cause of an LXD error and to advise on it. `evidence` has the members' certificates and
+ * logs.
+ */
 export interface LxdCauseFacts {
   /** Name of the lab. */
   readonly lab: string;
@@ -55,6 +58,7 @@ export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, nod
   const refusedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
   const [expiredNode] = listNodesWithInvalidCertificate(evidence);
   const [mismatchedNode] = listNodesWithOtherCertificate(evidence, leader);
+  /** Returns a list with one cause if the evidence supports it, and otherwise an empty list. */
   const causeIf = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
   const copyCertificate = () => clusterCertificateAdvice(lab, mismatchedNode ?? node);
   return [

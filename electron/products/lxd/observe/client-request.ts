@@ -37,8 +37,10 @@ export const tryLxdWrite = (attempt: Route, sources: LxdSources): Promise<void> 
 export const tryToReachDaemon = (attempt: Route, sources: LxdSources): Promise<void> =>
   send(attempt, sources, { path: '/' });
 
+/** The path of a request: the sockets of the client's node, the member's URL, and the timeout in milliseconds. */
 type Route = Pick<ClientAttempt, 'sockets' | 'address' | 'timeout'>;
 
+/** Reads the certificates of the client's node, connects from that node to the member, and sends one request. */
 async function send(attempt: Route, sources: LxdSources, request: Omit<DaemonRequest, 'timeoutMs'>): Promise<void> {
   const { sockets, timeout: timeoutMs } = attempt;
   const read = async (path: string) => {

@@ -76,7 +76,7 @@ export function buildLxdMemberView(member: ClusterMember, sources: MemberSources
   const { observed, raft, rows, waiting, healthy = [], nodeAt } = sources;
   const node = nodeAt(member.address);
   const server = raft.find(({ address }) => address === member.address);
-  const row = rows.find((one) => getCellText(one, 'name') === member.name);
+  const row = rows.find((candidateRow) => getCellText(candidateRow, 'name') === member.name);
   const isWaitingForUpgrade = node !== null && waiting.includes(node);
   const isStatusOutdated = member.status === 'Offline' && healthy.includes(node ?? '');
   const facts: EntityFact[] = [
