@@ -45,7 +45,7 @@ export async function runChallengeCommand(
       });
   }
   const { lab, runId } = await requestChallenge(cli, target, options);
-  // Follow the deploy without printing its commands (`lines`). A failed deploy is rolled back (`keep`).
+  // A failed deploy is rolled back (`keep: false`). Its events are not printed as JSON lines (`lines: false`).
   await followRun(cli, runId, { keep: false, lines: false });
   printNote(cli, 'Writing data, and breaking something.');
   const view = await waitForSetUp(cli, lab).catch(async (error: unknown) => {

@@ -22,8 +22,8 @@ export async function fetchLabSummaries(cli: CliContext): Promise<readonly LabSu
  * does not know them. Returns null if the lab was destroyed in the meantime.
  */
 async function addVerdict(cli: CliContext, lab: LabSummary): Promise<ObservedLab | null> {
-  const unobserved = { ...lab, verdict: summariseVerdict(lab) };
-  if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return unobserved;
+  const labWithoutQueries = { ...lab, verdict: summariseVerdict(lab) };
+  if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return labWithoutQueries;
   try {
     const view = await cli.client.call('lab.inspect', { lab: lab.name, usage: false }, cli.signal);
     return { ...lab, state: view.state, verdict: summariseVerdict(view) };
@@ -31,7 +31,7 @@ async function addVerdict(cli: CliContext, lab: LabSummary): Promise<ObservedLab
     const { code } = toWireError(thrown);
     if (code === 'input/unknown') return null;
     // If this lab's engine is unreachable, the labs on other engines are still shown.
-    if (code === 'engine/unreachable') return unobserved;
+    if (code === 'engine/unreachable') return labWithoutQueries;
     throw thrown;
   }
 }
@@ -44,7 +44,8 @@ export async function runListCommand(cli: CliContext): Promise<void> {
   const summaries = await fetchLabSummaries(cli);
   const formatRows = (labs: readonly LabRow[]) => formatLabTable(labs, !isNarrow(cli.stdout));
   const rowsSoFar: (LabRow | null)[] = [...summaries];
-  // A draft is a provisional table that the terminal shows until the result is complete. No lines erase it.
+  // A draft is a provisional table that the terminal shows until the result is complete. Passing an empty list erases
+  // the draft.
   const showDraft = cli.json ? () => undefined : createDraftWriter(cli.stdout);
   const observeAndRedraw = async (lab: LabSummary, index: number) => {
     const observedLab = await addVerdict(cli, lab);
@@ -71,6 +72,9 @@ type LabRow = LabSummary & { readonly verdict?: VerdictSummary };
  */
 const isNarrow = ({ isTTY, columns }: CliContext['stdout']): boolean => isTTY && columns > 0 && columns < 100;
 
+/**
+ * Formats the table of labs. The columns OWNER and ON (the engine target) appear only if some lab has a value for them.
+ */
 function formatLabTable(labs: readonly LabRow[], showsCreated: boolean): readonly string[] {
   if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
   const hasOtherOwners = labs.some((lab) => getForeignOwner(lab) !== null);
@@ -82,20 +86,21 @@ function formatLabTable(labs: readonly LabRow[], showsCreated: boolean): readonl
       lab.name,
       lab.recipe,
       String(lab.nodes.length),
-      ...stateCells(lab),
+      ...formatStateCells(lab),
       ...(showsCreated ? [lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z'] : []),
       ...(hasOtherOwners ? [getForeignOwner(lab) ?? ''] : []),
       ...(hasEngineTargets ? [lab.place ?? ''] : []),
-      headlineCell(lab),
+      formatHeadlineCell(lab),
     ]),
   ]);
 }
 
 /**
- * Returns the text of the HEADLINE column. The table shows neither the second line of a headline nor its colour, so a
- * remark in brackets replaces them.
+ * Returns the text of the HEADLINE column. The table cannot show the second line of a headline or its colour, so it
+ * adds a remark in brackets in two cases: all nodes are stopped or paused, or the lab can lose a node but is not
+ * healthy.
  */
-function headlineCell({ nodes, verdict }: LabRow): string {
+function formatHeadlineCell({ nodes, verdict }: LabRow): string {
   if (verdict === undefined) return 'Checking…';
   const { text, margin, healthy } = verdict;
   const commonIdleState = ['stopped', 'paused'].find(
@@ -106,7 +111,7 @@ function headlineCell({ nodes, verdict }: LabRow): string {
 }
 
 /** Returns the RUNNING and STATE columns. Both are unknown while the lab's engine does not respond. */
-function stateCells({ nodes, state, verdict }: LabRow): readonly string[] {
+function formatStateCells({ nodes, state, verdict }: LabRow): readonly string[] {
   if (nodes.length > 0 && nodes.every((node) => node.state === 'unreachable')) return ['?', 'unreachable'];
   return [String(nodes.filter((node) => node.state === 'running').length), verdict === undefined ? '…' : state];
 }

@@ -110,6 +110,10 @@ export class LocalCopyTarget {
     return { path: joinBytePath(folder.path, bytes), draft: folder.draft && joinBytePath(folder.draft, bytes) };
   }
 
+  /**
+   * Returns the local path of the copy's root, which is a folder (`D`) or a file (`F`). If the target is an existing
+   * folder, the root goes inside it. Otherwise the root gets the target's path.
+   */
   #resolveRoot(type: 'D' | 'F'): Buffer {
     const target = Buffer.from(this.target);
     if (fs.statSync(target, { throwIfNoEntry: false })?.isDirectory() === true)
@@ -119,6 +123,7 @@ export class LocalCopyTarget {
     return resolveBytePathFolder(target);
   }
 
+  /** Creates a new folder at a temporary path, or reuses an existing folder. `existing` is what is at `path` now. */
   #addFolder({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): Destination {
     if (existing?.isDirectory() === true) return { path, draft: null };
     if (existing !== undefined) throw createFsError(path, 'Cannot overwrite a file or a link with a folder');
@@ -131,6 +136,7 @@ export class LocalCopyTarget {
     return { path, draft: createdPath };
   }
 
+  /** Opens the output for the bytes that follow: a draft for a regular file, or an existing pipe or device itself. */
   async #addFile({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): Promise<void> {
     if (existing === undefined) {
       this.#file = { fd: fs.openSync(draft ?? this.#drafts.createForNewFile(path), 'wx', mode), at: 0 };
@@ -170,6 +176,7 @@ export class LocalCopyTarget {
       this.#skip(createdPath, `${path.toString()} is a pipe, which cannot be made there.`);
   }
 
+  /** Reports an entry that could not be created, and forgets its draft. */
   #skip(draft: Buffer, why: string): void {
     this.#drafts.forget(draft);
     this.remarks.skip(why);

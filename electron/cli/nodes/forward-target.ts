@@ -25,14 +25,14 @@ export function parsePortArgument(text: string): Omit<PortMapping, 'node'> {
 }
 
 /**
- * Assigns a local port to each port of each node. With `isAll`, node-1 gets `local`, node-2 the next port, and so on,
- * even if a node in between was removed. Nodes with other names come after them.
- * @throws LabError 'input/invalid' if two mappings get the same local port, or one is above 65535
+ * Assigns a local port to each port of each node. With `isAllNodes`, node-1 gets `local`, node-2 the next port, and so
+ * on, even if a node in between was removed. Nodes with other names come after the numbered nodes.
+ * @throws LabError 'input/invalid' if two mappings get the same local port, or a local port is above 65535
  */
 export function mapPorts(
   nodes: readonly string[],
   ports: readonly Omit<PortMapping, 'node'>[],
-  isAll: boolean,
+  isAllNodes: boolean,
 ): PortMapping[] {
   // 3 for `node-3`, and 0 for a node with another kind of name.
   const getNodeNumber = (node: string) => Number(/^node-(\d+)$/.exec(node)?.[1] ?? 0);
@@ -40,20 +40,20 @@ export function mapPorts(
   const highestNumber = Math.max(0, ...nodes.map(getNodeNumber));
   // The position of a node, counted from 1. Unnumbered nodes follow the highest numbered node.
   const getPosition = (node: string) => getNodeNumber(node) || highestNumber + unnumberedNodes.indexOf(node) + 1;
-  const getPortOffset = (node: string) => (isAll ? getPosition(node) - 1 : 0);
-  const sorted = nodes.toSorted((a, b) => getPortOffset(a) - getPortOffset(b));
+  const getPortOffset = (node: string) => (isAllNodes ? getPosition(node) - 1 : 0);
+  const sortedNodes = nodes.toSorted((a, b) => getPortOffset(a) - getPortOffset(b));
   const mappings = ports.flatMap(({ port, local }) =>
-    sorted.map((node) => ({ node, port, local: local === 0 ? 0 : local + getPortOffset(node) })),
+    sortedNodes.map((node) => ({ node, port, local: local === 0 ? 0 : local + getPortOffset(node) })),
   );
   const describe = ({ node, port }: PortMapping) => `${port} of ${node}`;
   for (const mapping of mappings) {
     const firstOnSamePort = mappings.find(({ local }) => local === mapping.local) ?? mapping;
     const fix = `Choose another one with ${mapping.port}:LOCAL, or any free one with ${mapping.port}:0.`;
-    const refuse = (message: string) => new LabError('input/invalid', message, { field: 'port', fix });
+    const createPortError = (message: string) => new LabError('input/invalid', message, { field: 'port', fix });
     if (mapping.local > 65_535)
-      throw refuse(`Port ${describe(mapping)} would get the local port ${mapping.local}, which is too large.`);
+      throw createPortError(`Port ${describe(mapping)} would get the local port ${mapping.local}, which is too large.`);
     if (mapping.local !== 0 && firstOnSamePort !== mapping)
-      throw refuse(
+      throw createPortError(
         `Ports ${describe(firstOnSamePort)} and ${describe(mapping)} would both get the local port ${mapping.local}.`,
       );
   }
@@ -61,20 +61,20 @@ export function mapPorts(
 }
 
 /**
- * Returns the id of the database whose leader a forwarded port follows. It must be exactly one, since each database can
- * have a different leader.
+ * Returns the id of the database whose leader a forwarded port follows. Exactly one database must match the role and
+ * the port, since each database can have a different leader.
  * @param roleName the role as typed, e.g. `primary`
  * @throws LabError 'input/invalid' if no database or several match
  */
 export function selectForwardedDatabase(view: LabView, roleName: string, port: number): string {
   const matches = listDatabasesForRole(view, roleName, findDatabaseIdByPort(view, port));
-  const [only, another] = matches;
-  if (only !== undefined && another === undefined) return only.id;
+  const [firstMatch, secondMatch] = matches;
+  if (firstMatch !== undefined && secondMatch === undefined) return firstMatch.id;
   const leaderPorts = matches.flatMap(({ short, ports }) =>
     ports?.clients === undefined ? [] : `${ports.clients} (${short})`,
   );
-  const choice = matches.map((database) => `\`${qualifyRoleName(database, roleName)}\``).join(' or ');
-  const choiceHint = matches.length === 0 ? '' : `, or choose the database with ${choice}`;
+  const qualifiedRoles = matches.map((database) => `\`${qualifyRoleName(database, roleName)}\``).join(' or ');
+  const choiceHint = matches.length === 0 ? '' : `, or choose the database with ${qualifiedRoles}`;
   const portsHint = leaderPorts.length === 0 ? '' : ` Ports with a leader: ${leaderPorts.join(', ')}.`;
   throw new LabError('input/invalid', `No database of ${view.name} has a leader for port ${port}.`, {
     field: 'port',

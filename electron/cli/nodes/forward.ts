@@ -19,7 +19,11 @@ interface Forward extends PortMapping {
 
 /**
  * Runs `quorate forward`: makes ports of one node, of the leader or of all nodes reachable on 127.0.0.1 until Ctrl-C.
- * It prints the addresses once it listens.
+ * The steps are:
+ * 1. Resolve the node argument, and assign a local port to each port of each node.
+ * 2. Open a pipe to each node. For the leader, a route per port picks the pipe of the current leader instead.
+ * 3. Listen on the local ports, and print their addresses.
+ * 4. Watch the lab, so that the pipe of a restarted node is opened again.
  * @param portArgs each `PORT[:LOCAL]`
  * @throws LabError 'input/*' | 'node/not-running' before it listens; 'engine/not-found' when the lab is destroyed
  */
@@ -55,7 +59,7 @@ export async function runForwardCommand(
       for (const port of ports)
         leaderRoutesByPort.set(port, await followLeader(cli, { lab, word: nodeArg, port }, pipes, onRefused));
     else await Promise.all(nodes.map((node) => pipes.open(node)));
-    // A single node must be reachable at the start. An obstacle is a sentence that says why it is not.
+    // A single node must be reachable at the start. An obstacle is a sentence that says why a node is unreachable.
     const obstacle = followsLeader || target === allNodesArgument ? null : pipes.findObstacle(target);
     if (obstacle !== null) throw new LabError('node/not-running', obstacle);
     for (const { listener, port } of forwards) await listener.open(port);
@@ -100,10 +104,10 @@ async function listTargetNodes({ engine }: CliContext, lab: string, target: stri
 /** Prints the local addresses: only the address for a single port of a single node, otherwise a table. */
 function printAddresses(cli: CliContext, lab: string, target: string, activeForwards: readonly Forward[]): void {
   const forwards = activeForwards.map(({ node, port, listener }) => ({ node, port, address: listener.address }));
-  const [only] = forwards;
-  if (only !== undefined && forwards.length === 1 && target !== allNodesArgument) {
-    const { address, port } = only;
-    cli.write(`${cli.json ? formatJsonOutput('forward', { lab, ...only }) : address}\n`);
+  const [firstForward] = forwards;
+  if (firstForward !== undefined && forwards.length === 1 && target !== allNodesArgument) {
+    const { address, port } = firstForward;
+    cli.write(`${cli.json ? formatJsonOutput('forward', { lab, ...firstForward }) : address}\n`);
     printNote(cli, `${address} leads to port ${port} of ${target}, until Ctrl-C.`);
     return;
   }
@@ -112,12 +116,13 @@ function printAddresses(cli: CliContext, lab: string, target: string, activeForw
   printNote(cli, 'These addresses lead to the ports of the nodes, until Ctrl-C.');
 }
 
+/** Wraps `say`, so that it drops a message that it has already printed within `repeatSuppressionMs`. */
 function withoutRepeats(say: (message: string) => void): (message: string) => void {
-  const recent = new Set<string>();
+  const recentMessages = new Set<string>();
   return (message) => {
-    if (recent.has(message)) return;
-    recent.add(message);
-    setTimeout(() => recent.delete(message), repeatSuppressionMs).unref();
+    if (recentMessages.has(message)) return;
+    recentMessages.add(message);
+    setTimeout(() => recentMessages.delete(message), repeatSuppressionMs).unref();
     say(message);
   };
 }

@@ -67,11 +67,13 @@ export class LocalPort {
 
   /** Stops listening for good, and closes the open connections. */
   close(): void {
+    // Any obstacle stops `#reopen`.
     this.#obstacle = 'It is closed.';
     this.#server.close();
     for (const client of this.#clients) client.destroy();
   }
 
+  /** Listens again after an obstacle has gone. Retries while the port cannot be used, until there is a new obstacle. */
   async #reopen(): Promise<void> {
     if (this.#isReopening || this.#obstacle !== null || this.#server.listening) return;
     this.#isReopening = true;

@@ -31,6 +31,7 @@ export async function runLogsCommand(
   await requireEngine(cli);
   const node = await resolveNodeArgument(cli, lab, nodeArg);
   let printedNotes: readonly string[] = [];
+  // Prints the lines of a batch to stdout, and any of its notes that the previous batch did not have to stderr.
   const printBatch = ({ lines, files, notes, completeFrom }: LogBatch) => {
     if (file !== null && !files.includes(file))
       throw new LabError('input/unknown', `${lab} has no log "${file}".`, {
@@ -42,13 +43,15 @@ export async function runLogsCommand(
     const truncationNotes = isTruncated
       ? [`A log is too long, so lines before ${new Date(completeFrom).toISOString()} are missing.`]
       : [];
-    const texts = [...notes.map(({ text }) => text), ...truncationNotes];
-    for (const text of texts) if (!printedNotes.includes(text)) printNote(cli, text);
-    printedNotes = texts;
+    const noteTexts = [...notes.map(({ text }) => text), ...truncationNotes];
+    for (const text of noteTexts) if (!printedNotes.includes(text)) printNote(cli, text);
+    printedNotes = noteTexts;
     const fileColumnWidth = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
-    const shown = filterLogs(lines, { file, level, since });
+    const matchingLines = filterLogs(lines, { file, level, since });
     cli.write(
-      shown.map((line) => `${cli.json ? formatJsonOutput('log', line) : formatLine(line, fileColumnWidth)}\n`).join(''),
+      matchingLines
+        .map((line) => `${cli.json ? formatJsonOutput('log', line) : formatLine(line, fileColumnWidth)}\n`)
+        .join(''),
     );
   };
   let unsubscribe = () => {};
@@ -75,6 +78,7 @@ export async function runLogsCommand(
   }
 }
 
+/** Formats a log line. An `untimed` line has no timestamp of its own, so its time column is blank. */
 function formatLine({ at, untimed, node, file, text }: LogLine, fileColumnWidth: number): string {
   const time = new Date(at).toISOString();
   return `${untimed ? ' '.repeat(time.length) : time} ${node} ${file.padEnd(fileColumnWidth)}  ${text}`;

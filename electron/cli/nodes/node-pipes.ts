@@ -63,10 +63,14 @@ export class NodePipes extends EventEmitter<Events> {
     if ([...this.#runningNodes].some((node) => !previouslyRunning.has(node))) this.#restartMissingPipes();
   }
 
-  /** Returns a sentence that says why a node, or the given port of it, cannot be reached. Returns null if it can. */
+  /**
+   * Returns a sentence that says why a node, or the given port of that node, cannot be reached. Returns null if it can
+   * be reached.
+   */
   findObstacle(node: string, port?: number): string | null {
     const state = this.#states.get(node);
-    if (state?.is !== 'up') return state?.is === 'down' ? state.why : `${node} has not responded yet.`;
+    if (state?.is === 'down') return state.why;
+    if (state?.is !== 'up') return `${node} has not responded yet.`;
     return port === undefined || state.listening.has(port) ? null : `Nothing listens on port ${port} of ${node}.`;
   }
 
@@ -91,6 +95,7 @@ export class NodePipes extends EventEmitter<Events> {
       if (this.#runningNodes.has(node) && !this.#activePipes.has(node)) void this.#start(node);
   }
 
+  /** Makes one attempt to start the pipe to a node. A failure sets the node's state to `down`. */
   async #start(node: string): Promise<void> {
     if (this.#isClosed) return;
     this.#activePipes.set(node, null);
@@ -103,32 +108,38 @@ export class NodePipes extends EventEmitter<Events> {
     }
   }
 
+  /**
+   * Runs `pipe.pl` in a node. Resolves when the program first reports its ports, exits or times out. Its later
+   * reports and its exit continue to update the node's state.
+   */
   async #attach(node: string): Promise<void> {
-    const target = await requireRunningNode(this.engine, this.lab, node);
-    const attached = await this.engine.attach(target.id, buildPipeCommand(target, this.ports), { tty: false });
+    const runningNode = await requireRunningNode(this.engine, this.lab, node);
+    const attached = await this.engine.attach(runningNode.id, buildPipeCommand(runningNode, this.ports), {
+      tty: false,
+    });
     if (this.#isClosed) return attached.endInput();
-    const timeoutMs = startTimeoutMs * (target.timeoutFactor ?? 1);
+    const timeoutMs = startTimeoutMs * (runningNode.timeoutFactor ?? 1);
     await new Promise<void>((resolve) => {
-      const settle = (state: PipeState) => {
+      const setStateAndResolve = (state: PipeState) => {
         clearTimeout(timer);
         this.#setState(node, state);
         resolve();
       };
       const timeoutMessage = `${node} did not respond within ${timeoutMs / 1000} s.`;
-      const timer = setTimeout(() => settle({ is: 'down', why: timeoutMessage }), timeoutMs).unref();
+      const timer = setTimeout(() => setStateAndResolve({ is: 'down', why: timeoutMessage }), timeoutMs).unref();
       const pipe: PortPipe = new PortPipe(attached, {
-        listening: (listening) => settle({ is: 'up', pipe, listening }),
+        listening: (listening) => setStateAndResolve({ is: 'up', pipe, listening }),
         refused: (port, why) => this.emit('refused', `A connection to port ${port} of ${node} was reset: ${why}.`),
         ended: (why) => {
           this.#activePipes.delete(node);
-          settle({
+          setStateAndResolve({
             is: 'down',
             why:
               why === null ? `Quorate has lost its connection to ${node}.` : `Forwarding in ${node} has ended: ${why}.`,
           });
         },
       });
-      // The program may have exited already.
+      // Register the pipe, unless `ended` has already removed the node's entry.
       if (this.#activePipes.has(node)) this.#activePipes.set(node, pipe);
     });
   }

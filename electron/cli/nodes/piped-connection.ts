@@ -81,7 +81,7 @@ export class PipedConnection {
     client.resume();
   }
 
-  /** Handles a frame from the node. */
+  /** Handles a frame from the node. A type other than `D`, `A`, `E` and `Q` means that the connection has failed. */
   receive(type: string, bytes: Buffer): void {
     if (type === 'D') this.client.write(bytes, () => this.#onDelivered(bytes.length));
     else if (type === 'A') this.#onAcknowledged(Number(bytes.toString()));
@@ -97,11 +97,16 @@ export class PipedConnection {
     else this.client.write('', () => resetConnection(this.client));
   }
 
+  /**
+   * Sends as many unsent bytes as the window allows, and pauses the client if some remain. Once all are sent, resumes
+   * the client, or tells the node that the client's input has ended.
+   */
   #sendPending(): void {
     if (this.#isForgotten) return;
     // Use only a quarter of the free budget, so that a few stalled connections do not slow down the others.
     const shareBytes = Math.floor((sharedWindowBytes - this.channel.inFlightBytes) / 4);
-    const freeBytes = Math.min(maxWindowBytes, Math.max(minWindowBytes, shareBytes)) - this.#inFlightBytes;
+    const windowBytes = Math.min(maxWindowBytes, Math.max(minWindowBytes, shareBytes));
+    const freeBytes = windowBytes - this.#inFlightBytes;
     const piece = this.#unsent.subarray(0, Math.max(0, freeBytes));
     this.#unsent = this.#unsent.subarray(piece.length);
     this.#addInFlight(piece.length);
@@ -119,6 +124,7 @@ export class PipedConnection {
     this.#sendPending();
   }
 
+  /** Counts the bytes from the node that have been written to the client, and acknowledges them to the node. */
   #onDelivered(bytes: number): void {
     this.#unacknowledgedBytes += bytes;
     // Acknowledge in batches of a quarter of the window.
@@ -132,6 +138,7 @@ export class PipedConnection {
     this.channel.inFlightBytes += bytes;
   }
 
+  /** Unregisters the connection, and returns its bytes in flight to the shared budget. */
   #forget(): void {
     this.#isForgotten = true;
     this.#addInFlight(-this.#inFlightBytes);

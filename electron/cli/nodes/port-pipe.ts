@@ -39,7 +39,7 @@ export interface PipeEvents {
 
 /**
  * Multiplexes all forwarded connections to one node over the stdin and stdout of one `resources/node-programs/pipe.pl`
- * process.
+ * process. Both streams carry frames: messages with a type letter, the ID of a connection, and content.
  */
 export class PortPipe {
   readonly #connections = new Map<number, PipedConnection>();
@@ -68,7 +68,8 @@ export class PortPipe {
       attached.endInput();
     });
     attached.onEnd((code) => {
-      events.ended(code === null ? null : errorOutput.trim() || `exit code ${code}`);
+      const exitReason = code === null ? null : errorOutput.trim() || `exit code ${code}`;
+      events.ended(exitReason);
       for (const connection of this.#connections.values()) connection.break();
     });
   }

@@ -6,8 +6,8 @@ import { Script } from 'node:vm';
 import { getCacheFilePath, checksumCacheSource, readCached, writeCached } from '../../lib/cache-file.ts';
 
 /**
- * Returns the path of the V8 code cache for a command line. Each subcommand has its own file, because V8 only compiles
- * the functions that run.
+ * Returns the path of the V8 code cache for a command line. A code cache stores compiled code, so that the next start
+ * is faster. Each subcommand has its own file, because V8 only compiles the functions that run.
  * @returns null if no cache is to be used
  */
 export function getCodeCachePath(argv: readonly string[]): string | null {
@@ -38,8 +38,11 @@ export function runWithCodeCache(filename: string, cachePath: string | null): ()
   const sourceChecksum = cachePath === null ? 0 : checksumCacheSource(source);
   const cacheBytes = cachePath === null ? null : readCached(cachePath, sourceChecksum);
   // Node.js stores a long Latin-1 string outside V8's heap, which spares a garbage collection.
-  const wrapped = source.toString(isAscii(source) ? 'latin1' : 'utf8');
-  const script = new Script(wrapped, { filename, ...(cacheBytes && { cachedData: cacheBytes.subarray(headerBytes) }) });
+  const wrappedSource = source.toString(isAscii(source) ? 'latin1' : 'utf8');
+  const script = new Script(wrappedSource, {
+    filename,
+    ...(cacheBytes && { cachedData: cacheBytes.subarray(headerBytes) }),
+  });
   const module = { exports: {} };
   const moduleFunction = script.runInThisContext() as (...given: unknown[]) => void;
   moduleFunction(module, module.exports, createRequire(filename), filename, dirname(filename));
@@ -57,7 +60,8 @@ const createCacheSaver =
     const cpuMs = Math.round(process.cpuUsage().user / 1000);
     if (cachedCpuMs !== null && cpuMs <= cachedCpuMs * rewriteCpuFactor) return;
     const header = Buffer.alloc(headerBytes);
-    // Without a cache, much of the time went into compiling. Storing 0 makes the next command store its own time.
+    // A command that ran without a cache spent much of its time compiling, so its CPU time is no baseline. Storing 0
+    // makes the next command rewrite the cache with its own time.
     header.writeUInt32BE(cachedCpuMs === null ? 0 : cpuMs);
     writeCached(file, sourceChecksum, Buffer.concat([header, script.createCachedData()]));
   };

@@ -44,10 +44,10 @@ function formatUsageError(text: string, command: Command, path: string): string 
     .split('\n');
   const unknownCommand = /^unknown command '(.*)'$/s.exec(firstLine)?.[1];
   // Replaces Commander's single quotes with double quotes.
-  const quoted = firstLine.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
+  const doubleQuotedLine = firstLine.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
   const message =
     unknownCommand === undefined
-      ? quoted.charAt(0).toUpperCase() + quoted.slice(1)
+      ? doubleQuotedLine.charAt(0).toUpperCase() + doubleQuotedLine.slice(1)
       : `There is no command "${unknownCommand}"`;
   const suggestions = unknownCommand === undefined ? [] : suggestCommands(unknownCommand, command);
   const commandHint =
@@ -83,17 +83,19 @@ export function withHelpOption(program: Command, argv: readonly string[]): reado
     }
     path.push(arg);
     const subcommand = command.commands.find((one) => one.name() === arg || one.aliases().includes(arg));
-    // Leave out `--help`, so that the unknown command is reported.
+    // For an unknown command, leave out `--help`, so that Commander reports the command as unknown.
     if (subcommand === undefined) return isHelpRequested ? path : argv;
     command = subcommand;
   }
   return isHelpRequested ? [...path, '--help'] : argv;
 }
 
+/** Suggests commands for an unknown command name: its synonyms, or else the command with the most similar spelling. */
 function suggestCommands(typedName: string, command: Command): readonly string[] {
   if (typedName === 'version' && command.parent === null) return ['--version'];
   const commandNames = command.commands.map((one) => one.name()).filter((name) => !name.startsWith('__'));
-  const equivalents = synonyms.find(([words]) => words.split(' ').includes(typedName))?.[1].split(' ') ?? [];
+  const synonymGroup = synonyms.find(([words]) => words.split(' ').includes(typedName));
+  const equivalents = synonymGroup?.[1].split(' ') ?? [];
   const available = equivalents.filter((name) => commandNames.includes(name));
   if (available.length > 0) return available;
   const similarName = didYouMean(typedName, commandNames);
@@ -111,9 +113,11 @@ export function withOptionNames(text: string, argv: readonly string[]): string {
   // The command line, with `--nodes=3` normalised to `--nodes 3`.
   const commandLine = argv.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
   return text.replaceAll(/`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g, (match, setting?: string, key?: string) => {
-    const names = setting === undefined ? [optionsByField[key ?? '']] : [`--set ${setting}`, `--set-file ${setting}`];
+    // Each match has either a `setting` or a `key`. It is replaced only if the user typed one of its options.
+    const possibleOptions =
+      setting === undefined ? [optionsByField[key ?? '']] : [`--set ${setting}`, `--set-file ${setting}`];
     const valueSeparator = setting === undefined ? ' ' : '=';
-    const name = names.find((option) => commandLine.includes(`${option}${valueSeparator}`));
-    return name === undefined ? match : `\`${name}\``;
+    const typedOption = possibleOptions.find((option) => commandLine.includes(`${option}${valueSeparator}`));
+    return typedOption === undefined ? match : `\`${typedOption}\``;
   });
 }

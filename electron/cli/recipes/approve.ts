@@ -24,6 +24,10 @@ export async function reviewRecipeFolder(cli: CliContext, target: string): Promi
   return fetchReview(cli, isRecipeName ? { name: target } : { path: resolve(target) });
 }
 
+/**
+ * Requests the review of a recipe folder: its files, privileges and approval. Prints its warnings, and throws its
+ * validation errors.
+ */
 async function fetchReview(cli: CliContext, source: RecipeSource): Promise<RecipeReview> {
   const { review, problems, warnings } = await cli.client.call('recipe.look', source);
   if (review === null)
@@ -54,7 +58,8 @@ export async function reviewAndApproveRecipe(
 
 /**
  * Asks the user to approve a reviewed recipe version if it is not approved yet, and records the approval with any
- * `--allow` and `--trust`.
+ * `--allow` and `--trust`. For a version that is already approved, nothing is recorded unless the call adds the recipe
+ * or grants something.
  * @param add whether to also add the recipe to the list under its name
  * @throws LabError 'cancelled' if the user says no, 'input/unapproved' if there is no terminal to ask in
  */
@@ -71,6 +76,7 @@ export async function approveRecipeReview(
   return cli.client.call('recipe.approve', { hash: review.hash, add, trustFolder: trust === true, allow: [...allow] });
 }
 
+/** Shows the recipe, and asks for approval. With `--yes`, shows only the names of its files and its privileges. */
 async function promptForApproval(cli: CliContext, review: RecipeReview, options: ApprovalOptions): Promise<void> {
   printNote(cli, 'This recipe is not part of Quorate.');
   for (const line of formatRecipeReview(review, options.yes ? 'names' : 'changes')) printNote(cli, line);

@@ -4,39 +4,47 @@ import { plural } from '../../../shared/text/sentences.ts';
 /**
  * Formats a recipe folder for approval: the files that it would run, then its privileges, which come last so that they
  * are next to the prompt.
- * @param shown `names`: only the file names; `changes`: only the differences from the version that the user approved
- *   before, if any; `all`: every file in full
+ * @param detailLevel `names`: only the file names; `changes`: only the differences from the version that the user
+ *   approved before, if any; `all`: every file in full
  */
-export function formatRecipeReview(review: RecipeReview, shown: 'names' | 'changes' | 'all'): readonly string[] {
+export function formatRecipeReview(review: RecipeReview, detailLevel: 'names' | 'changes' | 'all'): readonly string[] {
   const { name, title, hash, folder, earlier, files } = review;
-  const isCompared = shown !== 'all' && earlier !== undefined;
+  const isCompared = detailLevel !== 'all' && earlier !== undefined;
   // A file has no text if it is binary or too long. That only matters if the file is new or has changed.
   const unreadableFiles = files.filter(({ text, change }) => text === null && !(isCompared && change === 'same'));
   return [
     `${title} (${name}), version ${shortHash(hash)}${folder === undefined ? '' : `, from ${folder}`}`,
     ...(isCompared ? [`Compared with version ${shortHash(earlier.hash)}, which you have approved:`] : []),
-    ...files.flatMap((file) => formatFile(file, shown, isCompared)),
+    ...files.flatMap((file) => formatFile(file, detailLevel, isCompared)),
     ...(isCompared ? earlier.removedFiles.map((path) => `── ${path}: removed`) : []),
     '',
     review.partial
       ? 'Only the recipe.yaml that its lab carries is known. Its scripts run in new nodes, from an image that you have not seen built.'
       : 'Its Dockerfile runs in a build that can reach the network. Its scripts run in the nodes.',
-    ...(unreadableFiles.length === 0 || shown === 'names'
+    ...(unreadableFiles.length === 0 || detailLevel === 'names'
       ? []
       : [`WARNING: not shown, because binary or too long: ${unreadableFiles.map(({ path }) => path).join(', ')}.`]),
     ...formatPrivileges(review),
   ];
 }
 
-function formatFile(file: ReviewedFile, shown: 'names' | 'changes' | 'all', isCompared: boolean): readonly string[] {
+/**
+ * Formats one file: a heading, followed by the file's text, or by its differences if `isCompared` is set. The heading
+ * stands alone if only names are shown, or if the file is unreadable or unchanged.
+ */
+function formatFile(
+  file: ReviewedFile,
+  detailLevel: 'names' | 'changes' | 'all',
+  isCompared: boolean,
+): readonly string[] {
   const { path, bytes, text, change, difference } = file;
-  const state = isCompared ? `: ${change === 'same' ? 'unchanged' : change}` : '';
-  const head = `── ${path} (${bytes} ${plural(bytes, 'byte', 'bytes')})${state}`;
-  if (shown === 'names' || text === null || (isCompared && change === 'same')) return [head];
+  const changeSuffix = isCompared ? `: ${change === 'same' ? 'unchanged' : change}` : '';
+  const heading = `── ${path} (${bytes} ${plural(bytes, 'byte', 'bytes')})${changeSuffix}`;
+  if (detailLevel === 'names' || text === null || (isCompared && change === 'same')) return [heading];
   const diffLines = isCompared ? difference : undefined;
   const lines = diffLines ?? text.replace(/\n$/, '').split('\n');
   // The bar prefix prevents a file's contents from imitating Quorate's own lines.
-  return [head, ...lines.map((line) => `│ ${line}`.trimEnd())];
+  return [heading, ...lines.map((line) => `│ ${line}`.trimEnd())];
 }
 
 function formatPrivileges({ privileges }: RecipeReview): readonly string[] {

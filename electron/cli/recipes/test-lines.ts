@@ -2,11 +2,11 @@ import { plural } from '../../../shared/text/sentences.ts';
 import type { CaseResult, CaseCheck, TestReport } from '../../features/trials/recipe-test/report.ts';
 import { formatTable } from '../cli.ts';
 
-const marks = { passed: '✓', warning: '!', failed: '✗', skipped: '–', 'not-run': ' ' } as const;
+const resultSymbols = { passed: '✓', warning: '!', failed: '✗', skipped: '–', 'not-run': ' ' } as const;
 
 const needsAttention = ({ result }: CaseCheck) => result === 'failed' || result === 'warning';
 
-const formatCheckName = ({ result, what }: CaseCheck): string => `  ${marks[result]} ${what}`;
+const formatCheckName = ({ result, what }: CaseCheck): string => `  ${resultSymbols[result]} ${what}`;
 
 /**
  * Whether a check's name needs a line of its own in the table. The name can quote a warning's advice, which can be many
@@ -20,7 +20,7 @@ const hasLongName = ({ what }: CaseCheck): boolean => what.length > 60;
  */
 export function formatTestCaseResult({ id, title, result, seconds, checks }: CaseResult): readonly string[] {
   return [
-    `${marks[result]} ${id}: ${title}  ${seconds.toFixed(0)} s`,
+    `${resultSymbols[result]} ${id}: ${title}  ${seconds.toFixed(0)} s`,
     ...checks
       .filter(needsAttention)
       .flatMap(({ what, claimed, happened, details = [] }) => [
@@ -42,14 +42,14 @@ export function formatRecipeTestReport(recipe: string, report: TestReport, isRec
   const rows = casesWithChecks.flatMap(({ checks }) =>
     checks.map((check) => [hasLongName(check) ? '' : formatCheckName(check), check.claimed, check.happened]),
   );
-  // All checks are formatted as one table, so that their columns align. The lines are then handed out in order,
-  // each below the heading of its case.
-  const [heading = '', ...remainingLines] = formatTable([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
+  // All checks are formatted as one table, so that their columns align. The table's lines are then taken in order, one
+  // for each check, and put below the heading of the check's case.
+  const [heading = '', ...checkLines] = formatTable([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
   const body = casesWithChecks.flatMap(({ id, title, checks }) => [
     `${id}: ${title}`,
     ...checks.flatMap((check) => {
-      const nextLine = remainingLines.splice(0, 1);
-      return hasLongName(check) ? [formatCheckName(check), ...nextLine] : nextLine;
+      const tableLine = checkLines.splice(0, 1);
+      return hasLongName(check) ? [formatCheckName(check), ...tableLine] : tableLine;
     }),
   ]);
   return [
@@ -58,6 +58,7 @@ export function formatRecipeTestReport(recipe: string, report: TestReport, isRec
   ];
 }
 
+/** Formats the overall result, the cases that did not pass, and the labs that `--keep` has left. */
 function formatSummary(
   recipe: string,
   { scope, passed, seconds, cases, kept }: TestReport,

@@ -39,8 +39,8 @@ export interface RecipeTestOptions extends ApprovalOptions {
 const jobLimits = { usual: 4, most: 16 } as const;
 
 /**
- * Runs `quorate recipe test`: tests a recipe on temporary labs. For a recipe folder, a full pass or any failure is
- * recorded for its version.
+ * Runs `quorate recipe test`: plans the selected cases, gets approval for a recipe folder, runs the cases on temporary
+ * labs, and prints the report. For a recipe folder, a full pass or any failure is recorded for its version.
  * @returns the exit code: 1 if a case has failed, 2 if a script has a syntax error
  * @throws LabError 'input/*' before anything runs; 'cancelled', 'engine/*' and 'image/*' after the labs were removed
  */
@@ -77,8 +77,9 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
     formatRecipeTestReport(recipeLabel, report, hash !== null),
   );
   if (report.cases.some((one) => one.result === 'failed')) warnIfOverloaded(cli);
-  const result = toStoredTestResult(report, Date.now());
-  if (result !== null && hash !== null) await cli.client.call('recipe.keepTest', { hash, result });
+  const resultToStore = toStoredTestResult(report, Date.now());
+  if (resultToStore !== null && hash !== null)
+    await cli.client.call('recipe.keepTest', { hash, result: resultToStore });
   if (error instanceof LabError && error.code === 'cancelled')
     throw new LabError('cancelled', 'Cancelled; the labs of the test were removed.');
   if (error !== undefined) throw error;
@@ -96,6 +97,7 @@ interface TestTarget {
   readonly approveAndGetHash: () => Promise<string | null>;
 }
 
+/** Plans the test of a built-in recipe. Returns null if `target` is not the name of a built-in recipe. */
 function findBuiltInTarget({ recipes }: CliContext, target: string, selection: CaseSelection): TestTarget | null {
   const recipe = recipes.get(target);
   // Only built-in recipes define their troubles in code.
@@ -106,6 +108,7 @@ function findBuiltInTarget({ recipes }: CliContext, target: string, selection: C
   return { tested, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
 }
 
+/** Reads a recipe folder, and plans its test. Approval is deferred, since `--list` needs none. */
 async function loadFolderTarget(
   cli: CliContext,
   target: string,
@@ -113,9 +116,9 @@ async function loadFolderTarget(
   options: ApprovalOptions,
 ): Promise<TestTarget> {
   const review = await reviewRecipeFolder(cli, target);
-  const { file, lineOf } = readReviewed(review);
-  const approved = async () => (await approveRecipeReview(cli, review, options)).hash;
-  return { tested: file, plan: planFolderTest(file, lineOf, selection), file, approveAndGetHash: approved };
+  const { file, lineOf } = parseReviewedRecipeFile(review);
+  const approveAndGetHash = async () => (await approveRecipeReview(cli, review, options)).hash;
+  return { tested: file, plan: planFolderTest(file, lineOf, selection), file, approveAndGetHash };
 }
 
 /** Prints a hint if the machine is overloaded, since status scripts and failovers that wait for a CPU can time out. */
@@ -130,6 +133,7 @@ function warnIfOverloaded(cli: CliContext): void {
     );
 }
 
+/** Returns how many labs run in parallel: the value of `--jobs`, or the default. @throws LabError 'input/invalid' */
 function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
   // Virtual machines default to one lab at a time, because they keep their cores busy and reserve their memory.
   if (jobs === undefined) return on === 'vm' || vm ? 1 : Math.min(availableParallelism(), jobLimits.usual);
@@ -143,14 +147,14 @@ function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
 
 /**
  * Parses `recipe.yaml` from the review, so that the test uses the version that was hashed even if the folder changes
- * meanwhile.
+ * meanwhile. In the result, `lineOf` maps a line of a script to its line in `recipe.yaml`.
  */
-function readReviewed({ name, files }: RecipeReview) {
+function parseReviewedRecipeFile({ name, files }: RecipeReview) {
   const text = files.find(({ path }) => recipeFileNames.some((one) => one === path))?.text;
-  const read = readRecipeFile(text ?? '');
-  if (read.recipe === null) throw new LabError('internal', `The review of ${name} has no valid recipe.yaml.`);
-  const lineOf: ScriptLineMapper = ({ path }, line) => read.locateScriptLine(path, line).line;
-  return { file: read.recipe, lineOf };
+  const parsed = readRecipeFile(text ?? '');
+  if (parsed.recipe === null) throw new LabError('internal', `The review of ${name} has no valid recipe.yaml.`);
+  const lineOf: ScriptLineMapper = ({ path }, line) => parsed.locateScriptLine(path, line).line;
+  return { file: parsed.recipe, lineOf };
 }
 
 function listCases(cli: CliContext, plan: TestPlan): 0 {

@@ -5,9 +5,9 @@ import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /**
  * Shows the commands and privileges of a walkthrough file that is not part of Quorate, and asks for consent. Rights
- * over the host need a second confirmation; with `--yes` or without a terminal, they only cause a warning. Returns
- * whether the walkthrough gets rights over the host.
+ * over the host need a second confirmation. With `--yes` or without a terminal, those rights only cause a warning.
  * @param question the general prompt, or null to ask only about rights over the host
+ * @returns whether the walkthrough gets rights over the host
  * @throws LabError 'cancelled'
  */
 export async function requireWalkthroughConsent(

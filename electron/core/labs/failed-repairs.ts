@@ -15,7 +15,10 @@ const suppressMs = 180_000;
  */
 export type WatchHistory = (onHistory: (history: LabHistory) => void) => () => void;
 
-/** Keeps a lab from offering the repairs that have failed since its last successful change. */
+/**
+ * Keeps a lab from offering the repairs that have failed since its last successful change. It finds them in the lab's
+ * command history, where the entry of a failed repair has that repair's key in `failedRepair`.
+ */
 export class FailedRepairs {
   /** The history entries after the last successful one. Null until the history was read. */
   #failed: readonly HistoryEntry[] | null = null;
@@ -26,6 +29,7 @@ export class FailedRepairs {
     private readonly onChange: () => void,
   ) {}
 
+  /** False only while the history has been requested and has not arrived yet. */
   get settled(): boolean {
     return this.#unwatch === null || this.#failed !== null;
   }
@@ -37,14 +41,14 @@ export class FailedRepairs {
       this.#failed = entries.slice(entries.findLastIndex(({ state }) => state === 'done') + 1);
       this.onChange();
     });
-    const failed = (this.#failed ?? []).filter(
+    const recentFailures = (this.#failed ?? []).filter(
       ({ failedRepair, endedAt }) => failedRepair !== undefined && view.at - (endedAt ?? 0) < suppressMs,
     );
-    if (failed.length === 0) return view;
+    if (recentFailures.length === 0) return view;
     return {
       ...view,
-      failedRepairs: failed.flatMap(({ failedRepair }) => failedRepair ?? []),
-      warnings: view.warnings.map((warning) => dropFailedRemedies(failed, warning)),
+      failedRepairs: recentFailures.flatMap(({ failedRepair }) => failedRepair ?? []),
+      warnings: view.warnings.map((warning) => dropFailedRemedies(recentFailures, warning)),
     };
   }
 
@@ -54,13 +58,17 @@ export class FailedRepairs {
 }
 
 /** Removes the failed repairs from a warning, and says so in its advice. */
-function dropFailedRemedies(failed: readonly HistoryEntry[], warning: Warning): Warning {
-  const { remedies = [], ...rest } = warning;
-  const entry = failed.findLast(({ failedRepair }) => remedies.some((one) => getRepairKey(one) === failedRepair));
+function dropFailedRemedies(failures: readonly HistoryEntry[], warning: Warning): Warning {
+  const { remedies = [], ...warningWithoutRemedies } = warning;
+  const entry = failures.findLast(({ failedRepair }) =>
+    remedies.some((remedy) => getRepairKey(remedy) === failedRepair),
+  );
   if (entry === undefined) return warning;
-  const remaining = remedies.filter((one) => failed.every(({ failedRepair }) => failedRepair !== getRepairKey(one)));
+  const remaining = remedies.filter((remedy) =>
+    failures.every(({ failedRepair }) => failedRepair !== getRepairKey(remedy)),
+  );
   const fix = `"${entry.title}" has just failed.`;
   return remaining.length === 0
-    ? { ...rest, fix: `${fix} No other repair is known.` }
-    : { ...rest, fix, remedies: remaining };
+    ? { ...warningWithoutRemedies, fix: `${fix} No other repair is known.` }
+    : { ...warningWithoutRemedies, fix, remedies: remaining };
 }

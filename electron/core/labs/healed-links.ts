@@ -10,7 +10,7 @@ const recoveryMs = 30_000;
 
 /** Remembers which nodes recently had link faults, because their servers keep reporting the effects for a while. */
 export class HealedLinks {
-  readonly #lastFault = new Map<string, Millis>();
+  readonly #lastFaultAtByNode = new Map<string, Millis>();
 
   /**
    * Changes the advice of warnings with an unknown cause, if a link of their node was healed a moment ago: the advice
@@ -18,13 +18,14 @@ export class HealedLinks {
    */
   explain(view: LabView): LabView {
     const faultyNodes = view.networks.flatMap(({ links = [] }) => links.flatMap(({ from, to }) => [from, to]));
-    for (const node of faultyNodes) this.#lastFault.set(node, view.at);
-    for (const [node, at] of this.#lastFault) if (view.at - at > recoveryMs) this.#lastFault.delete(node);
-    if (this.#lastFault.size === 0) return view;
+    for (const node of faultyNodes) this.#lastFaultAtByNode.set(node, view.at);
+    for (const [node, at] of this.#lastFaultAtByNode)
+      if (view.at - at > recoveryMs) this.#lastFaultAtByNode.delete(node);
+    if (this.#lastFaultAtByNode.size === 0) return view;
     const warnings = view.warnings.map((warning) => {
       const { isCauseUnknown, ...rest } = warning;
       const { node = '' } = warning;
-      const wasJustHealed = this.#lastFault.has(node) && !faultyNodes.includes(node);
+      const wasJustHealed = this.#lastFaultAtByNode.has(node) && !faultyNodes.includes(node);
       if (!isLinkSymptom(warning) || !wasJustHealed || !isCauseUnknown) return warning;
       return { ...rest, fix: `A link of ${node} was bad until a moment ago. Wait until it has connected again.` };
     });

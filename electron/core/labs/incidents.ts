@@ -12,7 +12,11 @@ interface TrackedLab {
   lastStored: StoredIncident | null;
 }
 
-/** Stores the incidents of the labs that are open in the app. */
+/**
+ * Stores the incidents of the labs that are open in the app. While at least one page shows a lab, an `IncidentTracker`
+ * derives the current incident from the lab's views. That incident is stored as it grows, and a last time when a new
+ * incident replaces it or the watching ends.
+ */
 export class IncidentRecorder {
   readonly #labs = new Map<string, TrackedLab>();
   #writing = Promise.resolve();
@@ -39,7 +43,7 @@ export class IncidentRecorder {
     this.#labs.set(lab, tracked);
     const finishTracking = () => {
       tracker.stopObserving(this.now());
-      this.#store(tracked, tracker.incident, true);
+      this.#store(tracked, tracker.incident, /* isLast */ true);
     };
     tracked.openPages++;
     if (tracked.openPages === 1)
@@ -47,10 +51,11 @@ export class IncidentRecorder {
         lab,
         (view) => {
           const replacedIncident = tracker.observe(view, this.now());
-          this.#store(tracked, replacedIncident, true);
-          this.#store(tracked, tracker.incident, false);
+          this.#store(tracked, replacedIncident, /* isLast */ true);
+          this.#store(tracked, tracker.incident, /* isLast */ false);
         },
         () => {
+          // The watch has ended because the lab is gone.
           this.#labs.delete(lab);
           finishTracking();
         },
@@ -77,9 +82,9 @@ export class IncidentRecorder {
     if (incident === null || incident.until - incident.at < incidentGapMs) return;
     const fingerprint = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
       [at, isRepaired, isReplaced, writes, faults.length].join();
-    const isSame = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
+    const isSameApartFromDuration = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
     const minGrowthMs = isLast ? 1 : storeIntervalMs;
-    if (isSame && incident.until - lastStored.until < minGrowthMs) return;
+    if (isSameApartFromDuration && incident.until - lastStored.until < minGrowthMs) return;
     tracked.lastStored = incident;
     this.#writing = this.#writing.then(() => this.save(incident));
   }

@@ -4,7 +4,10 @@ import type { LabListing } from '../../engines/engine.ts';
 import type { EngineEvent, FoundResources, FoundNode } from '../../engines/found-resources.ts';
 import { ResponseSequencer } from './response-sequencer.ts';
 
+/** The initial and the longest delay between two attempts to subscribe to the engine's events. */
 const resubscribeDelayMs = { first: 250, most: 5000 };
+/** The shortest delay of the refresh for a link fault, so that a fault past its expiry causes no busy loop. */
+const minFaultRefreshDelayMs = 50;
 
 /**
  * Which labs are listed: `all`, or with `asked` only those that were passed to `include` or `refresh`, or had an event.
@@ -12,18 +15,26 @@ const resubscribeDelayMs = { first: 250, most: 5000 };
 export type InventoryScope = 'all' | 'asked';
 
 /**
- * A cache of the containers and networks of each lab. The labs in its scope are listed once; after that, each engine
- * event refreshes only the node it names. If the engine goes away, the subscription is renewed when it comes back.
+ * A cache of the containers and networks of each lab, which the engine's events keep up to date.
+ * - It subscribes to the events, and lists the labs in its scope once.
+ * - After that, an event about a node refreshes only that node.
+ * - If the engine goes away, the nodes are marked as unreachable, and the subscription is retried with a growing delay.
+ * Responses can arrive out of order. Each request therefore gets a `sequence` number, and a response about an object is
+ * dropped if a newer response about that object has arrived.
  */
 export class EngineInventory {
-  readonly #found = new Map<string, FoundResources>();
+  readonly #resourcesByLab = new Map<string, FoundResources>();
   readonly #responses = new ResponseSequencer();
   readonly #refreshing = new Map<string, Promise<void>>();
   readonly #requestedLabs = new Set<string>();
+  /** The labs for which a refresh was requested while another refresh was running. */
   readonly #refreshAgain = new Set<string>();
   /** The ids of the nodes that are being refreshed. The value is true if another event arrived in the meantime. */
   readonly #refreshingNodes = new Map<string, boolean>();
-  /** The labs with link faults, each with a timer for the first fault that expires. */
+  /**
+   * The labs with link faults, each with a timer for the first fault that expires. The timer is undefined if no refresh
+   * is due.
+   */
   readonly #faultTimers = new Map<string, NodeJS.Timeout | undefined>();
   readonly #abort = new AbortController();
   #listingErrors: readonly string[] = [];
@@ -73,7 +84,7 @@ export class EngineInventory {
 
   /** The last known state. Labs without objects are not included. */
   get labs(): ReadonlyMap<string, FoundResources> {
-    return this.#found;
+    return this.#resourcesByLab;
   }
 
   /** Whether everything was listed at least once. Until then, only labs with events are known. */
@@ -102,7 +113,7 @@ export class EngineInventory {
       this.#refreshAgain.add(lab);
       return running;
     }
-    const refreshing = this.#refreshOnce(lab);
+    const refreshing = this.#refreshUntilCurrent(lab);
     this.#refreshing.set(lab, refreshing);
     return refreshing;
   }
@@ -114,7 +125,8 @@ export class EngineInventory {
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
   }
 
-  async #refreshOnce(lab: string): Promise<void> {
+  /** Lists a lab, and repeats that for as long as further refreshes were requested in the meantime. */
+  async #refreshUntilCurrent(lab: string): Promise<void> {
     try {
       do {
         this.#refreshAgain.delete(lab);
@@ -127,10 +139,12 @@ export class EngineInventory {
   }
 
   /**
-   * Subscribes to the engine's events, and lists the scope.
-   * @param repeats how often to start over if the event stream ends meanwhile, because another engine was found
+   * Subscribes to the engine's events, and lists the scope. On failure, marks all labs as unreachable, and schedules a
+   * retry.
+   * @param restartsLeft how often to start over if the event stream ends meanwhile, which happens when another engine
+   *   was found
    */
-  async #follow(repeats = 5): Promise<void> {
+  async #follow(restartsLeft = 5): Promise<void> {
     const { signal } = this.#abort;
     try {
       // Subscribe before listing, so that no change in between is missed.
@@ -144,12 +158,12 @@ export class EngineInventory {
       this.#subscribed = !hasEnded;
       this.#retryDelayMs = resubscribeDelayMs.first;
       await this.#listScope();
-      if (!this.#subscribed && repeats > 0 && !signal.aborted) await this.#follow(repeats - 1);
+      if (!this.#subscribed && restartsLeft > 0 && !signal.aborted) await this.#follow(restartsLeft - 1);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      const found = { nodes: [], networks: [], missing: [error.message] };
-      this.#listingErrors = found.missing;
-      for (const lab of [...this.#found.keys()]) this.#markUnreachable(lab, found);
+      const failedListing = { nodes: [], networks: [], missing: [error.message] };
+      this.#listingErrors = failedListing.missing;
+      for (const lab of [...this.#resourcesByLab.keys()]) this.#markUnreachable(lab, failedListing);
       this.#scheduleRetry();
     }
   }
@@ -163,8 +177,8 @@ export class EngineInventory {
 
   #handleEvent(event: EngineEvent): void {
     this.on.event(event);
-    // Podman has no network events. A lab's networks are listed with its first node.
-    if (event.kind === 'network' || !this.#found.has(event.lab)) void this.refresh(event.lab);
+    // Podman has no network events, so the first event of an unknown lab lists the whole lab, with its networks.
+    if (event.kind === 'network' || !this.#resourcesByLab.has(event.lab)) void this.refresh(event.lab);
     else if (event.action === 'destroy') this.#replaceNode(event.lab, event.id, null);
     else void this.#refreshNode(event.lab, event.id);
     // Whether a link fault is in effect depends on when its node was started, and on whether both nodes exist.
@@ -195,9 +209,10 @@ export class EngineInventory {
     this.#refreshingNodes.delete(id);
   }
 
+  /** Replaces one node in the cache, or removes it if `node` is null. */
   #replaceNode(lab: string, id: string, node: FoundNode | null): void {
     if (node === null) this.#responses.markRemoved(id);
-    const { nodes, networks } = this.#found.get(lab) ?? { nodes: [], networks: [] };
+    const { nodes, networks } = this.#resourcesByLab.get(lab) ?? { nodes: [], networks: [] };
     const others = nodes.filter((other) => other.id !== id);
     this.#storeLab(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, missing: [] });
   }
@@ -217,12 +232,13 @@ export class EngineInventory {
     if (found.missing.length > 0) this.#listLater();
   }
 
+  /** Lists all labs in one request. A cached lab that is not in the listing is stored as empty, which removes it. */
   async #listAll(sequence: number): Promise<void> {
     const listing = await this.engine.list();
     if (this.#abort.signal.aborted) return;
     this.#listingErrors = listing.missing;
     const labs = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
-    for (const lab of new Set([...labs, ...this.#found.keys()])) {
+    for (const lab of new Set([...labs, ...this.#resourcesByLab.keys()])) {
       const belongsToLab = (one: { readonly lab: string }) => one.lab === lab;
       this.#storeListing(
         lab,
@@ -245,29 +261,32 @@ export class EngineInventory {
     }, resubscribeDelayMs.most).unref();
   }
 
-  /** Stores a listing, except for objects about which a newer response has arrived. */
+  /**
+   * Stores a listing, except for objects about which a newer response has arrived. If `found.missing` has an error
+   * message, the listing failed, and the lab is marked as unreachable instead.
+   */
   #storeListing(lab: string, found: FoundResources, sequence: number): void {
     if (found.missing.length > 0) {
       this.#markUnreachable(lab, found);
       return;
     }
-    const before = this.#found.get(lab);
-    const newer = (before?.nodes ?? []).filter(({ id }) => this.#responses.isSuperseded(id, sequence));
-    const listed = found.nodes.filter(({ id }) => this.#responses.accept(id, sequence));
-    const networks = this.#responses.accept(`networks of ${lab}`, sequence) ? found.networks : (before?.networks ?? []);
-    this.#storeLab(lab, { ...found, nodes: sortByName([...listed, ...newer]), networks });
+    const cached = this.#resourcesByLab.get(lab);
+    const nodesWithNewerResponse = (cached?.nodes ?? []).filter(({ id }) => this.#responses.isSuperseded(id, sequence));
+    const acceptedNodes = found.nodes.filter(({ id }) => this.#responses.accept(id, sequence));
+    const networks = this.#responses.accept(`networks of ${lab}`, sequence) ? found.networks : (cached?.networks ?? []);
+    this.#storeLab(lab, { ...found, nodes: sortByName([...acceptedNodes, ...nodesWithNewerResponse]), networks });
   }
 
   /** Keeps the known nodes and marks them as unreachable, because they may still exist. */
   #markUnreachable(lab: string, found: FoundResources): void {
-    const before = this.#found.get(lab);
-    const nodes = (before?.nodes ?? []).map((node) => ({ ...node, state: 'unreachable' as const }));
-    this.#storeLab(lab, before === undefined ? found : { ...before, nodes, missing: found.missing });
+    const cached = this.#resourcesByLab.get(lab);
+    const nodes = (cached?.nodes ?? []).map((node) => ({ ...node, state: 'unreachable' as const }));
+    this.#storeLab(lab, cached === undefined ? found : { ...cached, nodes, missing: found.missing });
   }
 
   #storeLab(lab: string, found: FoundResources): void {
-    if (found.nodes.length + found.networks.length > 0) this.#found.set(lab, found);
-    else this.#found.delete(lab);
+    if (found.nodes.length + found.networks.length > 0) this.#resourcesByLab.set(lab, found);
+    else this.#resourcesByLab.delete(lab);
     this.#scheduleFaultRefresh(lab, found);
     this.on.found(lab, found);
   }
@@ -285,7 +304,7 @@ export class EngineInventory {
     const isTimed = delayMs !== Infinity && missing.length === 0;
     this.#faultTimers.set(
       lab,
-      isTimed ? setTimeout(() => void this.refresh(lab), Math.max(delayMs, 50)).unref() : undefined,
+      isTimed ? setTimeout(() => void this.refresh(lab), Math.max(delayMs, minFaultRefreshDelayMs)).unref() : undefined,
     );
   }
 }

@@ -14,7 +14,10 @@ import {
 import type { LabWatch } from './lab-watch.ts';
 import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 
-/** Builds a lab's entry for lists, from its labels and its last observation. */
+/**
+ * Builds a lab's entry for lists, from the engine's listing (`found`) and the lab's last observation (`lastSeen`).
+ * Without an observation, the entry has no databases, and only the warnings about lack of memory.
+ */
 export function buildLabSummary(
   name: string,
   found: FoundResources,
@@ -27,7 +30,12 @@ export function buildLabSummary(
   const engineTarget = getEngineTarget(found);
   const runId = watch?.runId ?? null;
   const lastSeen = watch?.lastSeen ?? null;
-  const stateWithoutObservation = deriveLabState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);
+  const stateWithoutObservation = deriveLabState(
+    found.nodes,
+    /* observations */ null,
+    runId,
+    recipe?.formsCluster?.(request) ?? true,
+  );
   return {
     name,
     recipe: request.recipe,

@@ -62,11 +62,11 @@ export class LabObservers {
       recipe.startsActive === undefined
         ? null
         : new StartRoles((id) => readDatabasesActiveOnStart(engine, recipe, id), onChange);
-    const onTaking = this.#recordSnapshot.bind(this);
+    const recordSnapshot = this.#recordSnapshot.bind(this);
     this.snapshot =
       beingTaken === undefined
         ? null
-        : new SnapshotMask({ findSnapshot: () => beingTaken(lab), onChange, onStartOrEnd: onTaking, now });
+        : new SnapshotMask({ findSnapshot: () => beingTaken(lab), onChange, onStartOrEnd: recordSnapshot, now });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
   }
 
@@ -89,8 +89,8 @@ export class LabObservers {
   /**
    * Restarts the poll for trials and changes by other processes. If `runId` is set, this backend has a run of its own,
    * and the poll is stopped instead.
-   * @param assumed the result to assume until the first poll. Pass null if the lab is known to have no such change, so
-   *   that views need not wait
+   * @param assumed pass null if the lab is known to have no such change, so that views need not wait for the initial
+   *   poll. If omitted, they wait
    */
   followOpenRuns(runId: string | null, assumed?: null): void {
     const { lab, records } = this.dependencies;

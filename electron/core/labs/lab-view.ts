@@ -51,7 +51,9 @@ export interface LabViewInput {
 const notObserved: Observed = { source: '', observedAt: null, answers: false };
 
 /**
- * Builds the view of a lab that all screens and commands show, by combining the engine's objects with the observations.
+ * Builds the view of a lab that all screens and commands show. It combines the engine's objects (`found`) with what the
+ * product's observer has reported (`observations`). It then drops the warnings about intended states, and adds the ways
+ * to connect and the warnings about link faults.
  */
 export function buildLabView(input: LabViewInput): LabView {
   const { lab, found, request, observations, runId, now, links = noLinks } = input;
@@ -65,8 +67,8 @@ export function buildLabView(input: LabViewInput): LabView {
     state: deriveLabState(found.nodes, observations, runId, input.formsCluster),
     runId,
     observed: observations !== null,
-    nodes: found.nodes.map((node) => nodeView(node, input, nonMembers.has(node.node))),
-    networks: found.networks.map((network) => networkView(network, input.networkTitles)),
+    nodes: found.nodes.map((node) => buildNodeView(node, input, nonMembers.has(node.node))),
+    networks: found.networks.map((network) => buildNetworkView(network, input.networkTitles)),
     tunnels: observations?.tunnels ?? [],
     members: observations?.members ?? [],
     databases: (observations?.databases ?? []).map((database) => markLinks(database, links)),
@@ -117,7 +119,9 @@ function isIntended(
 ): boolean {
   if (runId !== null) return isAboutSetUp(warning);
   const { code, node = '', unfinished } = warning;
+  // A former member has been removed on purpose.
   if (code === 'node/not-a-member') return !formsCluster || wereMembers?.has(node) === true;
+  // While the user is still joining nodes by hand, the number of voters is not final.
   if (code === 'database/even-voters') return !formsCluster && nonMembers.size > 0;
   return unfinished === true && !formsCluster;
 }
@@ -139,8 +143,8 @@ export function isNodeDisconnected(node: FoundNode): boolean {
 /**
  * Determines how far a lab has formed.
  * - `forming`: a run is in progress.
- * - `incomplete`: a node was never started, is not a member of the cluster, or is not completely set up.
- * - `unknown`: the members cannot be determined.
+ * - `incomplete`: a node was never started, is not a member of the cluster, or is not completely set up (`unfinished`).
+ * - `unknown`: the members cannot be determined, or some nodes are only possibly members.
  * - `complete`: otherwise. Without a cluster (`formsCluster` is false), it is enough that all nodes were started.
  */
 export function deriveLabState(
@@ -173,22 +177,25 @@ export function getAuxiliaryFields(
   return auxiliary === entryRole ? { auxiliary, entry: true } : { auxiliary };
 }
 
-function nodeView(node: FoundNode, input: LabViewInput, isOutside: boolean): NodeView {
+/** Builds the view of one node, from the engine's listing and the observations about that node. */
+function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolean): NodeView {
   const { observations, exitTracker } = input;
-  const attached = new Set(node.attached.map(({ network }) => network));
+  const attachedNetworks = new Set(node.attached.map(({ network }) => network));
   const addresses = [...getLabelledAddresses(node)].map(([network, address]) => ({
     network,
     address,
-    connected: attached.has(network),
+    connected: attachedNetworks.has(network),
   }));
-  const reported = Object.entries(observations?.versions?.get(node.node) ?? {});
-  const versions = reported.flatMap(([program, version]) => (version == null ? [] : [[program, version] as const]));
+  const reportedVersions = Object.entries(observations?.versions?.get(node.node) ?? {});
+  const versions = reportedVersions.flatMap(([program, version]) =>
+    version == null ? [] : [[program, version] as const],
+  );
   const disk = observations?.disks?.get(node.node);
   return {
     name: node.node,
     ...getAuxiliaryFields(node, input.entryRole),
     ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
-    ...(isOutside ? { outside: true as const } : {}),
+    ...(isNonMember ? { outside: true as const } : {}),
     ...(observations?.unfinished?.has(node.node) === true ? { unfinished: true as const } : {}),
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
@@ -207,7 +214,7 @@ function nodeView(node: FoundNode, input: LabViewInput, isOutside: boolean): Nod
   };
 }
 
-function networkView(
+function buildNetworkView(
   { id, name, subnet, labels, links }: FoundNetwork,
   titles: ReadonlyMap<string, string>,
 ): NetworkView {
@@ -239,8 +246,9 @@ function killedProgramWarnings(
   exitTracker: NodeExitTracker,
   now: Millis,
 ): readonly Warning[] {
+  const wasKilledWithinMinute = (id: string) => now - (exitTracker.outOfMemoryAt(id) ?? -Infinity) < 60_000;
   return nodes
-    .filter(({ id, state }) => state === 'running' && now - (exitTracker.outOfMemoryAt(id) ?? -Infinity) < 60_000)
+    .filter(({ id, state }) => state === 'running' && wasKilledWithinMinute(id))
     .map(({ node, memoryMiB }) => ({
       code: 'node/out-of-memory',
       message: `A program on ${node} was killed within the last minute, because the node used up its ${memoryMiB} MiB of memory.`,

@@ -64,8 +64,9 @@ export const viewChannel = channel('quorate:view');
 const lingerMs = 5000;
 
 /**
- * Manages the observation of one lab: runs its observers while it has watchers, builds its views, and sends them to the
- * watchers.
+ * Manages the observation of one lab: runs its observers while it has watchers (subscribers), builds its views, and
+ * sends them to the watchers. A new listing of the engine, a run or an observer reports a change. After a throttling
+ * delay, `#push` builds a view, records it, and sends it.
  */
 export class LabWatch {
   readonly #watchers = new Set<LabWatcher>();
@@ -74,11 +75,16 @@ export class LabWatch {
   #hasExisted = false;
   #isDeploy = false;
   #observers: LabObservers | null = null;
+  /** Holds a warning back until its problem has persisted for a while. */
   #debouncer = new ProblemDebouncer(() => this.#changed());
+  /** The part of the last observed view that the list of labs shows. */
   #lastSeen: LastSeen | null = null;
+  /** Remembers which databases have ever been writable. */
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
-  readonly #healed = new HealedLinks();
+  /** Remembers recent link faults, to explain the warnings that outlast them. */
+  readonly #healedLinks = new HealedLinks();
+  /** Keeps the error texts that warnings quote from changing with each poll. */
   readonly #quotes = new QuoteStabiliser();
   readonly #throttle = new ViewThrottle(() => this.#push());
   #closeTimer: NodeJS.Timeout | null = null;
@@ -100,6 +106,9 @@ export class LabWatch {
     return this.#watchers.size > 0;
   }
 
+  /**
+   * The last observation. Once the observers have closed, the parts that the engine's listing has outdated are dropped.
+   */
   get lastSeen(): LastSeen | null {
     return this.#lastSeen === null || this.#observers !== null
       ? this.#lastSeen
@@ -133,7 +142,7 @@ export class LabWatch {
     this.#isDeploy = isDeploy;
     this.#resources.expectRemoval(removed);
     this.#resources.forgetLostNodes();
-    this.#observers?.followOpenRuns(runId, null);
+    this.#observers?.followOpenRuns(runId, /* assumed warning */ null);
     this.#changed();
   }
 
@@ -162,7 +171,10 @@ export class LabWatch {
     };
   }
 
-  /** Builds the current view. Null if the lab has no containers or networks. */
+  /**
+   * Builds the current view from the engine's listing and the observations, and then adjusts its warnings. Returns null
+   * if the lab has no containers or networks.
+   */
   view(observations = this.#observations()): LabView | null {
     const { lab, exitTracker, now } = this.dependencies;
     if (this.#resources.isEmpty) return null;
@@ -186,13 +198,14 @@ export class LabWatch {
       exitTracker,
       now: now(),
     });
-    const view = this.#healed.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);
+    const view = this.#healedLinks.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);
     const roles = networks.map(({ role }) => role);
-    // Only recipes with `upgrade` store their data in volumes, so that a missing container can be created again.
+    // Only recipes with `upgrade` store their data in volumes, so only they can create a missing container again. That
+    // needs the lab's subnets.
     const subnets = recipe?.upgrade === undefined ? null : deriveLabSubnets(found, roles);
-    const completed = this.#postProcess(subnets === null ? view : withLostContainers(view, found, subnets));
-    viewChannel.publish({ view: completed, found, observations } satisfies ViewSources);
-    return completed;
+    const finalView = this.#postProcess(subnets === null ? view : withLostContainers(view, found, subnets));
+    viewChannel.publish({ view: finalView, found, observations } satisfies ViewSources);
+    return finalView;
   }
 
   /** Tells all watchers that the lab is gone, and closes its observers. */
@@ -216,15 +229,23 @@ export class LabWatch {
    * snapshot's pause.
    */
   #postProcess(view: LabView): LabView {
-    const isComplete = this.#observers?.product.settled() === true;
+    const isProductSettled = this.#observers?.product.settled() === true;
     const actions = this.#resources.recipe?.info.actions ?? [];
-    const warned = this.#debouncer.round(view.at, (hasPersisted) => withMissingWarnings(view, actions, hasPersisted), {
-      isComplete,
-    });
-    const advised = this.#observers?.failedRepairs?.mark(warned) ?? warned;
-    return this.#observers?.snapshot?.mark(advised, isComplete) ?? advised;
+    const withWarnings = this.#debouncer.round(
+      view.at,
+      (hasPersisted) => withMissingWarnings(view, actions, hasPersisted),
+      {
+        isComplete: isProductSettled,
+      },
+    );
+    const withoutFailedRepairs = this.#observers?.failedRepairs?.mark(withWarnings) ?? withWarnings;
+    return this.#observers?.snapshot?.mark(withoutFailedRepairs, isProductSettled) ?? withoutFailedRepairs;
   }
 
+  /**
+   * Returns the product's observations with stable quotes, with the roles in which stopped servers would start, and
+   * with initial outages marked. Returns null while the lab is not observed.
+   */
   #observations(): Observations | null {
     const observations = this.#observers?.product.current() ?? null;
     if (observations === null) return null;
@@ -269,7 +290,8 @@ export class LabWatch {
    */
   #getViewDemand(): ViewDemand {
     const watchers = [...this.#watchers];
-    if (!this.watched || watchers.some(({ awaits }) => awaits === undefined)) return 'shown';
+    const hasContinuousWatcher = watchers.some(({ awaits }) => awaits === undefined);
+    if (!this.watched || hasContinuousWatcher) return 'shown';
     if (watchers.some(({ awaits }) => awaits?.() === true)) return 'awaited';
     return this.settled ? 'shown' : 'unused';
   }

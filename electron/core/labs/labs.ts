@@ -35,7 +35,13 @@ export interface LabsDependencies extends LabRecords {
   readonly keepsPast?: boolean | undefined;
 }
 
-/** The labs of one engine: their list, their views while they are watched, and their event history. */
+/**
+ * The labs of one engine: their list, their views while they are watched, and their event history. It combines three
+ * parts:
+ * - The inventory caches the containers and networks that the engine lists.
+ * - One `LabWatch` per lab builds the lab's views for its watchers (subscribers).
+ * - The flight recorder stores the events and the past views.
+ */
 export class Labs {
   readonly #engine: LabListing & NodeAccess;
   readonly #recipes: Catalogue;
@@ -45,7 +51,7 @@ export class Labs {
   readonly #recorder: FlightRecorder;
   readonly #inventory: EngineInventory;
   readonly #watches = new Map<string, LabWatch>();
-  readonly #listeners = new Set<(labs: readonly LabSummary[]) => void>();
+  readonly #listListeners = new Set<(labs: readonly LabSummary[]) => void>();
   #listTimer: NodeJS.Timeout | null = null;
 
   constructor(deps: LabsDependencies) {
@@ -80,23 +86,25 @@ export class Labs {
    */
   watchList(onValue: (labs: readonly LabSummary[]) => void): () => void {
     let isSubscribed = true;
-    // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs
-    // of a slower one.
+    // The listener is added only after the listing. Otherwise an event from a fast engine would send a list that lacks
+    // the labs of a slower engine.
     void this.#inventory.ensureAllListed().then(() => {
       if (!isSubscribed) return;
-      this.#listeners.add(onValue);
+      this.#listListeners.add(onValue);
       if (this.#inventory.missing.length === 0) onValue(this.#summaries());
     });
     return () => {
       isSubscribed = false;
-      this.#listeners.delete(onValue);
+      this.#listListeners.delete(onValue);
     };
   }
 
   /**
-   * Sends the current view of a lab, then each new one. The lab is only observed while it has watchers. `onEnd`
-   * gets null when the lab is destroyed, or an error if there is no such lab. A lab can be watched before a run
-   * has created it. Returns a function that unsubscribes.
+   * Sends the current view of a lab, then each new view. The lab is only observed while it has watchers. A lab can be
+   * watched before a run has created it.
+   * @param onEnd gets null when the lab is destroyed, or an error if there is no such lab
+   * @param usage whether to measure the processor and memory usage of the nodes
+   * @returns a function that unsubscribes
    */
   watch(
     lab: string,
@@ -104,19 +112,19 @@ export class Labs {
     onEnd: (error: WireError | null) => void,
     usage = true,
   ): () => void {
-    return this.#add(lab, { onView, onEnd, usage });
+    return this.#addWatcher(lab, { onView, onEnd, usage });
   }
 
   /** Like `watch`, for the lab's logical network. Sends nothing while the lab has none. */
   watchNetwork(lab: string, onValue: (network: LogicalNetwork) => void, onEnd: LabWatcher['onEnd']): () => void {
-    let last: LogicalNetwork | null = null;
+    let lastNetwork: LogicalNetwork | null = null;
     const onView = () => {
       const network = this.network(lab);
-      if (network === null || network === last) return;
-      last = network;
+      if (network === null || network === lastNetwork) return;
+      lastNetwork = network;
       onValue(network);
     };
-    return this.#add(lab, { onView, onEnd, usage: false });
+    return this.#addWatcher(lab, { onView, onEnd, usage: false });
   }
 
   /**
@@ -132,7 +140,7 @@ export class Labs {
    * function that ends this.
    */
   hold(lab: string): () => void {
-    return this.#add(lab, { onView: () => undefined, onEnd: () => undefined, usage: false });
+    return this.#addWatcher(lab, { onView: () => undefined, onEnd: () => undefined, usage: false });
   }
 
   /** Sends all events so far, then new ones in batches. Returns a function that unsubscribes. */
@@ -149,19 +157,24 @@ export class Labs {
 
   /**
    * Returns one view, once every source has responded or `timeout` milliseconds have passed. The timeout is scaled up
-   * for many or slow nodes.
-   * @param options `warnings`: also wait for warnings that need some time or a measurement. Plans are made without
-   *   them. `afresh`: use separate observers, so that the view shows what a new process would see.
+   * for slow nodes, and for labs with more than ten nodes.
+   * With `options.warnings`, it also waits for warnings that need some time or a measurement. Plans are made without
+   * those warnings.
+   * With `options.afresh`, it uses separate observers, so that the view shows what a new process would see.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
   async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
-    const found = await this.#refreshed(lab);
+    const found = await this.#refreshAndFind(lab);
     const nodes = withTimeoutFactor(found.nodes, buildKnownLinks(found));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     const awaitView = (watch: LabWatch) =>
       waitForSettledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
-    if (options.afresh !== true) return awaitView(this.#getWatch(lab));
-    const separateWatch = this.#newWatch(lab, new NodeExitTracker(), new FlightRecorder(this.#now, false));
+    if (options.afresh !== true) return awaitView(this.#getOrCreateWatch(lab));
+    const separateWatch = this.#newWatch(
+      lab,
+      new NodeExitTracker(),
+      new FlightRecorder(this.#now, /* keepsPast */ false),
+    );
     separateWatch.setFound(found);
     return awaitView(separateWatch).finally(() => separateWatch.close());
   }
@@ -172,12 +185,12 @@ export class Labs {
    */
   async productWarnings(lab: string): Promise<readonly Warning[]> {
     await this.inspect(lab, { timeout: causeTimeoutMs, warnings: true });
-    return this.#getWatch(lab).productWarnings;
+    return this.#getOrCreateWatch(lab).productWarnings;
   }
 
   /** Waits until `unmet` returns null for a view of the lab; see {@link waitForView}. */
   waitFor(lab: string, unmet: (view: LabView) => string | null, options: WaitOptions): Promise<void> {
-    return waitForView(lab, (watcher) => this.#add(lab, watcher), { ...options, unmet });
+    return waitForView(lab, (watcher) => this.#addWatcher(lab, watcher), { ...options, unmet });
   }
 
   /**
@@ -196,10 +209,10 @@ export class Labs {
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
   setRun(lab: string, runId: string | null, facts?: RunFacts): void {
-    // List all labs, because the engine only stores the nodes that a run adds or removes for the next process once all
-    // labs are known.
+    // List all labs. The engine stores a lab's nodes for the next process, including those that this run adds or
+    // removes, but only once all labs are known.
     void this.#inventory.ensureAllListed();
-    this.#getWatch(lab).setRun(runId, facts);
+    this.#getOrCreateWatch(lab).setRun(runId, facts);
     this.#listChanged();
     // Podman has no events for removed networks.
     if (runId === null) void this.#inventory.refresh(lab);
@@ -220,21 +233,22 @@ export class Labs {
     if (this.#listTimer !== null) clearTimeout(this.#listTimer);
     for (const watch of this.#watches.values()) watch.close();
     this.#watches.clear();
-    this.#listeners.clear();
+    this.#listListeners.clear();
   }
 
   /** Like {@link find}, but also updates the inventory, so that views reflect the result. */
-  async #refreshed(lab: string): Promise<FoundResources> {
+  async #refreshAndFind(lab: string): Promise<FoundResources> {
     await this.#inventory.refresh(lab);
     const found = this.#inventory.labs.get(lab);
     return found === undefined || found.missing.length > 0 ? this.find(lab) : found;
   }
 
+  /** Passes a lab's new listing to its watch. If the lab is gone and no run is changing it, ends the watch instead. */
   #handleListing(lab: string, found: FoundResources): void {
     this.#recorder.found(lab, found);
     const isGone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
     const watch = this.#watches.get(lab);
-    if (!isGone) (watch ?? this.#getWatch(lab)).setFound(found);
+    if (!isGone) (watch ?? this.#getOrCreateWatch(lab)).setFound(found);
     else if (watch !== undefined && watch.runId === null) {
       // During a run the watch stays open, because the run may be about to create the lab.
       this.#watches.delete(lab);
@@ -244,7 +258,7 @@ export class Labs {
     this.#listChanged();
   }
 
-  #getWatch(lab: string): LabWatch {
+  #getOrCreateWatch(lab: string): LabWatch {
     const known = this.#watches.get(lab);
     if (known !== undefined) return known;
     const watch = this.#newWatch(lab, this.#exits, this.#recorder);
@@ -254,12 +268,12 @@ export class Labs {
     return watch;
   }
 
-  #newWatch(lab: string, endings: NodeExitTracker, recorder: FlightRecorder): LabWatch {
+  #newWatch(lab: string, exitTracker: NodeExitTracker, recorder: FlightRecorder): LabWatch {
     return new LabWatch({
       lab,
       engine: this.#engine,
       recipes: this.#recipes,
-      exitTracker: endings,
+      exitTracker: exitTracker,
       recorder,
       now: this.#now,
       records: this.#records,
@@ -267,8 +281,8 @@ export class Labs {
     });
   }
 
-  #add(lab: string, watcher: LabWatcher): () => void {
-    const watch = this.#getWatch(lab);
+  #addWatcher(lab: string, watcher: LabWatcher): () => void {
+    const watch = this.#getOrCreateWatch(lab);
     this.#inventory.include(lab);
     const unsubscribe = watch.add(watcher);
     if (!this.#inventory.labs.has(lab)) void this.#endIfUnknown(lab, watch);
@@ -298,12 +312,13 @@ export class Labs {
       .sort((a, b) => compareNames(a.name, b.name));
   }
 
+  /** Schedules sending the list of labs to its listeners, unless that is already scheduled. */
   #listChanged(): void {
-    if (this.#listeners.size === 0 || !this.#inventory.complete) return;
+    if (this.#listListeners.size === 0 || !this.#inventory.complete) return;
     this.#listTimer ??= setTimeout(() => {
       this.#listTimer = null;
       const list = this.#summaries();
-      for (const listener of [...this.#listeners]) listener(list);
+      for (const listener of [...this.#listListeners]) listener(list);
     }, listBatchMs);
   }
 }

@@ -11,20 +11,20 @@ import { hasContainer, withNodeNames } from './members-without-container.ts';
  */
 export function withLostContainers(view: LabView, found: FoundResources, subnets: LabSubnets): LabView {
   if (view.runId !== null || found.nodes.length === 0) return view;
-  const existing = new Set(found.nodes.map(({ node }) => node));
-  for (const member of view.members) if (hasContainer(found, member)) existing.add(member.name);
-  const lost = listCountedNodes(view, subnets).filter((name) => !existing.has(name));
-  if (lost.length === 0) return view;
+  const namesWithContainer = new Set(found.nodes.map(({ node }) => node));
+  for (const member of view.members) if (hasContainer(found, member)) namesWithContainer.add(member.name);
+  const lostNames = listCountedNodes(view, subnets).filter((name) => !namesWithContainer.has(name));
+  if (lostNames.length === 0) return view;
   return {
     ...view,
     state: 'incomplete',
-    warnings: [...lost.map((name) => buildWarning(view.name, name)), ...view.warnings],
+    warnings: [...lostNames.map((name) => buildWarning(view.name, name)), ...view.warnings],
   };
 }
 
 /**
- * Lists the members according to the product's list or, if that does not respond, according to its databases. Empty if
- * neither responds.
+ * Lists the nodes that the cluster counts as members. They come from the product's list of members. If that list does
+ * not respond, they come from the servers that the databases list. The result is empty if neither responds.
  */
 export function listCountedNodes(view: LabView, subnets: LabSubnets): readonly string[] {
   const listed = view.members.some(({ answers }) => answers)

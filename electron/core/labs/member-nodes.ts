@@ -14,8 +14,10 @@ import { noRole } from '../../../shared/model/members.ts';
 const joinGraceMs = 10_000;
 
 /**
- * Returns the members of the cluster. If the product has a list of members, that list decides. Otherwise the members
- * are those of its databases. Null while the deciding source does not respond.
+ * Returns the names of the cluster's members, or null while the deciding source does not respond.
+ * - If the product has a list of members, that list decides. Nodes that may be members (`possibleMembers`) count too.
+ * - Otherwise the members are those of its databases, plus `clients` (nodes without a database server, e.g. a chassis)
+ *   and `otherMembers` (members that no list of voters has, e.g. a learner).
  */
 export function findMemberNodes(observations: Observations): ReadonlySet<string> | null {
   const { members = [], databases, clients = [], otherMembers = [], possibleMembers = [] } = observations;
@@ -25,7 +27,9 @@ export function findMemberNodes(observations: Observations): ReadonlySet<string>
   const allReplicas = databases.flatMap(({ replicas }) => replicas);
   if (allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
   const quorums = databases.map(getQuorum);
-  if (members.length > 0 || quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown')) return null;
+  const hasUnresponsiveMemberList = members.length > 0;
+  const areQuorumsUnknown = quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown');
+  if (hasUnresponsiveMemberList || areQuorumsUnknown) return null;
   return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients, ...otherMembers]);
 }
 
@@ -42,16 +46,16 @@ export function findNonMembers(nodes: readonly FoundNode[], observations: Observ
         (member.node ?? member.name) === node.node ||
         [...getLabelledAddresses(node).values()].some((address) => member.address.startsWith(`${address}:`)),
     );
-  const outside = nodes.filter(
-    (one) => getAuxiliaryRole(one.labels) === null && !members.has(one.node) && !isListed(one),
+  const nonMembers = nodes.filter(
+    (node) => getAuxiliaryRole(node.labels) === null && !members.has(node.node) && !isListed(node),
   );
-  return new Set(outside.map(({ node }) => node));
+  return new Set(nonMembers.map(({ node }) => node));
 }
 
 /**
- * Warns about running nodes that are not members, if the cluster has members. Also warns if they do not
- * respond, because in some products nothing listens on a node before it joins. Leaves out nodes for which an
- * observer already has this warning.
+ * Warns about running nodes that are not members, if the cluster has members. An unresponsive node gets the warning
+ * too, because in some products nothing listens on a node before it joins. Leaves out auxiliary nodes, nodes that have
+ * just started, and nodes for which an observer already has such a warning.
  */
 export function nonMemberWarnings(
   lab: string,

@@ -11,10 +11,10 @@ import type { LabSubnets } from '../../engines/subnets.ts';
  * Observers only know the names of servers with a container.
  */
 export function withNodeNames(view: LabView, subnets: LabSubnets): LabView {
-  const names = new Map<string, string>();
+  const nodeByAddress = new Map<string, string>();
   for (let number = nodeLimits.min; number <= nodeLimits.max; number++) {
     const { node, address } = getNodeAddresses(`node-${number}`, subnets);
-    for (const ip of Object.values(address)) names.set(ip, node);
+    for (const ip of Object.values(address)) nodeByAddress.set(ip, node);
   }
   const databases = view.databases.map((database) => ({
     ...database,
@@ -22,7 +22,7 @@ export function withNodeNames(view: LabView, subnets: LabSubnets): LabView {
       ...replica,
       servers: replica.servers.map((server) => ({
         ...server,
-        node: server.node ?? names.get(parseRaftHost(server.address)) ?? null,
+        node: server.node ?? nodeByAddress.get(parseRaftHost(server.address)) ?? null,
       })),
     })),
   }));
@@ -30,8 +30,8 @@ export function withNodeNames(view: LabView, subnets: LabSubnets): LabView {
 }
 
 /**
- * Whether a member has a container. Its name does not tell, because users can choose any member names when they
- * form a cluster by hand.
+ * Whether a member has a container, judged by its node or its address. The member's name is not compared, because users
+ * can choose any member names when they form a cluster by hand.
  */
 export function hasContainer(
   { nodes }: Pick<FoundResources, 'nodes'>,
@@ -52,7 +52,10 @@ export function listMembersWithoutContainer(found: FoundResources, view: LabView
     const leading = replicas.filter(({ answers, leads }) => answers && leads === true);
     return (leading.length > 0 ? leading : replicas).flatMap((replica) => replica.servers);
   });
-  const members = view.members.filter((member) => !hasContainer(found, member));
-  const counted = new Set([...members.map(({ name }) => name), ...servers.flatMap(({ node }) => node ?? [])]);
+  const membersWithoutContainer = view.members.filter((member) => !hasContainer(found, member));
+  const counted = new Set([
+    ...membersWithoutContainer.map(({ name }) => name),
+    ...servers.flatMap(({ node }) => node ?? []),
+  ]);
   return [...counted].filter((name) => !found.nodes.some(({ node }) => node === name)).toSorted();
 }

@@ -13,33 +13,35 @@ const fatalOomWindowMs = 3000;
  * and `oom` come before `die`, and `stop` comes after it (a stop also sends a `kill`).
  */
 export class NodeExitTracker {
-  readonly #killed = new Set<string>();
-  readonly #outOfMemory = new Map<string, Millis>();
+  readonly #killedIds = new Set<string>();
+  readonly #outOfMemoryAtById = new Map<string, Millis>();
   readonly #exitReasons = new Map<string, NodeExitReason>();
-  readonly #paused = new Map<string, Millis>();
+  readonly #pausedAtById = new Map<string, Millis>();
 
   /** Takes note of one event of the engine. */
   record({ action, id, exitCode, at }: EngineEvent): void {
-    if (action === 'oom') this.#outOfMemory.set(id, at);
-    else if (action === 'kill') this.#killed.add(id);
+    if (action === 'oom') this.#outOfMemoryAtById.set(id, at);
+    else if (action === 'kill') this.#killedIds.add(id);
     else if (action === 'die')
       this.#exitReasons.set(id, this.#findCause(id, at) ?? `exit code ${exitCode ?? 'unknown'}`);
     else if (action === 'stop') this.#exitReasons.set(id, 'stopped');
-    else if (action === 'start') for (const map of [this.#killed, this.#outOfMemory]) map.delete(id);
-    else if (action === 'pause') this.#paused.set(id, at);
-    else if (action === 'unpause') this.#paused.delete(id);
+    else if (action === 'start')
+      for (const collection of [this.#killedIds, this.#outOfMemoryAtById]) collection.delete(id);
+    else if (action === 'pause') this.#pausedAtById.set(id, at);
+    else if (action === 'unpause') this.#pausedAtById.delete(id);
     else if (action === 'destroy')
-      for (const map of [this.#killed, this.#outOfMemory, this.#exitReasons, this.#paused]) map.delete(id);
+      for (const collection of [this.#killedIds, this.#outOfMemoryAtById, this.#exitReasons, this.#pausedAtById])
+        collection.delete(id);
   }
 
   #findCause(id: string, at: Millis): NodeExitReason | null {
     if (at - (this.outOfMemoryAt(id) ?? -Infinity) <= fatalOomWindowMs) return 'out of memory';
-    return this.#killed.has(id) ? 'killed' : null;
+    return this.#killedIds.has(id) ? 'killed' : null;
   }
 
   /** Returns when the kernel last killed a program of this node for lack of memory, since the node's start. */
   outOfMemoryAt(id: string): Millis | null {
-    return this.#outOfMemory.get(id) ?? null;
+    return this.#outOfMemoryAtById.get(id) ?? null;
   }
 
   /**
@@ -51,6 +53,6 @@ export class NodeExitTracker {
   }
 
   pausedSince(id: string): Millis | null {
-    return this.#paused.get(id) ?? null;
+    return this.#pausedAtById.get(id) ?? null;
   }
 }

@@ -17,7 +17,7 @@ export class OpenRunWatch {
   /** The warning about that run, or null if there is none. Undefined until the initial poll has finished. */
   #warning: Warning | null | undefined;
   #isPolling = false;
-  #pollsAgain = false;
+  #isAnotherPollRequested = false;
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -36,7 +36,7 @@ export class OpenRunWatch {
 
   /** Polls now, or again after the poll that is in progress. */
   poll(): void {
-    this.#pollsAgain = this.#isPolling;
+    this.#isAnotherPollRequested = this.#isPolling;
     if (!this.#isPolling) void this.#pollOnce();
   }
 
@@ -56,17 +56,21 @@ export class OpenRunWatch {
     if (warning.code === 'change/running') {
       // Another process is changing the lab, which explains why its set-up is unfinished. A complete lab needs no
       // warning.
-      const others = view.warnings.filter((one) => !isAboutSetUp(one));
-      return view.state === 'complete' ? view : { ...view, warnings: [warning, ...others] };
+      const warningsNotAboutSetUp = view.warnings.filter((one) => !isAboutSetUp(one));
+      return view.state === 'complete' ? view : { ...view, warnings: [warning, ...warningsNotAboutSetUp] };
     }
     const state = warning.code === 'proof/interrupted' ? 'incomplete' : view.state;
     return { ...view, state, warnings: [warning, ...view.warnings] };
   }
 
+  /**
+   * Reads the warning, and reports a change. Polls again at once if requested, or after an interval while a run is
+   * open.
+   */
   async #pollOnce(): Promise<void> {
     clearTimeout(this.#timer);
     this.#isPolling = true;
-    const before = this.#warning;
+    const previousWarning = this.#warning;
     try {
       this.#warning = await this.readWarning();
     } catch (error) {
@@ -77,8 +81,8 @@ export class OpenRunWatch {
       this.#isPolling = false;
     }
     if (this.#isClosed) return;
-    if (JSON.stringify(before) !== JSON.stringify(this.#warning)) this.onChange();
-    if (this.#pollsAgain) this.poll();
+    if (JSON.stringify(previousWarning) !== JSON.stringify(this.#warning)) this.onChange();
+    if (this.#isAnotherPollRequested) this.poll();
     else if (this.#warning !== null) this.#timer = setTimeout(() => this.poll(), pollIntervalMs).unref();
   }
 }

@@ -25,7 +25,7 @@ const metricKeys: ReadonlySet<string> = new Set(['usage', 'index', 'log', 'notCo
  */
 export class PastViews {
   readonly #views: StoredView[] = [];
-  #size = 0;
+  #storedChars = 0;
   #lastFingerprint: string | null = null;
 
   /** @param limit in characters of JSON */
@@ -39,9 +39,10 @@ export class PastViews {
     if (fingerprint === this.#lastFingerprint) return;
     this.#lastFingerprint = fingerprint;
     const text = JSON.stringify(view, (key, value: unknown) => (metricKeys.has(key) ? null : value));
+    // Drop the stored views that are later than `since`. An empty list ends the loop.
     while ((this.#views.at(-1)?.at ?? since) > since) {
       const superseded = this.#views.pop();
-      this.#size -= superseded?.text?.length ?? 0;
+      this.#storedChars -= superseded?.text?.length ?? 0;
     }
     this.#push({ at: since, text });
   }
@@ -55,7 +56,8 @@ export class PastViews {
   /** Returns the view that was valid at `moment`. @param now the end of the last view's validity */
   at(moment: Millis, now: Millis): PastView {
     const nextIndex = this.#views.findIndex((stored) => stored.at > moment);
-    const stored = this.#views[(nextIndex === -1 ? this.#views.length : nextIndex) - 1];
+    const viewCountUpToMoment = nextIndex === -1 ? this.#views.length : nextIndex;
+    const stored = this.#views[viewCountUpToMoment - 1];
     const until = this.#views[nextIndex]?.at ?? now;
     if (stored === undefined) return { view: null, from: null, until };
     return { view: stored.text === null ? null : (JSON.parse(stored.text) as LabView), from: stored.at, until };
@@ -63,10 +65,10 @@ export class PastViews {
 
   #push(stored: StoredView): void {
     this.#views.push(stored);
-    this.#size += stored.text?.length ?? 0;
-    while (this.#size > this.limit && this.#views.length > 1) {
+    this.#storedChars += stored.text?.length ?? 0;
+    while (this.#storedChars > this.limit && this.#views.length > 1) {
       const oldest = this.#views.shift();
-      this.#size -= oldest?.text?.length ?? 0;
+      this.#storedChars -= oldest?.text?.length ?? 0;
     }
   }
 }

@@ -30,25 +30,30 @@ interface Problems {
 }
 
 /**
- * Prepares the errors that observers quote for a view: masks secrets, and keeps a quote the same from one retry to the
- * next. Otherwise each retry would be a new view in the flight recorder. An error with another cause is shown at once,
- * because its advice is different.
+ * Prepares quotes for a view. A quote is the text of a server's error that an observer attaches to a warning or a
+ * replica. This class masks secrets in each quote, and holds a quote unchanged while the server retries and logs
+ * slightly different errors. Otherwise each retry would be a new view in the flight recorder. An error with another
+ * cause is shown at once, because its advice is different.
  */
 export class QuoteStabiliser {
   #held: ReadonlyMap<string, HeldQuote> = new Map();
 
+  /**
+   * Returns the databases and warnings with their quotes stabilised. Quotes of problems that have gone are forgotten.
+   */
   stabilise({ databases, warnings }: Problems, now: Millis): Problems {
-    const nowHeld = new Map<string, HeldQuote>();
+    const heldAfterThisView = new Map<string, HeldQuote>();
     // `problem` lists the values that identify a problem. If any of them changes, the new quote is shown at once.
     const stabiliseQuote = (problem: readonly unknown[], quote: Quote): Quote => {
       const key = JSON.stringify([problem, quote.node, quote.log?.file]);
-      const held = nowHeld.get(key) ?? chooseQuote(this.#held.get(key), quote, now);
-      nowHeld.set(key, held);
+      const held = heldAfterThisView.get(key) ?? chooseQuote(this.#held.get(key), quote, now);
+      heldAfterThisView.set(key, held);
       return held.quote;
     };
+    // A replica has two possible quotes: why it is impaired, and why it refuses clients.
     const stabiliseReplica = (replica: Replica, database: string): Replica => {
       const { node, impaired, refusesClients } = replica;
-      const advice = warnings.flatMap((one) =>
+      const codesAndFixes = warnings.flatMap((one) =>
         one.node === node && one.database === database ? [one.code, one.fix] : [],
       );
       return {
@@ -63,7 +68,7 @@ export class QuoteStabiliser {
             }),
         ...(refusesClients === undefined
           ? {}
-          : { refusesClients: stabiliseQuote([database, advice], { node, text: refusesClients }).text }),
+          : { refusesClients: stabiliseQuote([database, codesAndFixes], { node, text: refusesClients }).text }),
       };
     };
     const stabilised = {
@@ -72,14 +77,17 @@ export class QuoteStabiliser {
           return database;
         const { outage } = database;
         const replicas = database.replicas.map((replica) => stabiliseReplica(replica, database.id));
-        // If the leader refuses clients, the outage repeats that sentence, so it needs the same replacement.
-        const why = replicas.find(
+        // If the leader refuses clients, the outage's `why` repeats the leader's `refusesClients`. Find that replica by
+        // its original text, and take its stabilised text.
+        const stabilisedOutageReason = replicas.find(
           (_, index) => database.replicas[index]?.refusesClients === outage?.why,
         )?.refusesClients;
         return {
           ...database,
           replicas,
-          ...(outage === undefined || why === undefined ? {} : { outage: { ...outage, why } }),
+          ...(outage === undefined || stabilisedOutageReason === undefined
+            ? {}
+            : { outage: { ...outage, why: stabilisedOutageReason } }),
         };
       }),
       warnings: warnings.map((warning) => {
@@ -89,12 +97,12 @@ export class QuoteStabiliser {
           : { ...warning, quote: stabiliseQuote([code, node, database, normaliseWording(message), fix], quote) };
       }),
     };
-    this.#held = nowHeld;
+    this.#held = heldAfterThisView;
     return stabilised;
   }
 }
 
-/** Returns the quote to show: the held one until it is old enough, and then the new one. */
+/** Returns the quote to show. That is the held quote until its hold time is over, and then the new quote. */
 function chooseQuote(held: HeldQuote | undefined, quote: Quote, now: Millis): HeldQuote {
   const wording = normaliseWording(quote.text);
   const holdMs = held?.wordings.has(wording) === true ? quoteHoldMs.repeated : quoteHoldMs.other;

@@ -62,8 +62,8 @@ interface LabRecord {
   /** By node id: whether the node was disconnected in the last listing. */
   cut: ReadonlyMap<string, boolean>;
   /**
-   * The nodes that were running in the last view. The value is null, or the time at which the node has since exited or
-   * was paused.
+   * The nodes that were running in the last view, by name. The value is the time at which the node has since exited or
+   * was paused, or null if it still runs.
    */
   running: Map<string, Millis | null>;
 }
@@ -98,13 +98,15 @@ export class FlightRecorder {
     record.events.push(event);
     if (record.events.length > maxRecordedEvents) record.events.shift();
     record.unsent.push(event);
-    if (record.unsent.length === 1) setImmediate(() => this.#flush(record));
+    const startsNewBatch = record.unsent.length === 1;
+    if (startsNewBatch) setImmediate(() => this.#flush(record));
   }
 
   /** Records that the observation of a lab starts or ends. */
   observing(lab: string, isObserving: boolean): void {
     const record = this.#getOrCreateRecord(lab);
-    if (isObserving === (record.changes !== null)) return;
+    const wasObserving = record.changes !== null;
+    if (isObserving === wasObserving) return;
     record.changes = isObserving ? new ViewChanges() : null;
     if (!isObserving) {
       record.running.clear();
@@ -144,8 +146,9 @@ export class FlightRecorder {
     return this.#records.get(lab)?.networks.at(at) ?? null;
   }
 
+  /** Records an engine's event about a node, and notes when a running node exited or was paused. */
   engineEvent(event: EngineEvent): void {
-    // `found` records connects and disconnects, as `restore` and `cut`.
+    // The method `found` records connects and disconnects instead, as the actions `restore` and `cut`.
     if (event.kind !== 'node' || event.action === 'connect' || event.action === 'disconnect') return;
     const attributes: Record<string, string> = event.exitCode === null ? {} : { exitCode: String(event.exitCode) };
     const { action, id, name } = event;
@@ -160,15 +163,15 @@ export class FlightRecorder {
     // Ignore nodes that were never started: their networks are connected one after the other, which would look like a
     // reconnect.
     const startedNodes = found.nodes.filter((node) => node.state !== 'created');
-    const cut = new Map(startedNodes.map((node) => [node.id, isNodeDisconnected(node)]));
+    const isCutById = new Map(startedNodes.map((node) => [node.id, isNodeDisconnected(node)]));
     for (const node of startedNodes) {
       const wasCut = record.cut.get(node.id);
-      const isCutNow = cut.get(node.id) ?? false;
+      const isCutNow = isCutById.get(node.id) ?? false;
       if (wasCut === undefined || wasCut === isCutNow || node.state === 'unreachable') continue;
       const action = isCutNow ? 'cut' : 'restore';
       this.add(lab, { type: 'node', action, actor_id: node.id, actor_name: node.node, attributes: {} });
     }
-    record.cut = cut;
+    record.cut = isCutById;
   }
 
   /** Deletes the events of a destroyed lab, unless they are still being watched. */
@@ -214,6 +217,7 @@ function getValidFrom({ at, nodes }: LabView, running: LabRecord['running']): Mi
   return Math.min(at, ...haltTimes.filter((time) => at - time <= maxEventDelayMs));
 }
 
+/** Estimates the size of a network: one row for the network itself, and one for each switch, router, port and ACL. */
 function countRows(network: LogicalNetwork | null): number {
   if (network === null) return 1;
   const { switches, routers, acls } = network;

@@ -24,12 +24,12 @@ export async function resolveLabNodeNames(
 ): Promise<readonly ResolvedNode[]> {
   const found = await labs.find(lab);
   const nodes = found.nodes.map(({ node }) => ({ name: node }));
-  const unmatched = words.filter((word) => !nodes.some(({ name }) => name === word));
+  const nonNodeArgs = words.filter((word) => !nodes.some(({ name }) => name === word));
   // A member whose container is gone can still be removed, so any `node-N` is passed on for the command to check.
-  if (unmatched.every(isNumberedNodeName)) return words.map((node) => ({ node, says: null }));
+  if (nonNodeArgs.every(isNumberedNodeName)) return words.map((node) => ({ node, says: null }));
   const databases = findLabRecipe(recipes, readRequestOrGuess(lab, found), found)?.info.databases ?? [];
-  const unknown = unmatched.find((word) => findRole(word, databases) === undefined);
-  if (unknown !== undefined) throw createUnknownNodeError({ name: lab, nodes, databases }, unknown);
+  const unknownArg = nonNodeArgs.find((word) => findRole(word, databases) === undefined);
+  if (unknownArg !== undefined) throw createUnknownNodeError({ name: lab, nodes, databases }, unknownArg);
   const view = await labs.inspect(lab, { timeout: rolesTimeoutMs, usage: false });
   return resolveNodes(view, words, { database: port === undefined ? undefined : findDatabaseIdByPort(view, port) });
 }

@@ -20,7 +20,7 @@ export interface SnapshotInProgress {
 interface SnapshotMaskDependencies {
   readonly findSnapshot: () => Promise<SnapshotInProgress | null>;
   readonly onChange: () => void;
-  readonly onStartOrEnd: (edge: 'start' | 'end', taking: SnapshotInProgress) => void;
+  readonly onStartOrEnd: (edge: 'start' | 'end', snapshot: SnapshotInProgress) => void;
   readonly now: () => Millis;
 }
 
@@ -30,9 +30,10 @@ interface SnapshotMaskDependencies {
  */
 export class SnapshotMask {
   /** The last complete view before the snapshot. */
-  #before: LabView | null = null;
-  #paused: readonly string[] = [];
+  #viewBeforeSnapshot: LabView | null = null;
+  #pausedNodeIds: readonly string[] = [];
   #snapshot: SnapshotInProgress | null = null;
+  /** When the last snapshot finished. It is 0 once the lab has recovered, so that the recovery time counts as over. */
   #endedAt: Millis = 0;
   #isPolling = false;
   #isClosed = false;
@@ -47,9 +48,13 @@ export class SnapshotMask {
 
   /** To be called with each list of nodes from the engine. Checks for a snapshot if a node was newly paused. */
   follow(nodes: readonly { readonly id: string; readonly state: string }[]): void {
-    const before = this.#paused;
-    this.#paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
-    if (this.#snapshot === null && !this.#isPolling && this.#paused.some((id) => !before.includes(id)))
+    const previouslyPausedIds = this.#pausedNodeIds;
+    this.#pausedNodeIds = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
+    if (
+      this.#snapshot === null &&
+      !this.#isPolling &&
+      this.#pausedNodeIds.some((id) => !previouslyPausedIds.includes(id))
+    )
       void this.#poll();
   }
 
@@ -58,16 +63,21 @@ export class SnapshotMask {
    * @param isSettled every source has responded or timed out
    */
   mark(view: LabView, isSettled: boolean): LabView {
-    const before = this.#before;
-    const isRecoveryOver = () => view.at - this.#endedAt > timesMs.recover || (isSettled && hasRecovered(before, view));
+    const viewBeforeSnapshot = this.#viewBeforeSnapshot;
+    const isRecoveryOver = () =>
+      view.at - this.#endedAt > timesMs.recover || (isSettled && hasRecovered(viewBeforeSnapshot, view));
     if (this.#snapshot === null && isRecoveryOver()) {
       // Stop masking, and remember this view for the next snapshot.
       this.#endedAt = 0;
-      if (this.isKnown && isSettled) this.#before = view;
+      if (this.isKnown && isSettled) this.#viewBeforeSnapshot = view;
       return view;
     }
-    const lab = before && { state: before.state, nodes: before.nodes, databases: before.databases };
-    return { ...view, warnings: before?.warnings ?? [], saving: { before: lab } };
+    const labBeforeSnapshot = viewBeforeSnapshot && {
+      state: viewBeforeSnapshot.state,
+      nodes: viewBeforeSnapshot.nodes,
+      databases: viewBeforeSnapshot.databases,
+    };
+    return { ...view, warnings: viewBeforeSnapshot?.warnings ?? [], saving: { before: labBeforeSnapshot } };
   }
 
   close(): void {
@@ -75,9 +85,10 @@ export class SnapshotMask {
     clearTimeout(this.#timer);
   }
 
+  /** Checks whether a snapshot is in progress, and reports when one starts or finishes. */
   async #poll(): Promise<void> {
     const { findSnapshot, onChange, onStartOrEnd, now } = this.dependencies;
-    const before = this.#snapshot;
+    const previousSnapshot = this.#snapshot;
     this.#isPolling = true;
     try {
       this.#snapshot = await findSnapshot();
@@ -89,27 +100,30 @@ export class SnapshotMask {
       this.#isPolling = false;
     }
     if (this.#isClosed) return;
-    if (before === null && this.#snapshot !== null) onStartOrEnd('start', this.#snapshot);
-    if (before !== null && this.#snapshot === null) {
-      onStartOrEnd('end', before);
+    if (previousSnapshot === null && this.#snapshot !== null) onStartOrEnd('start', this.#snapshot);
+    if (previousSnapshot !== null && this.#snapshot === null) {
+      onStartOrEnd('end', previousSnapshot);
       this.#endedAt = now();
     }
     // During the snapshot, poll again. After it, request a view for when the recovery time is over.
     if (this.#snapshot !== null) this.#timer = setTimeout(() => void this.#poll(), timesMs.poll).unref();
-    else if (before !== null) this.#timer = setTimeout(onChange, timesMs.recover + 1).unref();
+    else if (previousSnapshot !== null) this.#timer = setTimeout(onChange, timesMs.recover + 1).unref();
     onChange();
   }
 }
 
-/** Whether the lab's verdict is as it was before the snapshot, or healthy if that is unknown. */
-function hasRecovered(before: LabView | null, view: LabView): boolean {
-  const [verdictBefore, verdictNow] = [before, view].map(
+/**
+ * Whether the lab has the same headline as before the snapshot, and no more warnings than before. If there is no view
+ * from before the snapshot, the lab must be healthy.
+ */
+function hasRecovered(viewBeforeSnapshot: LabView | null, view: LabView): boolean {
+  const [verdictBefore, verdictNow] = [viewBeforeSnapshot, view].map(
     (one) => one && computeVerdict({ ...one, state: 'complete' }, 0),
   );
-  if (before === null) return verdictNow?.healthy === true;
+  if (viewBeforeSnapshot === null) return verdictNow?.healthy === true;
   return (
     verdictBefore?.text === verdictNow?.text &&
     verdictBefore?.mark === verdictNow?.mark &&
-    view.warnings.length <= before.warnings.length
+    view.warnings.length <= viewBeforeSnapshot.warnings.length
   );
 }

@@ -47,19 +47,20 @@ export class StartRoles {
     return databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((replica) => {
-        const leading = isDown(replica) ? this.#readings.get(replica.node)?.primaryOf : null;
-        return leading == null ? replica : { ...replica, startsLeading: leading.includes(database.id) };
+        const primaryOf = isDown(replica) ? this.#readings.get(replica.node)?.primaryOf : null;
+        return primaryOf == null ? replica : { ...replica, startsLeading: primaryOf.includes(database.id) };
       }),
     }));
   }
 
+  /** Starts reading a node's files, unless they were already read in the node's present state. */
   #startReading({ id, node, state, since }: FoundNode): void {
     const nodeKey = `${id} ${state} ${since}`;
     if (this.#readings.get(node)?.nodeKey === nodeKey) return;
     const reading: Reading = { nodeKey };
     this.#readings.set(node, reading);
-    void this.read(id).then((leading) => {
-      reading.primaryOf = leading;
+    void this.read(id).then((primaryOf) => {
+      reading.primaryOf = primaryOf;
       this.onChange();
     });
   }

@@ -10,10 +10,11 @@ import { getQuorum } from '../../../shared/verdict/quorum.ts';
 type EventDraft = Omit<LabEvent, 'timestamp'>;
 
 /**
- * Derives the flight recorder's events by comparing successive views of a lab. The first view only reports the leaders,
- * the link faults, and where virtual addresses and gateways are; after that, every change is an event. If something
- * stops responding, its last values are kept and compared with its next response.
- * In an event, `was` is the old value and `is` the new one. An empty string means none, e.g. no leader.
+ * Derives the flight recorder's events by comparing successive views of a lab.
+ * - The first view only reports the leaders, the link faults, and where virtual addresses and gateways are.
+ * - After that, every change is an event.
+ * - If a source stops responding, its last values are remembered and compared with its next response.
+ * In an event, `was` is the old value and `is` the new value. An empty string means none, e.g. no leader.
  */
 export class ViewChanges {
   readonly #lastValues = new Map<string, string>();
@@ -53,75 +54,84 @@ export class ViewChanges {
     ];
   }
 
+  /**
+   * Returns the events of each database, in this order: its leader (or its quorum, if it has no leader by design),
+   * its term, the role of each replica, the state of each server, and its set of replicas.
+   */
   #diffDatabases(view: LabView): readonly EventDraft[] {
     return view.databases.flatMap((database) => {
       const { id, title, replicas } = database;
       const quorum = getQuorum(database);
       const term = quorum.term === null ? {} : { term: String(quorum.term) };
-      const draft = (action: string, attributes: Record<string, string>): EventDraft => ({
+      const createEvent = (action: string, attributes: Record<string, string>): EventDraft => ({
         type: 'database',
         action,
         actor_id: id,
         actor_name: title,
         attributes: { database: id, ...term, ...attributes },
       });
-      const drafts: EventDraft[] = [];
+      const events: EventDraft[] = [];
       if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
         const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
         // A group that has never formed has lost no quorum, so an initial `no-quorum` is no event.
         const previousAction = this.#replaceLastValue(`quorum ${id}`, action) ?? 'no-quorum';
-        if (previousAction !== action) drafts.push(draft(action, {}));
+        if (previousAction !== action) events.push(createEvent(action, {}));
       } else if (quorum.state !== 'unknown') {
         const isSplit = quorum.state === 'split';
         const leader = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
         const was = this.#replaceLastValue(`leader ${id}`, leader);
         const [leaderAction, noLeaderAction] = quorum.votes ? ['leader', 'no-leader'] : ['active', 'none-active'];
-        if (was !== leader && isSplit) drafts.push(draft('split', { nodes: leader, was: was ?? '' }));
-        else if (was !== leader && leader !== '') drafts.push(draft(leaderAction, { node: leader, was: was ?? '' }));
-        if (was !== undefined && was !== leader && leader === '') drafts.push(draft(noLeaderAction, { was }));
+        const hasChanged = was !== leader;
+        const hasLeader = leader !== '';
+        const isFirstValue = was === undefined;
+        if (hasChanged && isSplit) events.push(createEvent('split', { nodes: leader, was: was ?? '' }));
+        else if (hasChanged && hasLeader) events.push(createEvent(leaderAction, { node: leader, was: was ?? '' }));
+        if (hasChanged && !hasLeader && !isFirstValue) events.push(createEvent(noLeaderAction, { was }));
       }
       if (quorum.term !== null) {
         const was = this.#replaceLastValue(`term ${id}`, String(quorum.term));
-        if (was !== undefined && was !== String(quorum.term)) drafts.push(draft('term', { was }));
+        if (was !== undefined && was !== String(quorum.term)) events.push(createEvent('term', { was }));
       }
       for (const replica of replicas) {
         if (!replica.answers || replica.role === null) continue;
         const was = this.#replaceLastValue(`role ${id} ${replica.node}`, replica.role);
         const replicaTerm = replica.term === null ? {} : { term: String(replica.term) };
         if (was !== undefined && was !== replica.role)
-          drafts.push(draft('role', { node: replica.node, was, is: replica.role, ...replicaTerm }));
+          events.push(createEvent('role', { node: replica.node, was, is: replica.role, ...replicaTerm }));
       }
       for (const replica of replicas) {
-        const is = serverState(replica);
+        const is = getServerState(replica);
         if (is === null) continue;
         const was = this.#replaceLastValue(`server ${id} ${replica.node}`, is) ?? is;
-        if (was !== is) drafts.push(draft('server', { node: replica.node, was, is }));
+        if (was !== is) events.push(createEvent('server', { node: replica.node, was, is }));
       }
-      if (quorum.state !== 'unknown') drafts.push(...this.#diffVoters(id, new Set(quorum.members), draft));
-      return drafts;
+      if (quorum.state !== 'unknown') events.push(...this.#diffVoters(id, new Set(quorum.members), createEvent));
+      return events;
     });
   }
 
+  /** Returns an event for each node that has joined or left the database with this id. */
   #diffVoters(
     id: string,
     members: ReadonlySet<string>,
-    draft: (action: string, attributes: Record<string, string>) => EventDraft,
+    createEvent: (action: string, attributes: Record<string, string>) => EventDraft,
   ): readonly EventDraft[] {
     const before = this.#voters.get(id);
     this.#voters.set(id, members);
     if (before === undefined) return [];
     return [
-      ...[...members].filter((node) => !before.has(node)).map((node) => draft('replica-added', { node })),
-      ...[...before].filter((node) => !members.has(node)).map((node) => draft('replica-removed', { node })),
+      ...[...members].filter((node) => !before.has(node)).map((node) => createEvent('replica-added', { node })),
+      ...[...before].filter((node) => !members.has(node)).map((node) => createEvent('replica-removed', { node })),
     ];
   }
 
+  /** Returns events for members that were added or removed, or whose role or status has changed. */
   #diffMembers(view: LabView): readonly EventDraft[] {
     if (!view.members.some((member) => member.answers)) return [];
     const before = this.#members;
     const roles = new Map(view.members.map((member) => [member.name, member.role]));
     this.#members = roles;
-    const draft = (action: string, name: string, attributes: Record<string, string>): EventDraft => ({
+    const createEvent = (action: string, name: string, attributes: Record<string, string>): EventDraft => ({
       type: 'member',
       action,
       actor_id: name,
@@ -133,23 +143,23 @@ export class ViewChanges {
       const was = this.#replaceLastValue(`status ${member.name}`, member.status);
       return was === undefined || was === member.status
         ? []
-        : [draft('status', member.name, { was, is: member.status })];
+        : [createEvent('status', member.name, { was, is: member.status })];
     });
     if (before === null) return statusEvents;
     return [
       ...[...roles].flatMap(([name, is]) => {
         const was = before.get(name);
-        if (was === undefined) return [draft('added', name, { is })];
-        return was === is ? [] : [draft('role', name, { was, is })];
+        if (was === undefined) return [createEvent('added', name, { is })];
+        return was === is ? [] : [createEvent('role', name, { was, is })];
       }),
-      ...[...before.keys()].filter((name) => !roles.has(name)).map((name) => draft('removed', name, {})),
+      ...[...before.keys()].filter((name) => !roles.has(name)).map((name) => createEvent('removed', name, {})),
       ...statusEvents,
     ];
   }
 
   /**
-   * Returns events for the product's objects (entities), e.g. instances and virtual addresses. `on` means that one has
-   * moved.
+   * Returns events for the product's objects (entities), e.g. instances and virtual addresses. The action `on` means
+   * that an entity has moved to other nodes.
    */
   #diffEntities({ entities }: LabView): readonly EventDraft[] {
     if (entities?.answers !== true) return [];
@@ -162,26 +172,29 @@ export class ViewChanges {
       }),
     );
     this.#lastEntities = currentEntities;
-    const change = (action: string, key: string, was: string, is: string) =>
-      was === is ? [] : [entityDraft(action, key, { was, is })];
+    const eventIfChanged = (action: string, key: string, was: string, is: string) =>
+      was === is ? [] : [createEntityEvent(action, key, { was, is })];
     if (before === null) {
       const addresses = [...currentEntities].filter(([, { kind }]) => kind === 'address');
-      return addresses.map(([key, entity]) => entityDraft('on', key, { was: '', is: formatHolders(entity) }));
+      return addresses.map(([key, entity]) => createEntityEvent('on', key, { was: '', is: formatHolders(entity) }));
     }
     return [
       ...[...currentEntities].flatMap(([key, entity]) => {
         const was = before.get(key);
         if (was === undefined)
-          return [entityDraft('added', key, { is: entity.state ?? '', on: formatHolders(entity) })];
+          return [createEntityEvent('added', key, { is: entity.state ?? '', on: formatHolders(entity) })];
         return [
-          ...change('state', key, was.state ?? '', entity.state ?? ''),
-          ...change('on', key, formatHolders(was), formatHolders(entity)),
+          ...eventIfChanged('state', key, was.state ?? '', entity.state ?? ''),
+          ...eventIfChanged('on', key, formatHolders(was), formatHolders(entity)),
         ];
       }),
-      ...[...before.keys()].filter((key) => !currentEntities.has(key)).map((key) => entityDraft('removed', key, {})),
+      ...[...before.keys()]
+        .filter((key) => !currentEntities.has(key))
+        .map((key) => createEntityEvent('removed', key, {})),
     ];
   }
 
+  /** Returns events for OVN gateways that have moved or were removed. Both OVN databases must respond. */
   #diffGateways({ logical }: LabView): readonly EventDraft[] {
     if (!logical.nb.answers || !logical.sb.answers) return [];
     const before = this.#gateways;
@@ -189,8 +202,10 @@ export class ViewChanges {
     this.#gateways = currentGateways;
     const moved = [...currentGateways].filter(([key, is]) => is !== (before.get(key) ?? ''));
     return [
-      ...moved.map(([key, is]) => entityDraft('on', key, { was: before.get(key) ?? '', is })),
-      ...[...before.keys()].filter((key) => !currentGateways.has(key)).map((key) => entityDraft('removed', key, {})),
+      ...moved.map(([key, is]) => createEntityEvent('on', key, { was: before.get(key) ?? '', is })),
+      ...[...before.keys()]
+        .filter((key) => !currentGateways.has(key))
+        .map((key) => createEntityEvent('removed', key, {})),
     ];
   }
 
@@ -217,14 +232,14 @@ export class ViewChanges {
  * Returns a server's state for events. Null before its first response, and while its node is not running, which the
  * engine reports.
  */
-function serverState({ answers, asking, kind, observedAt }: Replica): string | null {
+function getServerState({ answers, asking, kind, observedAt }: Replica): string | null {
   if (kind === 'none' || observedAt === null || asking === true) return null;
   if (answers) return 'responding';
   if (kind === 'stopped') return 'stopped';
   return kind === 'unknown' ? 'silent' : null;
 }
 
-function entityDraft(action: string, key: string, attributes: Record<string, string>): EventDraft {
+function createEntityEvent(action: string, key: string, attributes: Record<string, string>): EventDraft {
   return { type: 'entity', action, actor_id: key, actor_name: key, attributes };
 }
 

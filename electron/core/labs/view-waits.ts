@@ -59,8 +59,9 @@ export function waitForSettledView(lab: string, watch: LabWatch, options: Settle
 }
 
 /**
- * Resolves when `unmet` returns null for a view. `unmet` is called with each view, and otherwise returns a description
- * of what is still missing. `onUnmet` gets that description whenever it changes.
+ * Resolves when `options.unmet` returns null for a view. Until then, `unmet` returns a description of what is still
+ * missing, which `onUnmet` gets whenever it changes.
+ * @param watch subscribes a watcher to the lab's views, and returns a function that unsubscribes
  * @throws LabError 'step/timeout' with the last description, 'cancelled', 'input/unknown' if the lab is destroyed
  */
 export function waitForView(

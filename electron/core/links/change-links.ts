@@ -15,6 +15,8 @@ import { resolveRequestedLinks } from './requested-links.ts';
 
 /**
  * The services needed to change link faults (delay, loss or cuts between nodes). `RunsDeps` satisfies this interface.
+ * Each change in this file is first planned as a title and an edit, which is a function from the lab's current link
+ * faults to its new faults. The engine then applies or previews that edit.
  */
 export interface LinkDeps {
   /** The engine of the lab. */
@@ -84,6 +86,7 @@ export async function previewLinks(deps: LinkDeps, input: CallInput<'links.previ
   const image = await images.tag(netImage);
   const edit = editAt(Date.now());
   const lines = await engine.links.previewCommands(input.lab, edit, image);
+  // An edit adds faults if it produces some from an empty list. Only then is the sidecar's image needed.
   const addsFaults = () => edit([]).length > 0;
   const needsImage = engine.traits.hasSidecars === true && addsFaults();
   return { title, lines, buildsImage: needsImage && !(await engine.images.has(image)) };
@@ -98,7 +101,7 @@ function planAnyChange(deps: LinkDeps, input: CallInput<'links.preview'>): Promi
 interface PlannedLinkChange {
   readonly title: string;
   /**
-   * Returns the edit: a function from the lab's current link faults to its new ones.
+   * Returns the edit: a function from the lab's current link faults to its new faults.
    * @param startedAt the time from which the duration of new timed faults counts
    */
   readonly editAt: (startedAt: Millis) => LinkEdit;
@@ -113,6 +116,7 @@ async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'lin
   );
 }
 
+/** Plans a partition: resolves its nodes and roles, and finds the links to cut. @throws LabError 'input/*' */
 async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<PlannedLinkChange> {
   const { lab, partition, network, seconds } = input;
   const resources = await deps.labs.find(lab);
@@ -138,6 +142,7 @@ async function planHealing(deps: LinkDeps, lab: string): Promise<PlannedLinkChan
   return { title: 'Heal all links', editAt: () => removeAllFaults };
 }
 
+/** Builds a change that merges `links` into the current faults. With `seconds`, those links get an expiry time. */
 function buildChange(
   title: string,
   mergeFaults: typeof applyLinkFaults,
@@ -164,6 +169,10 @@ export const editLinks = (
   options?: LinkChangeHooks,
 ): Promise<LinksChanged> => applyChange(deps, lab, { title: 'Change the links', editAt: () => edit }, options);
 
+/**
+ * Lets the `check` hook refuse the change, then has the engine apply it. Returns the faults that the lab has
+ * afterwards.
+ */
 async function applyChange(
   { engine, images }: LinkDeps,
   lab: string,
@@ -179,7 +188,7 @@ async function applyChange(
     startedAt = Date.now();
     return editAt(startedAt)(current);
   };
-  const image = () => images.ensure(netImage, () => undefined, signal, engine);
-  const links = await engine.links.change(lab, edit, { signal, onCommand, image });
+  const ensureSidecarImage = () => images.ensure(netImage, () => undefined, signal, engine);
+  const links = await engine.links.change(lab, edit, { signal, onCommand, image: ensureSidecarImage });
   return { title, links, startedAt, endedAt: Date.now() };
 }
