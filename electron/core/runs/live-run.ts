@@ -243,6 +243,7 @@ export class LiveRun {
     return addFailureCause(error, this.record.steps, () => warningsOf(this.lab));
   }
 
+  /** Appends the plan's advice on how to continue to the fix of an error. */
   async #addAdvice(error: LabError): Promise<LabError> {
     // If the advice cannot be computed (e.g. the engine is unreachable), report the run's own error unchanged.
     const advice = (await this.plan.advice?.().catch(() => null)) ?? null;
@@ -309,6 +310,7 @@ export class LiveRun {
     }
   }
 
+  /** Discards the cached view, and schedules one notification for the next turn of the event loop. */
   #notifyWatchers(): void {
     this.#view = null;
     if (this.#isNotifyScheduled) return;

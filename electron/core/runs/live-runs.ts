@@ -84,6 +84,7 @@ export class LiveRuns {
     this.#getFailedRun(runId).keep();
   }
 
+  /** Undoes a failed run, and resolves when the undo has finished. */
   async undo(runId: string): Promise<void> {
     const { ended } = await this.#resume(runId, (run) => run.undo());
     await ended;
@@ -284,6 +285,7 @@ export class LiveRuns {
     for (const listener of this.#listeners) listener(open);
   }
 
+  /** Drops the oldest ended runs beyond `maxEndedRuns`. Failed runs stay, since they await the user's decision. */
   #forgetOld(): void {
     const ended = [...this.#runs.values()].filter((run) => !run.isBusy && run.state !== 'failed');
     for (const run of ended.slice(0, Math.max(0, ended.length - maxEndedRuns))) this.#runs.delete(run.id);

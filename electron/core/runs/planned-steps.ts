@@ -101,6 +101,9 @@ export class PlannedSteps {
     if (steps !== null) this.record.replan(steps);
   }
 
+  /**
+   * Runs the plan's own steps, without the follow-up actions. After a subnet conflict, plans again and repeats them.
+   */
   async #runPlanSteps(signal: AbortSignal): Promise<void> {
     for (let attempts = 1; ; attempts++) {
       try {
@@ -120,6 +123,7 @@ export class PlannedSteps {
     }
   }
 
+  /** Checks the approval of the steps that are not done yet, and executes them. */
   async #runPendingSteps(signal: AbortSignal): Promise<void> {
     await this.deps.approve?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
     const found = this.#resourcesAtPlanning;

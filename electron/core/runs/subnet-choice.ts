@@ -22,10 +22,10 @@ export class SubnetChoice {
    * @param avoid CIDRs that must not be chosen
    */
   async choose(lab: string, roles: readonly string[], avoid: readonly string[]): Promise<LabSubnets> {
-    const others = [...this.#reservedByLab.keys()]
+    const reservedByOtherLabs = [...this.#reservedByLab.keys()]
       .filter((other) => other !== lab)
       .flatMap((other) => this.getReserved(other));
-    const subnets = await this.findFree(roles, [...others, ...avoid]);
+    const subnets = await this.findFree(roles, [...reservedByOtherLabs, ...avoid]);
     this.#reservedByLab.set(lab, subnets);
     return subnets;
   }
@@ -36,11 +36,11 @@ export class SubnetChoice {
    */
   async findFree(roles: readonly string[], avoid: readonly string[]): Promise<LabSubnets> {
     const configuredRange = getConfiguredRange();
-    const [host, engine] = await Promise.all([listHostSubnets(), this.engine.networks.subnets()]);
-    const others = avoid.map((subnet) => ({ subnet, name: 'another lab' }));
-    if (configuredRange === null) return chooseSubnets([...host, ...engine, ...others], roles);
-    // With `QUORATE_SUBNETS` set, skip the check against host routes.
-    return chooseSubnets([...engine, ...others], roles, [configuredRange]);
+    const [hostSubnets, engineSubnets] = await Promise.all([listHostSubnets(), this.engine.networks.subnets()]);
+    const avoidedSubnets = avoid.map((subnet) => ({ subnet, name: 'another lab' }));
+    if (configuredRange === null) return chooseSubnets([...hostSubnets, ...engineSubnets, ...avoidedSubnets], roles);
+    // The user has chosen a range with the variable `QUORATE_SUBNETS`, so the subnets of this machine are not checked.
+    return chooseSubnets([...engineSubnets, ...avoidedSubnets], roles, [configuredRange]);
   }
 
   /**

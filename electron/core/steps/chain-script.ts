@@ -1,11 +1,15 @@
 /**
  * A shell script that runs a chain (several commands on one node) in a single exec, because an exec takes far longer
  * than most commands.
- * The script is constant, and the commands are its arguments, each preceded by its argument count: `2 mkdir /a 1< cat`.
- * A `<` after the count passes the exec's stdin to that command. The inner loop builds the text `"${1}" "${2}" …` for
- * `eval`, so the shell never interprets an argument.
- * The script prints the marker `␞INDEX␞` before each command and `␞INDEX EXIT_CODE␞` after it, where ␞ is the character
- * 036. It stops at the first command that fails, and returns that command's exit code.
+ *
+ * The script is constant, and the commands are its arguments. Each command is preceded by its argument count, e.g.
+ * `2 mkdir /a 1< cat`. A `<` after the count passes the exec's stdin to that command. For each command, the script does
+ * this:
+ * 1. It reads the count into `n`, and the `<`, if there is one, into `reads`.
+ * 2. It builds the text `"${1}" "${2}" …` in `words`, so that `eval` never interprets an argument.
+ * 3. It prints the marker `␞INDEX␞`, runs the command, and prints `␞INDEX EXIT_CODE␞`. ␞ is the ASCII record separator
+ *    (octal 036).
+ * 4. If the command has failed, it exits with that command's exit code.
  */
 const script = `i=0
 while [ $# -gt 0 ]; do
@@ -45,8 +49,10 @@ export class ChainOutputParser {
 
   constructor(private readonly listener: ChainListener) {}
 
+  /** Parses the next chunk, and reports its markers and output to the listener. */
   feed(text: string): void {
     this.#buffer += text;
+    // Matches `␞2␞` (command 2 begins) and `␞2 0␞` (command 2 has exited with code 0).
     const markerPattern = /\u001e(\d+)(?: (\d+))?\u001e/;
     let marker = markerPattern.exec(this.#buffer);
     while (marker !== null) {

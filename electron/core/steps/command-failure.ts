@@ -19,7 +19,12 @@ const describeExit = (exitCode: number) =>
     ? `was killed (exit code ${sigkillExitCode}). Its node may have stopped`
     : `ended with exit code ${exitCode}`;
 
-/** Builds the error for a command that failed or timed out, with its output as the detail. */
+/**
+ * Builds the error for a command that ran out of memory, timed out, or had an unexpected exit code. The command's
+ * output becomes the detail. The step's `explain` hook can replace the message and add a fix.
+ * @param nodeCommand the command as it was planned
+ * @param command the record of its execution, in which this also stores the exit code
+ */
 export function buildCommandError(
   step: Pick<StepOf<'commands'>, 'timeout' | 'explain' | 'isCheck'>,
   nodeCommand: NodeCommand,

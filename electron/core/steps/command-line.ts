@@ -23,9 +23,9 @@ export function formatCommandParts(
     typeof word === 'string' ? formatShellLine([word]) : formatCapturedArgument(word, captured);
   const variables = Object.entries(command.environment ?? {}).map(([name, word]) => `${name}=${formatArgument(word)}`);
   // With `env`, the same line also works after `docker exec NODE`.
-  const line = [...(variables.length === 0 ? [] : ['env']), ...variables, ...command.words.map(formatArgument)].join(
-    ' ',
-  );
+  const envPrefix = variables.length === 0 ? [] : ['env', ...variables];
+  const line = [...envPrefix, ...command.words.map(formatArgument)].join(' ');
+  // `input` is data that is only shown by its name. `stdin` is text that is shown in full, as a here-document.
   if (command.input !== undefined) return { open: `${line} < ${formatShellLine([command.input.name])}`, body: null };
   if (command.stdin === undefined) return { open: line, body: null };
   const pieces = command.stdin.map((word) =>
@@ -37,6 +37,9 @@ export function formatCommandParts(
   return { open: `${line} ${open}`, body };
 }
 
+/**
+ * Formats an argument that refers to an earlier command's output: the quoted value if it is known, otherwise `"$NAME"`.
+ */
 function formatCapturedArgument(
   word: Exclude<CommandArgument, string>,
   captured: ReadonlyMap<string, string> | undefined,
@@ -47,5 +50,6 @@ function formatCapturedArgument(
 
 /** Returns the name of the shell variable for a captured value, e.g. `token_node_2` for `token:node-2`. */
 export function toShellVariableName(captured: string): string {
+  // A variable name must not begin with a digit, so such a name gets a leading underscore.
   return captured.replaceAll(/[^A-Za-z0-9_]/g, '_').replace(/^(?=\d)/, '_');
 }

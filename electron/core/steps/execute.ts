@@ -10,9 +10,15 @@ import type { Step } from './step.ts';
 import { doesCommandSucceed, undoStep } from './undo-step.ts';
 
 /**
- * Executes all steps of a run's record that are not done yet, in order, unless a step asks to run in parallel with the
- * previous one. If a step fails, the record stores its error and the later steps do not start. Containers and networks
- * from an earlier attempt are found by their labels, and are not created again.
+ * Executes all steps of a run's record that are not done yet, in order. If a step fails, the record stores its error
+ * and the later steps do not start. Containers and networks from an earlier attempt are found by their labels, and are
+ * not created again.
+ *
+ * Three flags of a `commands` step change how it runs:
+ * - `beside`: the step runs in parallel with the previous step.
+ * - `asNodesStart`: the step begins while the previous `nodes` step is still starting nodes.
+ * - `noWayBack.mustFinish`: from this step until the next wait, cancellation is ignored, so that the change is not left
+ *   half done.
  * @throws LabError of the failed step, or 'cancelled'
  */
 export async function executeSteps(
@@ -32,13 +38,9 @@ export async function executeSteps(
   let execution = cancellableExecution;
   const pending = record.steps.slice(options.from).filter(({ state }) => state !== 'done' && state !== 'skipped');
   for (let current = pending.shift(); current !== undefined; current = pending.shift()) {
-    // From a step with `mustFinish` until the next wait, ignore cancellation, so that the change is not left half done.
+    const mustFinish = current.step.kind === 'commands' && current.step.noWayBack?.mustFinish === true;
     if (current.step.kind === 'wait') execution = cancellableExecution;
-    else if (
-      current.step.kind === 'commands' &&
-      current.step.noWayBack?.mustFinish === true &&
-      !execution.signal.aborted
-    )
+    else if (mustFinish && !execution.signal.aborted)
       execution = { ...cancellableExecution, signal: new AbortController().signal };
     const [following] = pending;
     if (current.step.kind === 'nodes' && following?.step.kind === 'commands' && following.step.asNodesStart === true) {
@@ -64,21 +66,21 @@ function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
  * all steps have ended.
  */
 async function runAsNodesStart(
-  nodes: StepRecord,
-  commands: readonly StepRecord[],
+  nodesStep: StepRecord,
+  commandSteps: readonly StepRecord[],
   execution: ExecutionContext,
   onStep: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
-  const names = nodes.step.kind === 'nodes' ? nodes.step.nodes.map(({ node }) => node) : [];
+  const names = nodesStep.step.kind === 'nodes' ? nodesStep.step.nodes.map(({ node }) => node) : [];
   for (const name of names) execution.starting.set(name, deferred());
   const starts = [...execution.starting.values()];
   // When the `nodes` step ends, every node that it has not started resolves to false.
-  const nodesStepEnded = runAndRecordStep(nodes, execution, onStep).finally(() =>
+  const nodesStepEnded = runAndRecordStep(nodesStep, execution, onStep).finally(() =>
     starts.forEach((start) => start.resolve(false)),
   );
   // If no node starts, skip the commands. The `nodes` step reports the error.
   const commandStepsEnded = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
-    () => waitForAll(commands.map((step) => runAndRecordStep(step, execution, onStep))),
+    () => waitForAll(commandSteps.map((step) => runAndRecordStep(step, execution, onStep))),
     () => undefined,
   );
   try {
@@ -92,6 +94,10 @@ function throwUnlessStarted(isStarted: boolean): void {
   if (!isStarted) throw new LabError('node/not-running', 'The node was not started.');
 }
 
+/**
+ * Runs one step, and stores its state and any error in its record. A step whose commands were all skipped counts as
+ * skipped.
+ */
 async function runAndRecordStep(
   stepRecord: StepRecord,
   execution: ExecutionContext,
@@ -136,24 +142,24 @@ export async function undoExecution(
   const started = record.steps
     .slice(from)
     .filter(({ state, made, isFinal }) => !isFinal && (state !== 'todo' || made.length > 0));
-  const needsUndo = ({ step: stepRecord, isUndone }: StepRecord) =>
-    undoesAtOnce(stepRecord) ? !isUndone : scope === 'all';
+  // A step that undoes at once is undone in either scope, but only once. Any other step needs the scope `all`.
+  const needsUndo = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : scope === 'all');
   if (scope === 'at once' && !started.some(needsUndo)) return [];
   const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });
   const failures: { step: string; why: string }[] = [];
-  for (const step of started.toReversed()) {
-    const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
-    const isReconnect = step.step.kind === 'node' && step.step.action === 'reconnect';
+  for (const stepRecord of started.toReversed()) {
+    const noWayBack = stepRecord.step.kind === 'commands' ? stepRecord.step.noWayBack : undefined;
+    const isReconnect = stepRecord.step.kind === 'node' && stepRecord.step.action === 'reconnect';
     // A completed reconnect is irreversible too, because clients may have reached the node since.
-    if ((noWayBack !== undefined || isReconnect) && step.state === 'done') break;
+    if ((noWayBack !== undefined || isReconnect) && stepRecord.state === 'done') break;
     try {
-      if (needsUndo(step) && (await undoStep(step, execution))) {
-        step.isUndone = true;
+      if (needsUndo(stepRecord) && (await undoStep(stepRecord, execution))) {
+        stepRecord.isUndone = true;
         // A failed step stays marked as failed, so that users can see what went wrong.
-        if (step.state !== 'failed') step.state = 'undone';
+        if (stepRecord.state !== 'failed') stepRecord.state = 'undone';
       }
     } catch (thrown) {
-      failures.push({ step: step.step.id, why: record.secrets.mask(toWireError(thrown).message) });
+      failures.push({ step: stepRecord.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
     changed();
     // An irreversible step that did not complete: go further back only if it provably had no effect.
@@ -162,9 +168,14 @@ export async function undoExecution(
   return failures;
 }
 
+/** Whether a step is undone right after a failure, without asking the user. */
 const undoesAtOnce = (step: Step) =>
   (step.kind === 'commands' && step.undoAtOnce === true) || (step.kind === 'node' && step.undo !== undefined);
 
+/**
+ * Builds the context that all steps share, from the lab's current nodes and networks.
+ * @throws LabError 'engine/unreachable'
+ */
 async function openExecution(
   record: ExecutionRecord,
   deps: ExecutionDeps,

@@ -93,6 +93,7 @@ export class ExecutionRecord {
     ];
   }
 
+  /** Returns the steps as the user sees them, with all secrets masked. */
   views(): readonly StepView[] {
     return this.#steps.map((record) => ({
       id: record.step.id,
@@ -117,11 +118,12 @@ export class ExecutionRecord {
     };
   }
 
+  /** Creates the record of a step that has not started, with a record for each command that it will run. */
   #createStepRecord(step: Step): StepRecord {
-    const printsSecret =
+    const printsSecretByCommand =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
     const commands = listLedgerCommands(abridgeStep(step), this.lines, this.lab).map((command, index) =>
-      createCommandRecord(command, printsSecret[index] ?? false),
+      createCommandRecord(command, printsSecretByCommand[index] ?? false),
     );
     return {
       step,
@@ -170,7 +172,10 @@ export function appendCommandOutput(command: CommandRecord, text: string): void 
   command.output = (command.output + text).slice(-maxOutputChars);
 }
 
-/** Whether the step's note is its result, as it is for a finished procedure, or a finished wait with `tells`. */
+/**
+ * Whether the step's note is its result. That is so for a finished procedure, and for a finished wait that has a
+ * `tells` hook.
+ */
 function hasResult({ step, state, note }: StepRecord): boolean {
   const reportsResult = step.kind === 'procedure' || (step.kind === 'wait' && step.tells !== undefined);
   return reportsResult && state === 'done' && note !== '';

@@ -3,10 +3,11 @@ export type HereDocumentPiece = string | { readonly variable: string };
 
 /**
  * Builds a POSIX here-document that passes exactly this text to a command. `open` (`<<EOF`) goes at the end of the
- * command's line; `body` is the lines after it, including the delimiter.
- * If there are variables, the shell must expand the document, so `$`, backquotes and backslashes in the literal text
- * are escaped. If there are none, the delimiter is quoted where necessary, which turns expansion off (POSIX.1-2017, XCU
- * 2.7.4).
+ * command's line. `body` is the lines after that line, including the delimiter.
+ * - With variables, the shell must expand the document. So `$`, backquotes and backslashes in the literal text are
+ *   escaped.
+ * - Without variables, the delimiter is quoted if the text has such characters, which turns expansion off
+ *   (POSIX.1-2017, XCU 2.7.4).
  */
 export function buildHereDocument(pieces: readonly HereDocumentPiece[]): {
   readonly open: string;

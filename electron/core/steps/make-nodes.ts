@@ -8,9 +8,10 @@ import type { StepOf } from './step.ts';
 import { skipCommand, trackCommand } from './track.ts';
 
 /**
- * Runs a step of the kind `nodes`: removes the nodes in `replaces`, creates all missing containers in parallel, then
- * starts those that are not running. The node `first` starts before the others. Nodes with the `idle` label are never
- * started.
+ * Runs a step of the kind `nodes`, in three phases:
+ * 1. Remove the containers of the nodes in `step.replaces`.
+ * 2. Create all missing containers in parallel. An existing container only gets the networks that it still lacks.
+ * 3. Start the nodes that are not running, beginning with `step.first`. Nodes with the `idle` label are never started.
  */
 export async function runNodesStep(
   step: StepOf<'nodes'>,
@@ -34,12 +35,13 @@ export async function runNodesStep(
   const unconnected = await findUnconnectedNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
     const command = creationCommands[index];
-    const id = execution.ids.get(spec.node);
+    const existingId = execution.ids.get(spec.node);
     const networksToConnect = unconnected.get(spec.node) ?? [];
-    if (id !== undefined && networksToConnect.length === 0) return skipCommand(command);
-    if (id !== undefined)
+    if (existingId !== undefined && networksToConnect.length === 0) return skipCommand(command);
+    if (existingId !== undefined)
       return trackCommand(command, execution, async () => {
-        for (const { name, address } of networksToConnect) await execution.engine.nodes.connect(id, name, address);
+        for (const { name, address } of networksToConnect)
+          await execution.engine.nodes.connect(existingId, name, address);
       });
     return trackCommand(command, execution, async () => {
       const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
@@ -61,6 +63,7 @@ export async function runNodesStep(
       else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
       if (isIdle) return;
       execution.running.add(node);
+      // Release the commands of the next step that are waiting for this node.
       execution.starting.get(node)?.resolve(true);
     },
   }));
@@ -79,7 +82,8 @@ async function findUnconnectedNetworks(
   specs: readonly NodeSpec[],
   execution: ExecutionContext,
 ): Promise<ReadonlyMap<string, NodeSpec['networks']>> {
-  if (specs.every(({ node }) => !execution.ids.has(node) || execution.running.has(node))) return new Map();
+  const areAllMissingOrRunning = specs.every(({ node }) => !execution.ids.has(node) || execution.running.has(node));
+  if (areAllMissingOrRunning) return new Map();
   const { nodes } = await execution.engine.list(execution.lab);
   return new Map(
     nodes

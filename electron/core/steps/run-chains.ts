@@ -20,7 +20,9 @@ import { runUndoCommands } from './undo-step.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
-/** A command in a chain, with its record. */
+/**
+ * A command in a chain: `nodeCommand` is the command as it was planned, and `command` is the record of its execution.
+ */
 interface ChainEntry {
   readonly nodeCommand: NodeCommand;
   readonly command: CommandRecord;
@@ -28,6 +30,9 @@ interface ChainEntry {
 
 /**
  * Runs a step of the kind `commands`. Its chains run in parallel, and the commands within each chain in order.
+ *
+ * An exec (one call of the engine that starts a process in a node) is slow. So consecutive commands on one node form a
+ * *group*, which shares one exec. The step's hooks decide whether a failed command is retried; see {@link retry}.
  * @throws LabError 'command/failed' | 'command/timeout' with the output as detail
  */
 export async function runChains(step: CommandsStep, record: StepRecord, execution: ExecutionContext): Promise<void> {
@@ -48,6 +53,7 @@ export async function runChains(step: CommandsStep, record: StepRecord, executio
   await waitForAll(chains);
 }
 
+/** Runs one chain. If an earlier step is still starting the chain's node, first waits for that node. */
 async function runChain(
   step: CommandsStep,
   record: StepRecord,
@@ -84,9 +90,12 @@ async function runEntries(
 const busyRetryDelayMs = 500;
 
 /**
- * Retries a failed command, then runs the rest of its group (the commands that shared its exec). The step decides how:
+ * Retries a failed command, then runs the rest of its group. The step decides how:
  * - If its `busy` hook recognises a temporary refusal, the command is repeated until it is accepted.
  * - Otherwise its `again` hook can return commands that prepare a single second attempt.
+ *
+ * With a `retryGuard`, the second attempt is skipped if the first turns out to have had its effect. If the preparation
+ * fails, the guard's `rollback` commands run.
  * @throws the command's error if neither hook applies
  */
 async function retry(
@@ -115,11 +124,13 @@ async function retry(
   const preparationEntries = preparation.map((nodeCommand) => createChainEntry(nodeCommand, execution));
   const secondAttempt = createChainEntry(failed.nodeCommand, execution);
   const retryEntries = [...preparationEntries, secondAttempt];
+  // Show the new commands right after the failed one.
   record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...retryEntries.map(({ command }) => command));
   record.note = `${error.message} Retried once.`;
   try {
     await runEntries(step, record, preparationEntries, execution, { canRetry: false });
   } catch (thrown) {
+    // No failure of a rollback command may be ignored.
     const isHarmlessFailure = () => false;
     if (retryGuard !== undefined) await runUndoCommands(retryGuard.rollback, isHarmlessFailure, record, execution);
     throw thrown;
@@ -177,6 +188,7 @@ async function retryWhileBusy(
     entry.command.exitCode = null;
     try {
       await runGroup(step, [entry], execution);
+      // Restore the step's own note, unless another chain has changed the note meanwhile.
       if (record.note === note) record.note = step.note ?? '';
       return;
     } catch (error) {
@@ -204,9 +216,9 @@ function groupIntoExecs(entries: readonly ChainEntry[], { again }: CommandsStep)
     const group = groups.at(-1) ?? [];
     const [first] = group;
     const canShareExec = first?.nodeCommand.node === entry.nodeCommand.node && [...group, entry].every(isGroupable);
-    const readers = [...group, entry].filter(readsStdin).length;
-    const maxReaders = again === undefined ? 1 : 0;
-    if (canShareExec && readers <= maxReaders) group.push(entry);
+    const stdinReaderCount = [...group, entry].filter(readsStdin).length;
+    const maxStdinReaders = again === undefined ? 1 : 0;
+    if (canShareExec && stdinReaderCount <= maxStdinReaders) group.push(entry);
     else groups.push([entry]);
   }
   return groups;
@@ -217,7 +229,12 @@ const isGroupable = ({ nodeCommand: { capture, refused, environment } }: ChainEn
 
 const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefined;
 
-/** Runs a group of commands in one exec, and records the output, exit code and captured value of each. */
+/**
+ * Runs a group of commands in one exec, and records the output and exit code of each.
+ * - A single command runs directly. Its stdout can be captured for later commands, and is then masked if it is a
+ *   secret.
+ * - Several commands run through a script that prints markers around each, which `ChainOutputParser` reads.
+ */
 async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
   const { captured, secrets } = execution.record;
   const argvs = group.map(({ nodeCommand, command }) => {
@@ -226,7 +243,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
   });
   const [firstArgv] = argvs;
   const isSingleCommand = group.length === 1 && firstArgv !== undefined;
-  // The command that is running. The parser advances it as the exec prints its markers.
+  // The command that is running. The parser advances `current` as the script prints its markers.
   let current = group[0];
   if (current === undefined) return;
   const outputParser = new ChainOutputParser({
@@ -264,13 +281,16 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
         },
       },
     );
+    // A command with `capture` or `refused` always runs alone, so the group's first command is the one that counts
+    // here.
     const { capture } = nodeCommand;
     const printed = capture?.last === true ? lastLine(result.stdout) : result.stdout.trim();
     // `foreign` output comes from a recipe's script and has no known format, so it is also masked if it looks like a
     // secret.
     const isForeign = capture?.foreign === true;
-    if (capture !== undefined && result.exitCode === 0 && (capture.secret || (isForeign && isSecret('', printed))))
-      secrets.add(printed, isForeign);
+    const isSecretCaptured =
+      capture !== undefined && result.exitCode === 0 && (capture.secret || (isForeign && isSecret('', printed)));
+    if (isSecretCaptured) secrets.add(printed, isForeign);
     // The record holds only the end of a long output. That end does not match the whole secret, so register it as a
     // secret too.
     if (capture?.secret === true && command.output.length < printed.length) secrets.add(command.output.trim(), true);

@@ -31,7 +31,10 @@ export async function runProcedure(
 ): Promise<void> {
   const { captured } = execution.record;
 
-  // `run` and `read` fail on a non-zero exit code, `attempt` does not. `read` does not copy stdout into the record.
+  // Runs one command and records it. The modes are the methods of the operator:
+  // - `run` throws on a non-zero exit code.
+  // - `read` also throws, and does not copy stdout into the record.
+  // - `attempt` returns a non-zero exit code.
   async function execute(
     nodeCommand: NodeCommand,
     mode: 'run' | 'read' | 'attempt',

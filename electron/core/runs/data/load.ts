@@ -17,14 +17,15 @@ const settleTimeoutMs = 180_000;
 const maxRollbackAttempts = 3;
 
 /**
- * Builds the logic of the run that loads data into a database. After a failure or a cancellation, the database is
- * rolled back to its earlier contents.
- * @param database the id of the database
+ * Builds the logic of the run that loads data into a database. The run is conducted: it hands its steps to a
+ * `conductor` as it goes. It prepares the load, replaces the data, and confirms that the lab works again. After a
+ * failure or a cancellation, the database is rolled back to its earlier contents.
+ * @param databaseId the id of the database
  * @param before the view of the lab before the load
  * @param backup the backup of the earlier contents. It is retained after a successful load, after a failed rollback,
  *   and if this process is killed
  */
-export function loadOrRollBack(load: DataLoad, database: string, before: LabView, backup: DataBackup): ConductedRun {
+export function loadOrRollBack(load: DataLoad, databaseId: string, before: LabView, backup: DataBackup): ConductedRun {
   let isRestored = true;
   return {
     isRestored: () => isRestored,
@@ -34,11 +35,11 @@ export function loadOrRollBack(load: DataLoad, database: string, before: LabView
         // A cancellation stops the steps of `run`, but those of `finish` always run to their end.
         await conductor.run(load.prepare);
         await conductor.finish(load.replace);
-        await conductor.run([...load.confirm, settleStep(before, database)]);
+        await conductor.run([...load.confirm, settleStep(before, databaseId)]);
       } catch (cause) {
         // The data is not replaced before the backup is written, so there is nothing to roll back.
         if (!backup.isWritten) throw cause;
-        await rollBack(conductor, load, database).catch((error: unknown) => {
+        await rollBack(conductor, load, databaseId).catch((error: unknown) => {
           isRestored = false;
           const message = `${toWireError(cause).message} The earlier data could not be restored: ${toWireError(error).message}`;
           throw new LabError('command/failed', message, { cause });
@@ -52,37 +53,41 @@ export function loadOrRollBack(load: DataLoad, database: string, before: LabView
 }
 
 /**
- * Restores the earlier data, in several attempts. The load may have failed because its server did, so each attempt
- * first finds the node that currently accepts writes.
+ * Restores the earlier data, in up to `maxRollbackAttempts` attempts. The load may have failed because its server
+ * failed, so each attempt first finds the node that currently accepts writes.
  */
-async function rollBack(conductor: StepConductor, load: DataLoad, database: string, attempt = 1): Promise<void> {
-  // Whether there is anything to roll back does not depend on the node.
-  if (load.rollBack('').length === 0) return;
+async function rollBack(conductor: StepConductor, load: DataLoad, databaseId: string, attempt = 1): Promise<void> {
+  // Whether there is anything to roll back does not depend on the node, so an empty name will do.
+  const hasNothingToRollBack = load.rollBack('').length === 0;
+  if (hasNothingToRollBack) return;
   const startedAt = Date.now();
-  // The wait below sets `writer`. It ends once that node has responded to a poll made after this attempt began.
+  // The wait step below sets `writer` through `unmet`. The wait ends once that node has responded to a poll made after
+  // this attempt began.
   let writer = '';
   const unmet = (view: LabView) => {
-    const databaseView = view.databases.find(({ id }) => id === database);
-    writer = findWriter(view, database) ?? '';
+    const databaseView = view.databases.find(({ id }) => id === databaseId);
+    writer = findWriter(view, databaseId) ?? '';
     const hasResponded = databaseView?.replicas.some(
       ({ node, observedAt }) => node === writer && (observedAt ?? 0) > startedAt,
     );
     return hasResponded === true ? null : 'no single server takes writes';
   };
-  const run = (steps: readonly Step[]) =>
+  // The ids of steps must be unique within a run, so they get the number of the attempt.
+  const runAttemptSteps = (steps: readonly Step[]) =>
     conductor.finish(steps.map((step) => ({ ...step, id: `${step.id}:${attempt}` })));
   const title = 'Find the server that accepts writes';
-  await run([{ kind: 'wait', id: 'writer', title, timeout: settleTimeoutMs, unmet, script: [] }]);
-  await run(load.rollBack(writer)).catch((error: unknown) => {
+  await runAttemptSteps([{ kind: 'wait', id: 'writer', title, timeout: settleTimeoutMs, unmet, script: [] }]);
+  await runAttemptSteps(load.rollBack(writer)).catch((error: unknown) => {
     if (attempt === maxRollbackAttempts) throw error;
-    return rollBack(conductor, load, database, attempt + 1);
+    return rollBack(conductor, load, databaseId, attempt + 1);
   });
 }
 
 /** The step that waits until the lab is as healthy as in `before`, with as many replicas in sync. */
-function settleStep(before: LabView, database: string): Step {
+function settleStep(before: LabView, databaseId: string): Step {
   const startedAt = Date.now();
   const settled = captureSettledState(before);
+  // A database lags if fewer of its standbys replicate than before the load.
   const findLaggingDatabase = (view: LabView) =>
     view.databases.find((current) =>
       before.databases.some(
@@ -96,7 +101,7 @@ function settleStep(before: LabView, database: string): Step {
     timeout: settleTimeoutMs,
     unmet: (view) => {
       // An observation from before the switch to the new data says nothing about that data.
-      const { replicas = [] } = view.databases.find(({ id }) => id === database) ?? {};
+      const { replicas = [] } = view.databases.find(({ id }) => id === databaseId) ?? {};
       const stale = replicas.find(({ answers, observedAt }) => answers && (observedAt ?? 0) <= startedAt);
       if (stale !== undefined) return `${stale.node} has not responded since the load`;
       const lagging = findLaggingDatabase(view);

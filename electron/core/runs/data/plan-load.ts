@@ -20,7 +20,11 @@ export const describeLoadRun = ({ name, request: { lab, add } }: DataTransfer) =
   ({ kind: 'load-data', lab, title: add ? `Add ${name} to ${lab}` : `Load ${name} into ${lab}` }) as const;
 
 /**
- * Plans the run that loads a transfer's files into a lab. The files must have been checked by `DataTransfer.preview`.
+ * Plans the run that loads a transfer's files into a lab. A transfer is one upload of the user's files into a node.
+ * `DataTransfer.preview` must have checked the files.
+ *
+ * The recipe plans the steps of the load, and `loadOrRollBack` adds the rollback to a backup of the earlier data. When
+ * the run ends, it closes the transfer.
  * @throws LabError 'input/*'
  */
 export async function planLoad(
@@ -58,8 +62,8 @@ export async function planLoad(
       isLoaded = true;
     } finally {
       if (conducted.isRestored()) await deps.openChanges?.forget(run.lab);
-      // The clean-up must end while this run has the lab's lock. A failure of it does not undo the load, and is
-      // reported to the client by its later call of `data.close`.
+      // The clean-up must end while this run has the lab's lock. A failed clean-up does not undo the load. The client
+      // gets that error from its later call of `data.close`.
       await transfer.close().catch(() => undefined);
     }
   };

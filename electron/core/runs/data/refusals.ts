@@ -73,8 +73,8 @@ export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 
 }
 
 /**
- * Finds a node that has all writes of the database with this id. Returns null if there is none, or if the cluster has a
- * split brain.
+ * Finds the node that has all writes of the database with this id: the node that accepts writes, or else the only
+ * leader. Returns null if there is no such node, e.g. in a split brain.
  */
 export function findWriter(view: LabView, id: string): string | null {
   const database = view.databases.find((one) => one.id === id);
@@ -91,7 +91,8 @@ export function findWriter(view: LabView, id: string): string | null {
 export function requireWriter(view: LabView, id: string): string {
   const writer = findWriter(view, id);
   if (writer !== null) return writer;
-  const [lab, database] = [view.name, view.databases.find((one) => one.id === id)];
+  const lab = view.name;
+  const database = view.databases.find((one) => one.id === id);
   const leaders = database === undefined ? [] : getTally(database).leaders;
   const servers = leaders.length > 1 ? 'Several servers' : 'No server';
   throw new LabError(
@@ -126,16 +127,18 @@ export function refuseOversizedLoad(
   nodes: readonly Pick<LabView['nodes'][number], 'auxiliary' | 'memoryLimitMiB'>[],
 ): void {
   // An engine reports 0 for a node without a limit.
-  const limited = nodes.filter(({ auxiliary, memoryLimitMiB }) => auxiliary === undefined && memoryLimitMiB > 0);
-  const memoryMiB = Math.min(...limited.map(({ memoryLimitMiB }) => memoryLimitMiB));
-  if (neededMiB <= memoryMiB) return;
+  const membersWithLimit = nodes.filter(
+    ({ auxiliary, memoryLimitMiB }) => auxiliary === undefined && memoryLimitMiB > 0,
+  );
+  const lowestLimitMiB = Math.min(...membersWithLimit.map(({ memoryLimitMiB }) => memoryLimitMiB));
+  if (neededMiB <= lowestLimitMiB) return;
   const suggestedMiB = Math.min(
     memoryLimits.max,
     Math.ceil((neededMiB * headroomFactor) / memoryStepMiB) * memoryStepMiB,
   );
   throw new LabError(
     'input/invalid',
-    `${file} needs about ${neededMiB} MiB of memory in each node, and those of ${name} have ${memoryMiB} MiB. Nothing was changed.`,
+    `${file} needs about ${neededMiB} MiB of memory in each node, and those of ${name} have ${lowestLimitMiB} MiB. Nothing was changed.`,
     {
       field: 'file',
       fix:

@@ -24,9 +24,12 @@ import { refuseOversizedLoad, refuseUnsupportedLoad, refuseUnwritable } from './
 
 /**
  * One save or load of a lab's data (`quorate data`), from the first byte to the removal of its workspaces (temporary
- * folders in nodes). A load calls `write`, then `preview`; a save calls `save`, then `read`. Files are streamed, and
- * never held whole in the backend's memory. An upload is a stream of frames: `D` creates a folder, `F` begins a file,
- * and `B` appends bytes to that file.
+ * folders in nodes).
+ * - For a load, the client calls `write` for each part of its files, then `preview`.
+ * - For a save, the client calls `save`, then `read` for each part of the saved file.
+ *
+ * Files are streamed, and never held whole in the backend's memory. An upload is a stream of frames, each with a type
+ * and a file mode: `D` creates a folder, `F` begins a file, and `B` appends bytes to that file.
  */
 export class DataTransfer {
   /** The names of the user's files, for messages. */
@@ -86,8 +89,9 @@ export class DataTransfer {
   }
 
   /**
-   * Ends the upload, lets the product check the files, and returns a preview of the load.
-   * @throws LabError 'input/*' if the lab cannot load them
+   * Ends the upload, and returns a preview of the load. It unpacks the files, lets the product check them, and checks
+   * that the nodes have enough memory and disk space.
+   * @throws LabError 'input/*' if the lab cannot load the files
    */
   async preview(): Promise<DataPreview> {
     const { name, request } = this;
@@ -103,7 +107,8 @@ export class DataTransfer {
     const checked = await data.check(server, { name, add: request.add, requireMemory });
     const { diskMiB, ...description } = withFindings(checked.description, unpacked);
     requireMemory(description.memoryMiB);
-    if (diskMiB > 0) {
+    const isDiskNeedKnown = diskMiB > 0;
+    if (isDiskNeedKnown) {
       const members = nodes.flatMap((node) =>
         node.state === 'running' && node.auxiliary === undefined ? node.name : [],
       );
@@ -154,6 +159,7 @@ export class DataTransfer {
     return this.#closed;
   }
 
+  /** Opens the workspace on the node that accepts writes. For a load, also starts the upload into its folder `in`. */
   async #start(): Promise<void> {
     const { lab, writer } = this.database;
     const isLoad = this.request.inputs.length > 0;
@@ -179,6 +185,7 @@ export function requireEarlierResult<T>(value: T | null): T {
   return value;
 }
 
+/** Splits content into parts of at most `chunkBytes`, and encodes each part in Base64. */
 async function* encodeBase64Chunks(content: ByteChunks): AsyncGenerator<string> {
   const { chunkBytes } = uploadLimits;
   for await (const { buffer, byteOffset, length } of content)

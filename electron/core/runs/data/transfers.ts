@@ -22,7 +22,7 @@ interface OpenTransfer {
  * The registry of open data transfers (saves and loads), by id. A client drives a transfer through several RPC calls.
  */
 export class DataTransfers {
-  readonly #open = new Map<string, OpenTransfer>();
+  readonly #transfersById = new Map<string, OpenTransfer>();
 
   constructor(
     private readonly runs: Pick<Runs, 'getLabDeps' | 'change' | 'watch' | 'refuseBusy'>,
@@ -33,7 +33,9 @@ export class DataTransfers {
   async open(request: DataRequest, signal: AbortSignal): Promise<string> {
     if (request.inputs.length > 0) this.runs.refuseBusy(request.lab);
     const id = randomUUID();
-    this.#open.set(id, { transfer: await DataTransfer.open(await this.runs.getLabDeps(request.lab), request) });
+    this.#transfersById.set(id, {
+      transfer: await DataTransfer.open(await this.runs.getLabDeps(request.lab), request),
+    });
     // An empty call starts the idle timer, and closes the transfer if `signal` was aborted meanwhile.
     return this.use(id, signal, async () => id);
   }
@@ -43,17 +45,17 @@ export class DataTransfers {
    * @throws LabError
    */
   async use<T>(id: string, signal: AbortSignal, call: (transfer: DataTransfer) => Promise<T>): Promise<T> {
-    const open = this.#find(id);
+    const entry = this.#find(id);
     // Ignore a failure to close. If the client is still connected, its `data.close` call reports the error.
-    const abandon = () => void open.transfer.close().catch(() => undefined);
-    clearTimeout(open.idleTimer);
+    const abandon = () => void entry.transfer.close().catch(() => undefined);
+    clearTimeout(entry.idleTimer);
     signal.addEventListener('abort', abandon);
     if (signal.aborted) abandon();
     try {
-      return await call(open.transfer);
+      return await call(entry.transfer);
     } finally {
       signal.removeEventListener('abort', abandon);
-      open.idleTimer = setTimeout(() => void this.close(id).catch(() => undefined), idleTimeoutMs).unref();
+      entry.idleTimer = setTimeout(() => void this.close(id).catch(() => undefined), idleTimeoutMs).unref();
     }
   }
 
@@ -69,11 +71,11 @@ export class DataTransfers {
    * @throws LabError 'input/*' before anything is changed
    */
   async load(id: string, ignoreErrors: boolean): Promise<string> {
-    const open = this.#find(id);
-    const { transfer } = open;
+    const entry = this.#find(id);
+    const { transfer } = entry;
     const options = { ignoreErrors, stateFolder: this.stateFolder };
     const starting = this.runs.change(describeLoadRun(transfer), (_plans, deps) => planLoad(deps, transfer, options));
-    open.loaded = starting.then(
+    entry.loaded = starting.then(
       (runId) => this.#whenEnded(runId),
       // The caller gets this error through `starting`.
       () => undefined,
@@ -86,11 +88,11 @@ export class DataTransfers {
    * @throws LabError 'command/*'
    */
   async close(id: string): Promise<void> {
-    const open = this.#open.get(id);
-    this.#open.delete(id);
-    clearTimeout(open?.idleTimer);
-    await open?.loaded;
-    await open?.transfer.close();
+    const entry = this.#transfersById.get(id);
+    this.#transfersById.delete(id);
+    clearTimeout(entry?.idleTimer);
+    await entry?.loaded;
+    await entry?.transfer.close();
   }
 
   async #whenEnded(runId: string): Promise<void> {
@@ -104,8 +106,8 @@ export class DataTransfers {
   }
 
   #find(id: string): OpenTransfer {
-    const open = this.#open.get(id);
-    if (open !== undefined) return open;
+    const entry = this.#transfersById.get(id);
+    if (entry !== undefined) return entry;
     throw new LabError('input/unknown', 'Quorate no longer has the file. Nothing was changed.', {
       fix: 'Load it again.',
     });

@@ -45,6 +45,7 @@ export function requireFaultableDisk(
       `The recipe ${info.kind} does not say where its servers keep their data.`,
       'Give a database `data` in recipe.yaml.',
     );
+  // A wipe only needs the data folders. The other faults are injected into the program that writes the data.
   if (faultKind === 'wipe') return disk;
   if (!supportsDiskFaults(disk))
     throw refusal(
@@ -83,9 +84,11 @@ export async function buildDiskFaultSteps(
       throw new LabError('input/invalid', `${node} stores no data.`, { field: 'node' });
     if (state !== 'running') throw new LabError('input/invalid', `${node} is not running.`, { field: 'node' });
   }
-  if (fault.is !== 'bad') return buildWipeSteps(await readLab(deps, lab), disk, nodes, force === true);
+  const isWipe = fault.is !== 'bad';
+  if (isWipe) return buildWipeSteps(await readLab(deps, lab), disk, nodes, force === true);
   if (formatDiskFaultArgs(fault).length === 0)
     throw new LabError('input/invalid', 'No fault of the disk is named.', { field: 'fault' });
+  // `with-faults` is Quorate's program in the nodes that injects disk faults. `on` builds a command for a node.
   const chains = nodes.map((node) => [on(node, 'with-faults', '--add', ...formatDiskFaultArgs(fault))]);
   return [commandsStep('disk', formatDiskFaultTitle(fault, formatList(nodes)), chains)];
 }
@@ -105,7 +108,7 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: bo
     timeout: 60_000,
     lines: [],
     run: async (task, onCommand) => {
-      const cutting = runningOrPaused.map(async ({ id, name, labels }) => {
+      const powerCuts = runningOrPaused.map(async ({ id, name, labels }) => {
         const killing = engine.nodes.kill(id);
         for (const line of fillNodeCommandTemplates(engine.traits.lines.actions, 'kill', name, []))
           onCommand(line, killing);
@@ -113,7 +116,7 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: bo
         if (!isVm && getAuxiliaryRole(labels) === null)
           await engine.copyInto(id, [{ path: diskFaultFiles.power, content: randomUUID(), mode: 0o644 }]);
       });
-      await waitForAll(cutting);
+      await waitForAll(powerCuts);
       task.note(runningOrPaused.length === 0 ? 'none was running' : 'what was not synced is lost');
     },
   };

@@ -13,8 +13,8 @@ import type { LabWithRecipe } from '../read-lab.ts';
 
 /**
  * Builds the steps that erase the data of running nodes, then kill the nodes and start them again with empty data
- * folders.
- * @throws LabError 'input/invalid' if that would lose writes and `force` is not set
+ * folders. Data loss is checked twice: at once from the lab's view, and in the first step by comparing the replicas.
+ * @throws LabError 'input/invalid' if the wipe would lose writes and `force` is not set
  */
 export function buildWipeSteps(
   lab: LabWithRecipe,
@@ -35,8 +35,8 @@ export function buildWipeSteps(
   const buildEraseCommands = (node: string) =>
     disk.parts.flatMap(({ folders, user }) => {
       const asUser = user === null ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups'];
-      // The folder is `$0`. A running server keeps creating files, so try three times. After that, fail only if regular
-      // files remain.
+      // The script empties the folder `$0`, if that folder exists. A running server keeps creating files, so the script
+      // tries three times. After that, it fails only if regular files remain.
       const script =
         'cd "$0" 2>/dev/null || exit 0; for _ in 1 2 3; do find . -xdev -mindepth 1 -delete && exit; done; ! find . -xdev -type f | grep .';
       return folders.map((folder) => on(node, ...asUser, 'sh', '-c', script, folder));
@@ -77,7 +77,7 @@ export function listWipeLosses(database: DatabaseView, nodes: readonly string[])
         instead: `Wipe a ${getRolePhrases(database).backup} instead.`,
       }));
   const intactVoters = voting.filter((node) => !nodes.includes(node)).length;
-  // Clients can write even while such a database has no quorum.
+  // `withoutQuorum` is set if clients can write even while this database has no quorum.
   const onlyCoordinatesFailover = withoutQuorum !== undefined;
   const wipesMember = members.some((node) => nodes.includes(node));
   if (onlyCoordinatesFailover || intactVoters >= needed || !wipesMember) return [];

@@ -86,6 +86,10 @@ export class DirectChanges {
     return this.#withEntry(lab, { signal }, (deps, options) => makeLinkFaultsPermanent(deps, lab, options));
   }
 
+  /**
+   * Changes link faults through `work`, unless a trial is running or the guard refuses.
+   * @param forceCommand the command that skips the guard, for the fix of a refusal
+   */
   async #changeLinks(
     { lab, force }: CallInput<'links.heal'>,
     forceCommand: string,
@@ -97,13 +101,15 @@ export class DirectChanges {
     let mustGuardExpiry = false;
     // The guard throws to refuse the change. It returns true if the expiry of a timed fault must be guarded later.
     const check = async (edit: LinkEdit) => {
-      mustGuardExpiry = force !== true && (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
+      if (force === true) return;
+      mustGuardExpiry = (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
     };
     const changed = await this.#withEntry(lab, { signal, check }, work);
     if (mustGuardExpiry) await checks?.guardEnd(lab);
     return changed;
   }
 
+  /** Runs a change of link faults, and records its title and commands in one entry of the command history. */
   async #withEntry(
     lab: string,
     options: LinkChangeHooks,
@@ -117,6 +123,7 @@ export class DirectChanges {
     return entry.completeWith(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
+  /** Runs `work` with a wrapper around the engine's node calls, which records each call in the command history. */
   async #runNodeAction(
     lab: string,
     title: string,

@@ -20,9 +20,11 @@ export function parseHistoryFile(text: string | null): readonly HistoryEntry[] {
 }
 
 /**
- * Returns the text of a history file with an entry of this process added or replaced. A deploy drops all older entries,
- * since they belong to an earlier lab of the same name. Lines written by later versions of Quorate are preserved.
- * `isDamaged` reports that unreadable lines were dropped.
+ * Returns the text of a history file with an entry of this process added or replaced.
+ * - A deploy drops all older entries, since they belong to an earlier lab of the same name.
+ * - The oldest entries beyond `maxHistoryEntries` are dropped.
+ * - Lines written by later versions of Quorate are preserved.
+ * - Lines that are not JSON are dropped, and `isDamaged` reports that.
  */
 export function upsertHistoryEntry(text: string | null, entry: HistoryEntry): { text: string; isDamaged: boolean } {
   const lines = splitNonEmptyLines(text).map((line) => ({ line, value: tryParseJson(line) }));
@@ -33,28 +35,27 @@ export function upsertHistoryEntry(text: string | null, entry: HistoryEntry): { 
     return !isFromEarlierLab;
   });
   const lineToReplace = linesOfThisLab.find(({ value }) => v.is(storedEntry, value) && value.id === entry.id);
-  const changes = linesOfThisLab.filter(
+  const droppableLines = linesOfThisLab.filter(
     (one) => one !== lineToReplace && v.is(storedEntry, one.value) && one.value.kind !== 'deploy',
   );
   // The deploy is never dropped. Of the other entries, keep the newest, and leave one place for `entry`.
   const retainedCount = maxHistoryEntries - 1;
-  const overLimit = new Set(changes.slice(0, -retainedCount));
+  const overLimit = new Set(droppableLines.slice(0, -retainedCount));
   const newLine = JSON.stringify({ version: 1, pid: process.pid, ...entry } satisfies StoredEntry);
   // An updated entry keeps its position, which orders entries that started in the same millisecond.
   const keptLines = linesOfThisLab
     .filter((one) => !overLimit.has(one))
     .map((one) => (one === lineToReplace ? newLine : one.line));
-  return {
-    text: `${[...keptLines, ...(lineToReplace === undefined ? [newLine] : [])].join('\n')}\n`,
-    isDamaged: readable.length < lines.length,
-  };
+  const allLines = lineToReplace === undefined ? [...keptLines, newLine] : keptLines;
+  return { text: `${allLines.join('\n')}\n`, isDamaged: readable.length < lines.length };
 }
 
 /** Whether an entry is still marked as running although its process has exited. */
 function isAbandoned({ state, pid, startedAt }: StoredEntry): boolean {
   if (state !== 'running' || pid === process.pid) return false;
   // If the machine has rebooted since, the pid may belong to another process.
-  if (startedAt < Date.now() - uptime() * 1000) return true;
+  const bootedAt = Date.now() - uptime() * 1000;
+  if (startedAt < bootedAt) return true;
   try {
     process.kill(pid, 0); // Signal 0 only tests whether the process exists.
     return false;

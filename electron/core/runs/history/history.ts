@@ -14,9 +14,9 @@ const livenessPollIntervalMs = 2000;
 export class CommandHistory {
   /** The entries that are not written yet, by id. */
   readonly #pending = new Map<string, { readonly lab: string; readonly entry: HistoryEntry }>();
-  readonly #errors = new Map<string, WireError>();
+  readonly #writeErrorsByLab = new Map<string, WireError>();
   readonly #watchers = new Set<{ readonly lab: string; readonly poll: () => void }>();
-  #timer: NodeJS.Timeout | undefined;
+  #flushTimer: NodeJS.Timeout | undefined;
   #writing: Promise<void> = Promise.resolve();
 
   /** @param folder the absolute path of the history folder */
@@ -29,7 +29,7 @@ export class CommandHistory {
   store(lab: string, entry: HistoryEntry): void {
     this.#pending.set(entry.id, { lab, entry });
     if (entry.state !== 'running') void this.flush();
-    else this.#timer ??= setTimeout(() => void this.flush(), progressDelayMs).unref();
+    else this.#flushTimer ??= setTimeout(() => void this.flush(), progressDelayMs).unref();
   }
 
   /** Removes the history of a lab if `isGone` confirms that the lab no longer exists. */
@@ -40,18 +40,19 @@ export class CommandHistory {
 
   /** Writes the pending entries, and resolves when all writes have finished. */
   flush(): Promise<void> {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    clearTimeout(this.#flushTimer);
+    this.#flushTimer = undefined;
     for (const { lab, entry } of this.#pending.values())
       this.#queue(lab, (file) => file.change((text) => upsertHistoryEntry(text, entry)));
     this.#pending.clear();
     return this.#writing;
   }
 
+  /** Reads a lab's history. An error of this read, or of an earlier write, is returned in `error` instead of thrown. */
   async read(lab: string): Promise<LabHistory> {
     try {
       const entries = parseHistoryFile(await this.#file(lab).read());
-      const error = this.#errors.get(lab);
+      const error = this.#writeErrorsByLab.get(lab);
       return error === undefined ? { entries } : { entries, error };
     } catch (thrown) {
       return { entries: [], error: historyError('read', thrown) };
@@ -92,14 +93,17 @@ export class CommandHistory {
     };
   }
 
+  /**
+   * Runs `work` on a lab's file after all earlier writes, then notifies the lab's watchers. A failure is only recorded.
+   */
   #queue(lab: string, work: (file: StateFile) => Promise<void>): void {
     this.#writing = this.#writing.then(async () => {
       try {
         await work(this.#file(lab));
       } catch (thrown) {
         const error = historyError('written', thrown);
-        if (!this.#errors.has(lab)) process.stderr.write(`${error.message}\n`);
-        this.#errors.set(lab, error);
+        if (!this.#writeErrorsByLab.has(lab)) process.stderr.write(`${error.message}\n`);
+        this.#writeErrorsByLab.set(lab, error);
       }
       for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.poll();
     });

@@ -74,6 +74,10 @@ function toHistoryEntry(view: RunView, singleRowStepIds: readonly string[]): His
   };
 }
 
+/**
+ * Converts the commands of a step to history rows. With `isSingleRow`, merges them into one row, which has the state of
+ * the first command that is not done, and ends when the last command has ended.
+ */
 function toStepRows({ commands }: StepView, isSingleRow: boolean): readonly HistoryRow[] {
   const rows = commands.flatMap(toCommandRows);
   const [first] = rows;

@@ -69,12 +69,14 @@ export async function planFinishSteps(
   return hasMixedVersions ? steps.filter(({ kind }) => kind === 'nodes') : steps;
 }
 
+/** Starts the lab's stopped nodes. @throws LabError if that would cause a split brain or lose writes */
 async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
   const { engine, labs, recipes } = deps;
   const found = await labs.find(lab);
   const stopped = found.nodes.filter(({ state }) => state === 'stopped');
   if (stopped.length === 0) return;
   const recipe = getLabRecipe(recipes, readLabRequest(lab, found), found);
+  // A recipe has `startsActive` if a server can start as a primary, and so become a second one.
   if (recipe.startsActive !== undefined) {
     const view = hasRunningNode(found) ? await labs.inspect(lab, { timeout: planInspectTimeoutMs }) : null;
     await refuseSecondActive(engine, { lab, recipe, nodes: found.nodes, view });
@@ -98,12 +100,13 @@ export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise
   const subnets = deriveLabSubnets(found, listNetworkRoles(recipe, request));
   if (recipe.upgrade === undefined || subnets === null) return;
   const images = await getLabImages(deps, recipe, { request, found });
-  // A recipe with an `upgrade` stores its data in volumes, which outlive the containers.
+  // Only a recipe with an `upgrade` gets here. Such a recipe stores its data in volumes, which outlive the containers.
   const remains = { recipe, request, subnets, found, volumes, images };
   if (!needsRecreation(remains)) return;
   const view = hasRunningNode(found) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
   const hasRespondingNode = view?.nodes.some(({ answers }) => answers.answers) === true;
   const members = hasRespondingNode ? listCountedNodes(view, subnets) : null;
+  // Null means that the membership is unknown. A lab without any container has no cluster, and so no members.
   await recreateNodes(deps, { ...remains, members: found.nodes.length === 0 ? [] : members });
 }
 
@@ -116,9 +119,11 @@ const hasRunningNode = ({ nodes }: FoundResources): boolean => nodes.some(({ sta
 const responseTimeoutMs = 10_000;
 
 /**
- * Waits until all running nodes of a lab have responded or have timed out, and returns a view of the lab. A node that
- * has been running for a while without listening belongs to no cluster yet, and is not waited for, unless nodes of this
- * recipe always listen (`respondsUnformed`). What an unresponsive node means is left to the recipe.
+ * Waits until all running nodes of a lab have responded or have timed out, and returns a view of the lab. What an
+ * unresponsive node means is left to the recipe.
+ *
+ * A node whose daemons still do not listen a while after its start belongs to no cluster yet, so it is not waited for.
+ * The exception is a recipe with `respondsUnformed`, whose nodes listen even outside a cluster.
  * @throws LabError 'input/unknown' | 'engine/unreachable'
  */
 export async function waitForNodesToRespond(

@@ -58,12 +58,13 @@ export async function readFollowUps(
   const stored = await readNewestNodeRecord(engine, found, path, schema);
   const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
   const knownActions = recipe === undefined ? [] : listLabFileActions(recipe.info);
-  const states = actions.map((action, index) => ({
+  const stateWithoutRecord = isUnknown ? 'unknown' : 'todo';
+  const actionsWithStates = actions.map((action, index): FollowUp => ({
     ...action,
     title: knownActions.find(({ id }) => id === action.do)?.title ?? action.do,
-    state: stored?.states[index] ?? (isUnknown ? 'unknown' : 'todo'),
+    state: stored?.states[index] ?? stateWithoutRecord,
   }));
-  return { request, actions: states, seq: stored?.seq ?? 0 };
+  return { request, actions: actionsWithStates, seq: stored?.seq ?? 0 };
 }
 
 /** Returns the follow-up actions of a lab that does not exist yet, all in the state 'todo'. */
@@ -90,18 +91,17 @@ export async function preserveFollowUpStates(
   lab: string,
 ): Promise<() => Promise<void>> {
   const found = await engine.list(lab);
-  const stored =
-    (readLabRequest(lab, found).then ?? []).length === 0
-      ? null
-      : await readNewestNodeRecord(engine, found, path, schema);
+  const hasFollowUps = (readLabRequest(lab, found).then ?? []).length > 0;
+  const stored = hasFollowUps ? await readNewestNodeRecord(engine, found, path, schema) : null;
   return async () => {
     if (stored !== null) await writeFollowUpStates(engine, lab, stored).catch(() => undefined);
   };
 }
 
 /**
- * Whether a follow-up action could have been started although no node has the states. That is impossible if the lab was
- * never fully deployed.
+ * Whether a follow-up action could have been started although no node has the states. The result is true if the
+ * containers with the states may have been lost. It is false if the lab was never fully deployed.
+ * @param nextImage the image that the recipe's upgrade switches to, if there is one
  */
 async function couldHaveStarted(
   { labs, engine }: Pick<RunsDeps, 'labs' | 'engine'>,

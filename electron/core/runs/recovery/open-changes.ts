@@ -21,16 +21,15 @@ const openChangeSchema = v.object({
    * new writes, which invalidates the record.
    */
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
+  /** What remains to be done. */
   rest: v.variant('do', [
-    /**
-     * `rest` describes what remains to be done. `old` is the id of the container that is being replaced. `gaveUp` lists
-     * the nodes that a recovery abandons.
-     */
+    /** Replaces a node. `old` is the id of the container that is being replaced. */
     v.object({ do: v.literal('replace-member'), node: v.string(), old: v.optional(v.string()) }),
     v.object({
       do: v.literal('action'),
       action: v.string(),
       node: v.nullable(v.string()),
+      /** The nodes that a quorum recovery abandons. */
       gaveUp: names,
       settings: v.optional(v.record(v.string(), v.union([v.string(), v.number(), v.boolean()]))),
     }),
@@ -54,8 +53,10 @@ export const listContainerIds = (
 export const getNodeChangeTime = ({ since, lastStartedAt }: FoundNode): number | null => since ?? lastStartedAt ?? null;
 
 /**
- * Whether a container is left out when the lab is compared with `containers`. That is the new container of a
- * replacement, or an unchanged container that a recovery has yet to delete.
+ * Whether a container is left out when the lab's containers are compared with the record's `containers`. There are two
+ * cases:
+ * - The new container of a replacement.
+ * - A container that a recovery has yet to delete, if it has not been started or stopped since.
  */
 function isAffectedByChange({ retained = [], rest }: OpenChange, found: FoundNode): boolean {
   const { id, node } = found;

@@ -48,11 +48,12 @@ interface NewNode {
 export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpec[] {
   const { request, found, volumes, images, members } = remains;
   const existing = new Set(found.nodes.map(({ node }) => node));
-  const hasRun = found.nodes.some(({ state }) => state !== 'created');
+  const hasAnyNodeRun = found.nodes.some(({ state }) => state !== 'created');
   const isUpgrading = images.upgraded.length > 0;
-  if (hasRun && members === null && !isUpgrading) return [];
+  if (hasAnyNodeRun && members === null && !isUpgrading) return [];
   const specs = listPossibleNodes(remains);
-  const hasMemberList = hasRun && (members ?? []).length > 0;
+  const hasMemberList = hasAnyNodeRun && (members ?? []).length > 0;
+  // Without a list of members, every node counts as a member.
   const isMember = (node: string) => !hasMemberList || members?.includes(node) === true;
   const withData = specs.filter(
     ({ node, volumes: nodeVolumes = [] }) =>
@@ -61,7 +62,7 @@ export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpe
   if (withData.length === 0) return [];
   // Once one container has run, a deploy assumes that missing nodes were removed on purpose, and does not create them.
   // So if none has run yet, create the nodes without data now as well.
-  const withoutData = hasRun ? [] : specs.slice(0, request.nodes).filter(({ node }) => !existing.has(node));
+  const withoutData = hasAnyNodeRun ? [] : specs.slice(0, request.nodes).filter(({ node }) => !existing.has(node));
   return [...new Set([...withoutData, ...withData])];
 }
 
@@ -111,9 +112,12 @@ export const needsRecreation = (remains: UnqueriedRemains): boolean =>
   listNodesToRecreate(remains).length + listUnstartedNodes(remains).length + listRecreatedNodes(remains).length > 0;
 
 /**
- * Creates and starts the missing containers, so that the nodes can report what their data contains. If this fails
- * before the first one is started, it removes the containers that it has created, because their version could be older
- * than their data.
+ * Creates and starts the missing containers, so that the nodes can report what their data contains. The steps:
+ * 1. Create the missing containers from the usual image, which the lab was deployed with.
+ * 2. Replace the containers whose data needs the next version with containers of the upgrade's image.
+ * 3. Start all new containers, including those of an interrupted recreation.
+ *
+ * If step 1 or 2 fails, the created containers are removed again, because their version could be older than their data.
  */
 export async function recreateNodes(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },
@@ -121,11 +125,11 @@ export async function recreateNodes(
 ): Promise<void> {
   const missing = listNodesToRecreate(remains);
   const unstarted = listUnstartedNodes(remains);
-  const toStart = new Set(listRecreatedNodes(remains).map(({ id }) => id));
-  if (missing.length + unstarted.length + toStart.size === 0) return;
+  const idsToStart = new Set(listRecreatedNodes(remains).map(({ id }) => id));
+  if (missing.length + unstarted.length + idsToStart.size === 0) return;
   const { signal } = new AbortController();
   let created: readonly NewNode[] = [];
-  const create = async ({ folder, tag }: NodeImage, specs: readonly NodeSpec[]) => {
+  const createContainers = async ({ folder, tag }: NodeImage, specs: readonly NodeSpec[]) => {
     if (specs.length === 0) return;
     await prepareImage({ engine, images }, { image: folder, vm: specs[0]?.vm }, () => undefined, signal);
     const creations = specs.map(async (spec) => {
@@ -135,31 +139,31 @@ export async function recreateNodes(
     const failed = (await Promise.allSettled(creations)).find((one) => one.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
   };
-  const remove = async (nodes: readonly NewNode[]) => {
+  const removeContainers = async (nodes: readonly NewNode[]) => {
     await Promise.all(nodes.map(({ id }) => engine.nodes.remove(id, { keepVolumes: true })));
     created = created.filter((one) => !nodes.includes(one));
-    for (const { id } of nodes) toStart.delete(id);
+    for (const { id } of nodes) idsToStart.delete(id);
   };
   const { usual: usualImage, next: nextImage } = remains.images;
   try {
     // Create all containers before starting any: once one has run, missing ones count as deliberately removed.
-    await create(usualImage, missing);
+    await createContainers(usualImage, missing);
     // Whether a node needs the next version can only be read from its container. Replace those that do.
     const withNewerData =
       nextImage === null ? [] : await findNodesWithNewerData(engine, remains, [...unstarted, ...created]);
     if (nextImage !== null && withNewerData.length > 0) {
-      await remove(withNewerData);
-      await create(
+      await removeContainers(withNewerData);
+      await createContainers(
         nextImage,
         withNewerData.map(({ spec }) => spec),
       );
     }
   } catch (error) {
     // Report the original error. The next attempt will find any containers that could not be removed.
-    await remove(created).catch(() => undefined);
+    await removeContainers(created).catch(() => undefined);
     throw error;
   }
-  await Promise.all([...toStart, ...created.map(({ id }) => id)].map((id) => engine.nodes.start(id)));
+  await Promise.all([...idsToStart, ...created.map(({ id }) => id)].map((id) => engine.nodes.start(id)));
 }
 
 /**
@@ -175,7 +179,8 @@ async function findNodesWithNewerData(
   nodes: readonly NewNode[],
 ): Promise<readonly NewNode[]> {
   const trace = recipe.upgrade?.trace;
-  // The version of a node that has never run is known only if its data reveals it.
+  // If the recipe has a `trace` file, the version of a container that has never run only counts as known once that file
+  // has been read. Otherwise the container's image decides.
   const isVersionKnown = ({ node }: { readonly node: string }) =>
     trace === undefined || !nodes.some((one) => one.node === node);
   const withKnownVersion = new Set(found.nodes.filter(isVersionKnown).map(({ node }) => node));
@@ -189,9 +194,8 @@ async function findNodesWithNewerData(
   await Promise.all(nodes.map(readTrace));
   return nodes.filter(({ node }) => {
     const others = [...withKnownVersion].filter((other) => other !== node);
-    return (
-      nodesOnNextVersion.has(node) || (others.length > 0 && others.every((other) => nodesOnNextVersion.has(other)))
-    );
+    const areAllOthersUpgraded = others.length > 0 && others.every((other) => nodesOnNextVersion.has(other));
+    return nodesOnNextVersion.has(node) || areAllOthersUpgraded;
   });
 }
 
@@ -208,7 +212,9 @@ export function reuseVolumes(
   const existing = new Set(found.nodes.map(({ node }) => node));
   const reuse = (spec: NodeSpec): NodeSpec => {
     const volumeNames = (spec.volumes ?? []).map(({ name }) => name);
-    if (!existing.has(spec.node)) for (const name of volumeNames) if (volumes.includes(name)) reused.add(name);
+    const isNewContainer = !existing.has(spec.node);
+    const existingVolumes = volumeNames.filter((name) => volumes.includes(name));
+    if (isNewContainer) for (const name of existingVolumes) reused.add(name);
     return volumeNames.some((name) => reused.has(name)) ? withExistingData(spec) : spec;
   };
   return steps.map((step) => (step.kind === 'nodes' ? { ...step, nodes: step.nodes.map(reuse) } : step));

@@ -12,8 +12,12 @@ import { inspectLab } from '../read-lab.ts';
  * chance bring the lab into the state that the stale record expects.
  */
 export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
-  if (open !== undefined) await openChanges?.store(lab, open);
-  else if ((await openChanges?.findApplicable(lab, () => labs.find(lab))) === null) await openChanges?.forget(lab);
+  if (open !== undefined) {
+    await openChanges?.store(lab, open);
+    return;
+  }
+  const applicableRecord = await openChanges?.findApplicable(lab, () => labs.find(lab));
+  if (applicableRecord === null) await openChanges?.forget(lab);
 }
 
 /**
@@ -23,6 +27,7 @@ export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: str
 export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
   const { rest, title = '' } = (await deps.openChanges?.findApplicable(lab, () => deps.labs.find(lab))) ?? {};
   switch (rest?.do) {
+    // No record applies, but a replacement may have been interrupted just before its point of no return.
     case undefined:
       return planHalfRemoved(deps, plans, lab);
     case 'replace-member':

@@ -10,9 +10,10 @@ import type { RunsDeps } from '../deps.ts';
 import { planInspectTimeoutMs } from '../read-lab.ts';
 import { getNodeChangeTime, listContainerIds } from './open-changes.ts';
 
-// A quorum recovery rebuilds a cluster from one survivor, and abandons the other nodes (`gaveUp`). It deletes them
-// last. Until then these nodes are "retained", and the recovery's stored record keeps them from coming back as a second
-// cluster.
+// A quorum recovery rebuilds a cluster from one survivor, and abandons the other nodes (`gaveUp`). The recovery deletes
+// the abandoned nodes last, and until then they are "retained". Its record is stored in `openChanges`, where the field
+// `rest` describes the recovery's action. This file uses the record to resume an interrupted recovery, and to keep the
+// retained nodes from coming back as a second cluster.
 
 type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
@@ -35,7 +36,8 @@ export async function findResumedRecovery(
   input: ActionInput,
 ): Promise<Pick<ActionRequest, 'gaveUp'>> {
   const recovery = await findOpenRecovery(deps, lab);
-  return recovery?.action === input.action && recovery.node === (input.node ?? null) ? { gaveUp: recovery.gaveUp } : {};
+  const isSameAction = recovery?.action === input.action && recovery.node === (input.node ?? null);
+  return isSameAction ? { gaveUp: recovery.gaveUp } : {};
 }
 
 /**
@@ -108,10 +110,11 @@ export async function refuseSecondCluster(
   howToForce: string,
 ): Promise<void> {
   const recovery = await findOpenRecovery(deps, lab);
-  const nodes = returning.filter((node) => recovery?.retained.includes(node));
+  const returningAbandonedNodes = returning.filter((node) => recovery?.retained.includes(node));
   const survivor = recovery?.node ?? null;
-  if (survivor === null || nodes.length === 0) return;
+  if (survivor === null || returningAbandonedNodes.length === 0) return;
   const { databases } = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
+  // The survivor runs a database alone if it leads that database, or lists itself as the only server.
   const databaseRunAlone = databases.find((database) => {
     const replica = findReplica(database, survivor);
     return (
@@ -121,7 +124,7 @@ export async function refuseSecondCluster(
   if (databaseRunAlone === undefined) return;
   throw new LabError(
     'input/invalid',
-    `${survivor} already runs ${databaseRunAlone.short} alone, so ${formatList(nodes)} could form a second cluster.`,
+    `${survivor} already runs ${databaseRunAlone.short} alone, so ${formatList(returningAbandonedNodes)} could form a second cluster.`,
     {
       field: 'node',
       reason: 'loses-data',

@@ -22,9 +22,11 @@ const stepTimeoutMs = 190_000;
 
 /**
  * Calls `plan` once the lab's nodes are idle. Commands keep running in the nodes after the backend that started them
- * was killed, and a plan made in the meantime could repeat them or be refused because of them. So if there are any, the
- * run starts with a step that waits for them, and makes the actual plan afterwards.
- * @param run the kind, lab and title that the run has until then
+ * was killed. A plan made in the meantime could repeat those commands, or be refused because of them.
+ *
+ * If such commands are running, this returns a preliminary plan that only waits for them. The run then continues with
+ * the actual plan (`becomes`).
+ * @param run the kind, lab and title of the preliminary plan
  */
 export async function planWhenIdle(
   { engine, labs, recipes, openChanges }: Pick<RunsDeps, 'engine' | 'labs' | 'recipes' | 'openChanges'>,
@@ -71,7 +73,7 @@ async function planWaitForCommands(
   const { waitUntilIdle } = recipe;
   const members = nodes.filter(({ state, labels }) => state === 'running' && getAuxiliaryRole(labels) === null);
   // The recipe's `waitUntilIdle` command exits at once in an idle node, so a timeout means that the node is busy.
-  const checks = members.map(async ({ id, node }) => {
+  const busyNodeChecks = members.map(async ({ id, node }) => {
     try {
       const argv = resolveArguments(waitUntilIdle(node).words, new Map());
       return (await engine.exec(id, argv, { timeout: idleTimeoutMs })).timedOut ? [node] : [];
@@ -80,7 +82,7 @@ async function planWaitForCommands(
       return [];
     }
   });
-  const busy = (await Promise.all(checks)).flat().toSorted();
+  const busy = (await Promise.all(busyNodeChecks)).flat().toSorted();
   if (busy.length === 0) return null;
   return {
     kind: 'commands',

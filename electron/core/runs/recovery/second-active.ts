@@ -20,9 +20,12 @@ export interface LabBeforeStart {
 }
 
 /**
- * Refuses to start stopped nodes if one of them would come up as a second primary ("active" below), because it does not
- * know that another node was promoted in its place. A running node reports its role. For a stopped node, the recipe's
- * `startsActive` says how to read the role from its files.
+ * Refuses to start stopped nodes if one of them would come up as a second primary, because it does not know that
+ * another node was promoted in its place. "Active" below means being the primary. For each database:
+ * 1. Find the role of each node. A running node reports its role. For a stopped node, the recipe's `startsActive` says
+ *    how to read the role from its files.
+ * 2. List the nodes that are active or may be.
+ * 3. Refuse if there are at least two, and one of them is stopped.
  * @throws LabError 'input/invalid' with field `lab`
  */
 export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, before: LabBeforeStart): Promise<void> {
@@ -39,42 +42,51 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     const hasManualFailover = database !== undefined && !hasVotes(database) && database.promotedBy === undefined;
     // With manual failover and no `startsActive` in the recipe, a stopped node can come back in any role, so its role
     // is unknown.
-    const knownActive = hasManualFailover && recipe.startsActive === undefined ? [] : activeDatabasesByNode;
+    const knownActiveDatabasesByNode =
+      hasManualFailover && recipe.startsActive === undefined ? [] : activeDatabasesByNode;
     const nodeRoles = nodes.map(({ node }, index) => {
       const replica = findReplica(database, node);
-      const isActive = respondsWithRole(database, node) ? replica?.leads : knownActive[index]?.includes(info.id);
+      // Undefined if the role is unknown.
+      const isActive = respondsWithRole(database, node)
+        ? replica?.leads
+        : knownActiveDatabasesByNode[index]?.includes(info.id);
       // A lab begins with its first node as the primary, in term 1. Any other primary was promoted.
       const wasPromoted = index > 0 || (replica?.term ?? 1) > 1;
       return { node, isActive, wasPromoted };
     });
-    const active = nodeRoles.filter(({ isActive }) => isActive === true);
+    const activeNodes = nodeRoles.filter(({ isActive }) => isActive === true);
     // Not every engine can read a stopped node's files. A node of unknown role is a risk only after a promotion;
     // otherwise it is still the standby that it was created as.
-    const ofUnknownRole = active.some(({ wasPromoted }) => wasPromoted)
+    const ofUnknownRole = activeNodes.some(({ wasPromoted }) => wasPromoted)
       ? nodeRoles.filter(({ isActive }) => isActive === undefined)
       : [];
-    const possiblyActive = [...active, ...ofUnknownRole].map(({ node }) => node);
+    const possiblyActive = [...activeNodes, ...ofUnknownRole].map(({ node }) => node);
     const second = possiblyActive.find((node) => stopped.includes(node));
     if (second === undefined || possiblyActive.length < 2) continue;
-    const others = active.map(({ node }) => node).filter((node) => node !== second);
-    const conflict = { second, others, isCertain: active.some(({ node }) => node === second) };
+    const others = activeNodes.map(({ node }) => node).filter((node) => node !== second);
+    const conflict = { second, others, isCertain: activeNodes.some(({ node }) => node === second) };
     throw secondActiveError(lab, info, conflict, view && findRejoinRemedy(view, conflict.second, recipe.info.actions));
   }
 }
 
 interface Conflict {
+  /** The stopped node that would or may start as a second primary. */
   readonly second: string;
+  /** The other nodes that are known to be primaries. */
   readonly others: readonly string[];
+  /** False if the role of `second` is unknown. */
   readonly isCertain: boolean;
 }
 
+/** Builds the refusal. @param safeRemedy a remedy that brings the node back as a standby, if the recipe has one */
 function secondActiveError(
   lab: string,
   { traits: { words }, short }: DatabaseInfo,
   { second, others, isCertain }: Conflict,
   safeRemedy: Remedy | null,
 ): LabError {
-  // A role name without a plural is an adjective, such as "active".
+  // `words` holds the product's names for the roles. A name without a plural (`leaders`) is an adjective, such as
+  // "active", and needs a noun.
   const role = words.leaders === undefined ? `${words.leader} server` : words.leader;
   const beside = others.length === 0 ? '' : `, beside ${formatList(others)}`;
   return new LabError(

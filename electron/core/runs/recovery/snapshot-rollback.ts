@@ -14,8 +14,9 @@ export async function planSnapshotRollback(deps: RunsDeps, lab: string): Promise
   const snapshot = snapshots.find(({ underWay }) => underWay === 'restore') ?? snapshots.find(isProofSnapshot);
   if (snapshot === undefined) return null;
   const title = finishRestoreTitle(lab, snapshot.name);
-  // The restore can be skipped if the proof has killed nothing: its snapshot is still being taken, or is already partly
-  // removed. It can also be skipped if the proof has recorded each kill, since a kill can then be undone directly.
+  // A proof takes a snapshot before it kills nodes. Restoring that snapshot can be skipped in two cases:
+  // - The proof has killed nothing: its snapshot is still being taken, or is already partly removed.
+  // - The proof has recorded each kill, so a kill can be undone directly.
   const canSkipRestore =
     isProofSnapshot(snapshot) &&
     (snapshot.underWay === 'take' || !isSnapshotComplete(snapshot) || !needsSnapshotRestore(snapshot));

@@ -29,8 +29,9 @@ const nodesTimeoutMs = 900_000;
 const settleTimeoutMs = 300_000;
 
 /**
- * Plans the run that replaces the current nodes and networks of a lab with those of a snapshot. If the backend is
- * killed during it, `quorate finish` uses the same plan.
+ * Plans the run that replaces the current nodes and networks of a lab with those of a snapshot. The run recreates the
+ * saved nodes, reapplies the faults that the lab had, and waits until everything works that worked when the snapshot
+ * was taken. If the backend is killed during the run, `quorate finish` uses the same plan.
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/subnet-taken', before anything is changed
  */
 export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
@@ -109,6 +110,10 @@ export function removeProofSnapshotStep(engine: Engine, { lab, name }: SnapshotI
   };
 }
 
+/**
+ * Builds the steps that set the restore marker, replace the nodes and networks, reapply the saved faults, and clear the
+ * marker.
+ */
 function buildRestoreSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
@@ -118,30 +123,24 @@ function buildRestoreSteps(
   const currentNodes = found.nodes.map(({ node }) => node);
   const networksToRemove = listChangedNetworks(record.networks, found.networks);
   const { nodes } = record;
+  const removeNodesStep: Step = {
+    kind: 'remove-nodes',
+    id: 'remove',
+    title: 'Remove the current nodes',
+    timeout: 120_000,
+    nodes: currentNodes,
+  };
+  const removeNetworksStep: Step = {
+    kind: 'remove-networks',
+    id: 'remove-networks',
+    title: 'Remove the current networks',
+    timeout: 60_000,
+    networks: networksToRemove,
+  };
   return [
     markRestoreStartStep(engine, { lab, name }),
-    ...(currentNodes.length === 0
-      ? []
-      : [
-          {
-            kind: 'remove-nodes',
-            id: 'remove',
-            title: 'Remove the current nodes',
-            timeout: 120_000,
-            nodes: currentNodes,
-          } as const,
-        ]),
-    ...(networksToRemove.length === 0
-      ? []
-      : [
-          {
-            kind: 'remove-networks',
-            id: 'remove-networks',
-            title: 'Remove the current networks',
-            timeout: 60_000,
-            networks: networksToRemove,
-          } as const,
-        ]),
+    ...(currentNodes.length === 0 ? [] : [removeNodesStep]),
+    ...(networksToRemove.length === 0 ? [] : [removeNetworksStep]),
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks: record.networks },
     {
       kind: 'nodes',
@@ -161,6 +160,7 @@ function buildRestoreSteps(
   ];
 }
 
+/** The step that sets the lab's marker, by which `quorate finish` recognises an interrupted restore. */
 function markRestoreStartStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = engine.traits.lines.record('create', getSnapshotMarkerName(snapshot.lab));
   return {
@@ -173,6 +173,7 @@ function markRestoreStartStep(engine: Engine, snapshot: SnapshotId): StepOf<'wor
   };
 }
 
+/** The step that clears the marker of {@link markRestoreStartStep}. */
 function markRestoreEndStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = engine.traits.lines.record('remove', getSnapshotMarkerName(snapshot.lab));
   return {
@@ -216,9 +217,10 @@ function linkSteps(
  * Builds the step that disconnects and pauses the nodes that were disconnected or paused when the snapshot was taken.
  */
 function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): readonly Step[] {
-  const broken = nodes.filter(({ state, cut }) => state === 'paused' || cut.length > 0);
-  if (broken.length === 0) return [];
-  const lines = broken.flatMap(({ spec, state, cut }) => [
+  const faultedNodes = nodes.filter(({ state, cut }) => state === 'paused' || cut.length > 0);
+  if (faultedNodes.length === 0) return [];
+  // The equivalent command lines, for the command history. `cut` lists the networks that a node was disconnected from.
+  const lines = faultedNodes.flatMap(({ spec, state, cut }) => [
     ...fillNodeCommandTemplates(
       engine.traits.lines.actions,
       'cut',
@@ -231,17 +233,18 @@ function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): reado
     {
       kind: 'work',
       id: 'faults',
-      title: `Cut or pause ${broken.map(({ spec }) => spec.node).join(', ')} as before`,
+      title: `Cut or pause ${faultedNodes.map(({ spec }) => spec.node).join(', ')} as before`,
       timeout: 60_000,
       lines: lines.map((line) => ({ on: 'engine', line })),
       run: async () => {
-        const found = await engine.list(broken[0]?.spec.lab);
-        const breaking = broken.map(async ({ spec, state, cut }) => {
+        const lab = faultedNodes[0]?.spec.lab;
+        const found = await engine.list(lab);
+        const faultInjections = faultedNodes.map(async ({ spec, state, cut }) => {
           const id = found.nodes.find(({ node }) => node === spec.node)?.id ?? '';
           for (const network of cut) await engine.nodes.disconnect(id, network);
           if (state === 'paused') await engine.nodes.pause(id);
         });
-        await waitForAll(breaking);
+        await waitForAll(faultInjections);
       },
     },
   ];
@@ -268,11 +271,11 @@ async function refuseTakenSubnets(
   saved: readonly NetworkSpec[],
   { found }: LabInventory,
 ): Promise<void> {
-  const others = (await engine.networks.subnets()).filter(
+  const foreignSubnets = (await engine.networks.subnets()).filter(
     ({ name }) => !found.networks.some((network) => network.name === name),
   );
   for (const { subnet } of saved) {
-    const conflicting = others.find((other) => overlapsAnySubnet(subnet, [other.subnet]));
+    const conflicting = foreignSubnets.find((other) => overlapsAnySubnet(subnet, [other.subnet]));
     if (conflicting === undefined) continue;
     throw new LabError(
       'engine/subnet-taken',

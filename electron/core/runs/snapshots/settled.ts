@@ -45,8 +45,9 @@ export function describeUnsettledState(settled: SettledState, view: LabView): st
   for (const database of view.databases) {
     const quorum = getQuorum(database);
     if (leading.includes(database.id) && quorum.leader === null) return `${database.short} has no leader yet`;
-    const before = answering[database.id] ?? 0;
-    if (quorum.answering < before) return `${database.short}: ${quorum.answering} of ${before} servers respond`;
+    const respondingBefore = answering[database.id] ?? 0;
+    if (quorum.answering < respondingBefore)
+      return `${database.short}: ${quorum.answering} of ${respondingBefore} servers respond`;
   }
   for (const [name, status] of Object.entries(members)) {
     const member = view.members.find((one) => one.name === name);
@@ -54,8 +55,9 @@ export function describeUnsettledState(settled: SettledState, view: LabView): st
     if (currentStatus !== status) return `${name} is ${currentStatus ?? 'not listed yet'}, expected ${status}`;
   }
   // A chassis that is not connected has no flows, and forwards no packets.
-  const waiting = chassis.filter((name) => !listConnectedChassis(view).includes(name));
-  if (waiting.length > 0) return `the chassis is not connected yet on ${waiting.join(', ')}`;
-  const unseen = leading.filter((id) => !view.databases.some((database) => database.id === id));
-  return unseen.length === 0 ? null : `no response yet from ${unseen.join(', ')}`;
+  const unconnectedChassis = chassis.filter((name) => !listConnectedChassis(view).includes(name));
+  if (unconnectedChassis.length > 0) return `the chassis is not connected yet on ${unconnectedChassis.join(', ')}`;
+  // The databases that had a leader, but are not in the view at all yet.
+  const missingDatabaseIds = leading.filter((id) => !view.databases.some((database) => database.id === id));
+  return missingDatabaseIds.length === 0 ? null : `no response yet from ${missingDatabaseIds.join(', ')}`;
 }

@@ -25,6 +25,10 @@ export async function listLabSnapshots(
     .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
 }
 
+/**
+ * Converts a snapshot in the engine to the form that users see. If its record is unreadable, the record's fields are
+ * empty.
+ */
 function toSnapshot(found: FoundSnapshot, recipes: Catalogue): Snapshot {
   const record = parseSnapshotRecord(found.record);
   const recipe = record?.request.recipe ?? '';
@@ -106,6 +110,7 @@ export async function cleanUpInterruptedSnapshots(
   lab: string,
 ): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab)) {
+    // `underWay` names the operation that has begun on the snapshot, and has not finished.
     if (snapshot.underWay === 'take') {
       const saved = parseSnapshotRecord(snapshot.record)?.nodes ?? [];
       const wereRunning = saved.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);

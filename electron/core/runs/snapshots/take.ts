@@ -54,8 +54,8 @@ export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string
  * @throws LabError 'input/invalid' if a primary's files do not contain its writes
  */
 async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
-  // A restore starts every node, so ask the guard about a start. Give it only the check for servers that start without
-  // their data, because its other checks would write to the lab that is about to be saved.
+  // A restore starts every node, so run the guard on a start of each. Give the guard only the check for servers that
+  // start without their data, because the other checks would write to the lab that is about to be saved.
   const explainEmptyStart = lab.recipe.copies?.(lab).explainEmptyStart;
   if (explainEmptyStart === undefined) return;
   await runGuard(createUnrecordedOperator(engine, lab.found), {
@@ -84,7 +84,12 @@ export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, no
   if (nodes.some(({ state }) => state === 'running')) assertEngineSupports(engine, ['pause']);
 }
 
-/** The step that takes a snapshot. @throws LabError as {@link refuseUnsaveable} */
+/**
+ * The step that takes a snapshot: it stores the snapshot's record, pauses the running nodes, saves all nodes, and
+ * resumes them. A marker (`markOperation`) shows meanwhile that the snapshot is unfinished.
+ * @param proof set if a proof takes the snapshot; identifies the proof's process
+ * @throws LabError as {@link refuseUnsaveable}
+ */
 export function takeSnapshotStep(
   { engine }: RunsDeps,
   lab: LabWithRecipe,
@@ -147,10 +152,14 @@ export function listSnapshotCommands(
   ];
 }
 
+/** Lists the names of a node's volumes, which one of its labels holds as a JSON array. */
 const listVolumes = ({ labels }: FoundNode): readonly string[] =>
   JSON.parse(labels[labelKeys.volumes] ?? '[]') as string[];
 
-/** Builds the record that is stored with a snapshot of all nodes. */
+/**
+ * Builds the record that is stored with a snapshot of all nodes. The record has everything that a restore needs apart
+ * from the disks: the specifications of the nodes and networks, the faults, and what was working (`settled`).
+ */
 export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
   const { request, found, view } = lab;
   // Pretend that no node was ever started. The deploy plan then creates all nodes, and so yields the specifications of
@@ -182,6 +191,7 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
     };
   });
   const settled = view === null ? { leading: [], answering: {}, members: {} } : captureSettledState(view);
+  // Timed link faults (those with `until`) are not saved.
   const links = listFoundLinks(found).filter(({ until }) => until === undefined);
   return { version: 1, takenAt, request, networks, nodes, settled, ...(links.length === 0 ? {} : { links }) };
 }
