@@ -27,14 +27,15 @@ export const createCutLinkError = (lab: string, message: string, alternative = '
   });
 
 /**
- * Returns the first quorum-based database whose quorum this node cannot use because of a cut link. Cluster commands
- * would hang on such a node.
+ * Returns the first database with voting whose quorum this node cannot use because of a cut link, so that cluster
+ * commands would hang there. The cut has either cost the database its quorum, separated the node from the leader, or
+ * cost the node its vote.
  */
 export function findUnreachableQuorum(view: LabView | null, node: string): DatabaseView | undefined {
   return view?.databases.filter(hasVotes).find((database) => {
     const replica = findReplica(database, node);
     const responds = (other: string) => findReplica(database, other)?.answers === true;
-    // Only a cut towards a responding server takes anything away from this node.
+    // `cutFrom` lists the nodes to which the link is cut. A cut only matters if the server at its other end responds.
     if (replica?.cutFrom?.some(responds) !== true) return false;
     const { state, leader, members, voting } = getTally(database);
     const worksWithoutQuorum = database.withoutQuorum !== undefined;

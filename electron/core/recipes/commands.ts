@@ -29,12 +29,12 @@ export function procedureStep(id: string, title: string, run: StepOf<'procedure'
 }
 
 /**
- * Builds a command for `Recipe.waitUntilIdle`. The command waits until a program has exited in a node, and prints the
+ * Builds a command for `Recipe.waitUntilIdle`, which waits until a program has exited in a node, and prints the
  * program's command lines meanwhile.
  * The wait is needed because commands keep running after the backend that started them is killed. A new plan would see
  * their partial results, or conflict with them.
- * Only processes without a terminal count (`ps` shows `?` instead of `pts/0`). The others were started by a user, and
- * may be waiting for a password.
+ * Only processes without a terminal count, for which `ps` shows `?` instead of `pts/0`. A process with a terminal was
+ * started by a user, and may be waiting for a password.
  * @param program name of the process for `ps -C`, e.g. `pcs`; never user input
  */
 export const waitForExitCommand =

@@ -93,8 +93,10 @@ export function listRaftServerIds(database: DatabaseView, node: string, scope: '
 }
 
 /**
- * Refuses to remove a node if a database would lose its quorum, or has none to commit the removal. Only responding
- * servers count.
+ * Refuses to remove a node if it is the lab's only node, or if for one of these databases:
+ * - the state is not known yet;
+ * - there is no leader or no quorum to commit the removal;
+ * - the remaining servers would have no quorum. Only responding servers count.
  * @throws LabError 'input/invalid' with field `node`
  */
 export function refuseQuorumLoss(view: LabView, node: string, databaseIds: readonly string[]): void {
@@ -125,7 +127,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
         },
       );
     }
-    const { voters, left, needed, hasQuorum } = getQuorumAfterLeave(quorum, node);
+    const { voters, left: respondingVoters, needed, hasQuorum } = getQuorumAfterLeave(quorum, node);
     if (voters === 0) {
       throw new LabError('input/invalid', `${database.short} would lose its quorum: ${node} is its only voter.`, {
         field: 'node',
@@ -135,7 +137,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
     if (!hasQuorum) {
       throw new LabError(
         'input/invalid',
-        `Without ${node}, ${database.short} would lose its quorum: ${left} of ${voters} servers would respond, ${needed} are needed.`,
+        `Without ${node}, ${database.short} would lose its quorum: ${respondingVoters} of ${voters} servers would respond, ${needed} are needed.`,
         { field: 'node', fix: 'Start the members that do not respond, or remove them first.' },
       );
     }

@@ -18,11 +18,11 @@ export interface IsolatedRestart {
 }
 
 /**
- * Plans how to bring back an old primary without clients reaching it while it still accepts writes. Returns null unless
- * the node may return as a primary, and is stopped, paused, disconnected or `isDown`.
- * @param file a start file, which makes the node's servers start without accepting writes. With a start file, a paused
- *   node is killed and started, so that it commits nothing that clients have sent meanwhile. Without one, a paused node
- *   is resumed, because its writes may not be on disk.
+ * Plans how to bring back an old primary without clients reaching it while it still accepts writes. Returns null if
+ * that is not needed: the node cannot return as a primary, or it is in service (running, connected and not `isDown`).
+ * A paused node is killed and started if there is a start file, so that it commits nothing that clients have sent
+ * meanwhile. Without a start file it is resumed, because its writes may not be on disk.
+ * @param file the start file, which makes the node's servers start without accepting writes
  * @param isDown the node is running, but its server is stopped and can only be started in its old role
  */
 export function planIsolatedRestart(
@@ -40,7 +40,11 @@ export function planIsolatedRestart(
   const { state, cut, addresses } = nodeView;
   const isOutOfService = state === 'stopped' || state === 'paused' || (state === 'running' && (cut || isDown));
   if (!isOutOfService) return null;
-  const step = (action: StepOf<'node'>['action'], title: string, overrides: Partial<StepOf<'node'>> = {}): Step => ({
+  const nodeStep = (
+    action: StepOf<'node'>['action'],
+    title: string,
+    overrides: Partial<StepOf<'node'>> = {},
+  ): Step => ({
     kind: 'node',
     id: `${action}-node`,
     title,
@@ -54,14 +58,15 @@ export function planIsolatedRestart(
   // Without the start file the woken node still accepts writes, so these steps are undone if the run fails.
   const undoneBy = (undo: NonNullable<StepOf<'node'>['undo']>) => (file === undefined ? { undo } : {});
   const isConnected = addresses.some(({ connected }) => connected);
+  const startOptions = file === undefined ? undoneBy('stop') : { file };
   return {
     wake: [
-      ...(isConnected ? [step('cut', `Keep clients away from ${node}`, undoneBy('reconnect'))] : []),
-      ...(state === 'paused' && startsServers ? [step('kill', `Kill ${node}, which is paused`)] : []),
-      ...(state === 'paused' && !startsServers ? [step('resume', `Resume ${node}`, undoneBy('pause'))] : []),
-      ...(startsServers ? [step('start', `Start ${node}`, file === undefined ? undoneBy('stop') : { file })] : []),
+      ...(isConnected ? [nodeStep('cut', `Keep clients away from ${node}`, undoneBy('reconnect'))] : []),
+      ...(state === 'paused' && startsServers ? [nodeStep('kill', `Kill ${node}, which is paused`)] : []),
+      ...(state === 'paused' && !startsServers ? [nodeStep('resume', `Resume ${node}`, undoneBy('pause'))] : []),
+      ...(startsServers ? [nodeStep('start', `Start ${node}`, startOptions)] : []),
     ],
-    reconnect: step('reconnect', `Reconnect ${node}`, {
+    reconnect: nodeStep('reconnect', `Reconnect ${node}`, {
       // The id differs from the action's name for compatibility with released versions.
       id: 'restore-node',
       // By the time this step runs, `wake` has disconnected every address.

@@ -108,6 +108,7 @@ export function nodesStep(
     kind: 'nodes',
     id: onlyNode === undefined ? 'nodes' : `nodes:${onlyNode.node}`,
     title: onlyNode === undefined ? `Start ${nodes.length} nodes` : `Start ${onlyNode.node}`,
+    // 12 seconds for each node, but at least two minutes.
     timeout: Math.max(120_000, nodes.length * 12_000),
     nodes: nodes.map((addresses) => nodeSpec(request, addresses, kind)),
     ...(first === undefined ? {} : { first }),

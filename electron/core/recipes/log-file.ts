@@ -38,8 +38,9 @@ export type LogMark = Pick<LogLine, 'at' | 'level'>;
 const maxLineLength = 4000;
 
 /**
- * Parses whole lines of a log.
- * @param before the time and level of the preceding line, if known
+ * Parses whole lines of a log in two passes. The first pass splits off each line's timestamp. The second determines its
+ * level; a line without a timestamp continues the previous line, and inherits its mark (time and level).
+ * @param before the mark of the line before `text`, if known
  * @param changedAt when the file was last changed. It supplies the year for timestamps without one, and the time for a
  *   file without timestamps
  */
@@ -84,8 +85,9 @@ function parseTimestamp(text: string, changedAt: Millis): Millis | null {
   const year = new Date(changedAt + dayMs).getUTCFullYear();
   // Check the format first, because `Date.parse` makes a date of almost any text. The `Z` marks the time as UTC.
   const iso = /^\d{4}-\d\d-\d\d[T ]/.test(text) ? text.replace(' ', 'T').replace(/Z?$/, 'Z') : '';
-  const isFromPreviousYear = month !== '' && parseInYear(year) > changedAt + dayMs;
+  const isWithoutYear = month !== '';
+  const isFromPreviousYear = isWithoutYear && parseInYear(year) > changedAt + dayMs;
   const likelyYear = isFromPreviousYear ? year - 1 : year;
-  const at = month === '' ? Date.parse(iso) : parseInYear(likelyYear);
+  const at = isWithoutYear ? parseInYear(likelyYear) : Date.parse(iso);
   return Number.isNaN(at) ? null : at;
 }

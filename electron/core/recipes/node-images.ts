@@ -42,30 +42,30 @@ export async function buildImagesInOrder(
 /**
  * Calls `push` with the state of each recipe's image, at once and after each possible change. If an image could not be
  * built, its error replaces the state. Returns a function that unsubscribes.
- * @param onEngine calls its listener at once and after each change of the engine or the recipes, and returns a function
- *   that unsubscribes
+ * @param subscribeToEngine calls its listener at once and after each change of the engine or the recipes, and returns a
+ *   function that unsubscribes
  */
 export function watchImages(
   images: Images,
   recipes: Catalogue,
-  onEngine: (listener: () => void) => () => void,
+  subscribeToEngine: (listener: () => void) => () => void,
   push: (states: Readonly<Record<string, ImageState | WireError>>) => void,
 ): () => void {
-  let latestRequest = 0;
+  let latestUpdateId = 0;
   const update = async () => {
-    const request = ++latestRequest;
+    const updateId = ++latestUpdateId;
     const states = [...recipes.values()].map(async ({ info: { kind }, image, otherImages = [] }) => {
       const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
       return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
     });
     const statesByRecipe = Object.fromEntries(await Promise.all(states));
     // Skip outdated results: a later request may finish first.
-    if (request === latestRequest) push(statesByRecipe);
+    if (updateId === latestUpdateId) push(statesByRecipe);
   };
-  const unsubscribers = [onEngine(() => void update()), images.onChange(() => void update())];
+  const unsubscribers = [subscribeToEngine(() => void update()), images.onChange(() => void update())];
   return () => {
     // Makes the updates that are still running outdated.
-    latestRequest++;
+    latestUpdateId++;
     for (const unsubscribe of unsubscribers) unsubscribe();
   };
 }

@@ -24,10 +24,10 @@ export const getNodeImageName = (
  * that starts nodes, before any server starts there.
  */
 export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: readonly Step[]): readonly Step[] {
-  let hasInsertedSetup = false;
+  let isLastStepSetup = false;
   return steps.flatMap((step): readonly Step[] => {
-    const followsSetup = hasInsertedSetup;
-    hasInsertedSetup = false;
+    const followsSetup = isLastStepSetup;
+    isLastStepSetup = false;
     if (step.kind === 'image' && step.image === recipe.image)
       return [{ ...step, image: getNodeImageName(recipe, lab.request) }];
     if (step.kind === 'commands' && followsSetup) {
@@ -37,19 +37,20 @@ export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: reado
       return [delayedStep];
     }
     const setup = step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null;
-    hasInsertedSetup = setup !== null;
+    isLastStepSetup = setup !== null;
     return setup === null ? [step] : [step, setup];
   });
 }
 
 /**
- * Builds the step that prepares started nodes, or returns null if there is nothing to do. The step has two jobs. If the
- * lab was deployed on the previous version and its upgrade has begun, new nodes get the current version. If disk faults
- * are enabled, all members get the wrapper that injects them.
+ * Builds the step that prepares started nodes, or returns null if there is nothing to do. Auxiliary nodes are skipped.
+ * The step has two jobs:
+ * - If the lab was deployed on the previous version and its upgrade has begun, new nodes get the current version.
+ * - If disk faults are enabled, all members get the wrapper that injects them.
  */
 function buildSetupStep(
   { versions, disk }: SetupRecipe,
-  { request, found, view }: LabContext,
+  { request, found: resources, view }: LabContext,
   step: StepOf<'nodes'>,
 ): Step | null {
   const isUpgrading =
@@ -57,11 +58,13 @@ function buildSetupStep(
   const versionsToInstall = isUpgrading ? versions : undefined;
   // A node is new if the step replaces its container, or its container has never been started.
   const isNew = (node: string) =>
-    step.replaces?.includes(node) === true || found.nodes.every((one) => one.node !== node || one.state === 'created');
+    step.replaces?.includes(node) === true ||
+    resources.nodes.every((one) => one.node !== node || one.state === 'created');
+  const listInstallCommands = (node: string) => (isNew(node) ? (versionsToInstall?.install?.(node) ?? []) : []);
   const chains = step.nodes
     .filter(({ labels }) => getAuxiliaryRole(labels) === null)
     .map(({ node }) => [
-      ...((isNew(node) ? versionsToInstall?.install?.(node) : undefined) ?? []),
+      ...listInstallCommands(node),
       ...(disk !== undefined && hasDiskFaults(request) ? installDiskFaultCommands(disk, node) : []),
     ]);
   if (chains.flat().length === 0) return null;

@@ -221,8 +221,8 @@ export interface CanarySpec {
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
    * The commands that an administrator types when the broken node is back and still acts as the primary.
-   * @param typed the commands of `promote` that were run. They show which databases were promoted; of any other, the
-   *   broken node still has the only active replica
+   * @param typed the commands of `promote` that were run, which show the databases that were promoted. In any other
+   *   database, the broken node still has the only active replica
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
   /**
@@ -245,8 +245,8 @@ export interface ManualFailover {
     leads: boolean,
   ): { readonly action: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
   /**
-   * Ids of the actions that overwrite replicas without having a `force` setting. They can only lose data that some
-   * replicas have and others do not.
+   * Ids of the actions that overwrite replicas without having a `force` setting. Such an action can only lose data that
+   * some replicas have and others do not.
    */
   readonly replaceCopies: readonly string[];
   /** Computes a digest of a replica's data. Missing if replicas cannot be compared without the rows of test clients. */

@@ -36,6 +36,10 @@ export const listUnfinishedNodeWarnings = (lab: string, unfinished: ReadonlySet<
 /**
  * Lists all warnings about one database of a recipe folder's lab: about its quorum or primary, what its status scripts
  * report, and each of its servers.
+ * @param facts the database's `view`, each node's last status line (`reports`), and the means to diagnose a node's
+ *   problem
+ * @param hasPersistedInLab whether the problem with a key has existed for a number of milliseconds. Keys get the
+ *   database's id as a prefix here
  */
 export function listFolderDatabaseWarnings(
   facts: DatabaseWarningFacts,
@@ -53,13 +57,20 @@ export function listFolderDatabaseWarnings(
   ].map((warning) => ({ ...warning, database: view.id }));
 }
 
-/** Describes the consequence of a database having no quorum. */
+/**
+ * Describes the consequence of a database having no quorum. `withoutQuorum` is set if writes continue and only
+ * promotions stop. That is either declared by the recipe, or due to the failover manager's failsafe mode.
+ */
 function describeQuorumLoss({ file, view }: DatabaseWarningFacts): string {
   if (view.withoutQuorum === undefined) return 'Writes fail.';
   const alwaysFreezes = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
   return `${alwaysFreezes ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
 }
 
+/**
+ * Lists the warnings about the voters of a `majority` database: the quorum is lost, a member has no container,
+ * the number of voters is even, or a server needs the votes of all voters.
+ */
 function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { lab, view, reports } = facts;
   const quorum = getQuorum(view);
@@ -67,13 +78,13 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
   const { short } = view;
   const warnings: Warning[] = [];
   if (state === 'lost' && hasPersisted('lost', warningDelaysMs.role)) {
-    const counted =
+    const countedPhrase =
       view.traits.leaderless === true
         ? `${plural(answering, 'is', 'are')} in a group`
         : plural(answering, 'votes', 'vote');
     warnings.push({
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${counted}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
+      message: `${short} has no quorum. ${answering} of ${voters} ${countedPhrase}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
       ...quorumAdvice(facts, describeMissingVoterRepairs(view, quorum)),
     });
   }
@@ -110,8 +121,9 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
 }
 
 /**
- * Builds the advice for a lost quorum. The recipe's repair action, if there is one, is offered for the node with the
- * newest data.
+ * Builds the advice for a lost quorum. The recipe's repair action, if there is one, is offered for the running node
+ * with the highest log index. If the index of any replica is unknown, the advice adds a caution, and first suggests
+ * bringing the voters back.
  * @param returnAdvice how to bring the missing voters back; can be empty
  */
 function quorumAdvice({ lab, file, view }: DatabaseWarningFacts, returnAdvice: string): Advice {
@@ -151,7 +163,7 @@ function listPrimaryWarnings(
 ): readonly Warning[] {
   const { state, leaders } = getQuorum(view);
   const { short, promotedBy, replicas } = view;
-  const words = getRolePhrases(view);
+  const rolePhrases = getRolePhrases(view);
   if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) {
     const demoteActionId = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     // A failover manager may already have chosen a side. The losing primary then names the demoting action in its
@@ -159,10 +171,11 @@ function listPrimaryWarnings(
     const losers = leaders.filter((node) =>
       reports.some(({ name, report }) => name === node && report?.repair === demoteActionId),
     );
+    const nodesToDemote = losers.length > 0 ? losers : leaders;
     const commands =
       demoteActionId === undefined
         ? []
-        : (losers.length > 0 ? losers : leaders).map((node) => quoteRemedy(lab, actionRemedy(demoteActionId, node)));
+        : nodesToDemote.map((node) => quoteRemedy(lab, actionRemedy(demoteActionId, node)));
     return [
       {
         code: 'database/split',
@@ -172,26 +185,27 @@ function listPrimaryWarnings(
     ];
   }
   if (state !== 'no-leader' || !hasPersisted('none', warningDelaysMs.role)) return [];
-  const promote = file.databases.find(({ id }) => id === view.id)?.promote ?? null;
+  const promoteActionId = file.databases.find(({ id }) => id === view.id)?.promote ?? null;
   const standbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
   const [candidate] = standbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
   let advice: Advice = {};
-  if (promote !== null && candidate !== undefined)
+  if (promoteActionId !== null && candidate !== undefined)
     advice = advise(
       lab,
-      `Bring ${words.theActive} back, or promote a ${words.backup}`,
-      actionRemedy(promote, candidate.node),
+      `Bring ${rolePhrases.theActive} back, or promote a ${rolePhrases.backup}`,
+      actionRemedy(promoteActionId, candidate.node),
     );
-  else if (promotedBy !== undefined) advice = { fix: `${promotedBy} has not promoted a ${words.backup} yet.` };
+  else if (promotedBy !== undefined) advice = { fix: `${promotedBy} has not promoted a ${rolePhrases.backup} yet.` };
   const message =
     leaders[0] === undefined
-      ? `${short} has no ${words.missing}, so writes fail.`
-      : `${leaders[0]} is ${words.theActive} of ${short}, but is cut off, so writes from other nodes fail.`;
+      ? `${short} has no ${rolePhrases.missing}, so writes fail.`
+      : `${leaders[0]} is ${rolePhrases.theActive} of ${short}, but is cut off, so writes from other nodes fail.`;
   return [
     {
       code: 'database/no-active',
       message,
       ...advice,
+      // Without `leaderlessSince`, no primary has been seen yet, so the lab may still be being set up.
       ...(view.leaderlessSince === undefined ? { unfinished: true } : {}),
     },
   ];
@@ -199,7 +213,8 @@ function listPrimaryWarnings(
 
 /**
  * Turns the `outage` and `warning` fields of status lines into warnings. The same sentence from several nodes becomes
- * one warning.
+ * one warning. Its advice has three possible sources: a known cause that matches the sentence, a known cause in the
+ * node's log, and the `repair` that the status line names.
  */
 function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
   const { reports, diagnosis } = facts;
@@ -208,23 +223,27 @@ function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
     return [...new Set(reporting.map(({ report }) => report?.[field]))].map((sentence): Warning => {
       const withSameSentence = reporting.filter(({ report }) => report?.[field] === sentence);
       const node = withSameSentence[0]?.name ?? '';
-      const fromLog = diagnosis.findKnownAdvice(facts.symptom(node));
-      const fromSentence = diagnosis.findAdviceForText(sentence ?? '', node);
+      const adviceFromLog = diagnosis.findKnownAdvice(facts.symptom(node));
+      const adviceFromSentence = diagnosis.findAdviceForText(sentence ?? '', node);
       // Prefer the advice from the log, which includes a quote, unless the reported sentence points to a different
       // cause.
-      const knownAdvice = fromSentence === null || fromSentence.fix === fromLog?.fix ? fromLog : fromSentence;
-      const repair = diagnosis.findRepairAdvice(withSameSentence[0]?.report?.repair, node);
+      const knownAdvice =
+        adviceFromSentence === null || adviceFromSentence.fix === adviceFromLog?.fix
+          ? adviceFromLog
+          : adviceFromSentence;
+      const repairAdvice = diagnosis.findRepairAdvice(withSameSentence[0]?.report?.repair, node);
       // A cause that matches the sentence takes priority over the repair that the status line names.
       return {
         code: `status/${field}`,
         message: `${formatList(withSameSentence.map(({ name }) => name))}: ${sentence}.`,
-        ...(fromSentence === null ? (repair ?? knownAdvice) : knownAdvice),
+        ...(adviceFromSentence === null ? (repairAdvice ?? knownAdvice) : knownAdvice),
         ...(withSameSentence.length === 1 ? { node } : {}),
       };
     });
   });
 }
 
+/** Advises on a member whose container is gone: replace it, or remove it from the cluster. */
 function replaceOrRemove(lab: string, node: string): Advice {
   const replace = { do: 'replace-member', node } as const;
   const remove = { do: 'remove-member', node } as const;

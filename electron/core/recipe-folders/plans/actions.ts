@@ -39,6 +39,11 @@ export function buildFolderActions(file: RecipeFile): readonly RecipeAction[] {
   ];
 }
 
+/**
+ * Converts an action declared in `recipe.yaml` to a `RecipeAction`. An action that the guard checks for data loss gets
+ * the setting `force`. An action that demotes an old primary gets a caution if the recipe cannot hold (block) that
+ * primary's writes meanwhile.
+ */
 function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
   const isGuarded =
@@ -59,6 +64,7 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
       ...(loses === null ? {} : { loses }),
       ...(cannotHoldWrites && { warns: true }),
       ...(repairs === null ? {} : { repairs }),
+      // Marks the action that a database names as its manual promotion.
       ...(file.databases.some(({ promote }) => promote === id) ? { promotes: { ends: [], also: help } } : {}),
     },
     ...(needs === null ? {} : { needs }),
@@ -69,8 +75,8 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
 }
 
 /**
- * Plans a declared action: its guard against data loss, its own steps, and for a change of role a wait for the new
- * role.
+ * Plans a declared action: its guard against data loss, followed by its own steps. Two kinds of action change a role,
+ * and end with a wait for the new role: a promotion, and the repair of an old primary, which must follow the new one.
  */
 function planFileAction(file: RecipeFile, action: FileAction, request: ActionRequest): readonly Step[] {
   const node = request.node ?? '';
@@ -117,9 +123,10 @@ function promotionSteps(
 }
 
 /**
- * Converts the steps that an action declares to plan steps for the lab's current state.
+ * Converts the steps that an action declares to plan steps for the lab's current state. An action on the whole lab runs
+ * for the first usable member, or else for any running node.
  * @param leader the node to use as the leader, instead of the observed one
- * @param without the nodes that `others`, `all` and `peer` leave out
+ * @param without the nodes that steps with `on: others`, `on: all` or `on: peer` leave out
  * @throws LabError 'input/invalid' if a node that the action needs is not running
  */
 export function planDeclaredSteps(
@@ -158,8 +165,10 @@ export function planDeclaredSteps(
  * @throws LabError 'input/invalid' unless exactly one other node accepts writes
  */
 function getOtherPrimary(file: RecipeFile, view: LabView, node: string): string {
-  const main = findMainDatabaseView(file, view);
-  const [primary, secondPrimary] = (main === undefined ? [] : getTally(main).leaders).filter((one) => one !== node);
+  const mainDatabase = findMainDatabaseView(file, view);
+  const [primary, secondPrimary] = (mainDatabase === undefined ? [] : getTally(mainDatabase).leaders).filter(
+    (one) => one !== node,
+  );
   if (primary !== undefined && secondPrimary === undefined) return primary;
   const why = primary === undefined ? 'no other node takes writes' : `both ${primary} and ${secondPrimary} take writes`;
   throw new LabError('input/invalid', `${node} cannot follow, because ${why}.`, { field: 'node' });
@@ -175,14 +184,12 @@ function refuseNotRunning({ name, nodes }: LabView, node: string): never {
 
 /** The action that starts the stopped services of a node, and restarts those whose server is unresponsive. */
 function startServicesAction(file: RecipeFile): RecipeAction {
+  // A replica of the kind `unknown` is unresponsive.
   const listDatabasesInState = (view: LabView | null, node: string, kind: 'stopped' | 'unknown') =>
-    file.databases.filter(
-      ({ id }) =>
-        findReplica(
-          view?.databases.find((one) => one.id === id),
-          node,
-        )?.kind === kind,
-    );
+    file.databases.filter(({ id }) => {
+      const databaseView = view?.databases.find((database) => database.id === id);
+      return findReplica(databaseView, node)?.kind === kind;
+    });
   return nodeAction({
     info: {
       id: startServicesId,
@@ -205,6 +212,7 @@ function startServicesAction(file: RecipeFile): RecipeAction {
         ...stopped.flatMap(({ service }) =>
           service === null ? [] : [on(node, 'systemctl', 'enable', '--now', service)],
         ),
+        // Starts all other services that are enabled.
         on(node, 'systemctl', 'default'),
       ];
       const startedDatabaseIds = [...stopped, ...unresponsive].map(({ id }) => id);
@@ -212,10 +220,12 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       const refuseCrashing = createCrashCheck([node], ['node/removed', 'replica/lost']);
       const unmet = (current: LabView) => {
         refuseCrashing(current);
-        const down = current.databases.find(
+        const downDatabase = current.databases.find(
           (one) => startedDatabaseIds.includes(one.id) && findReplica(one, node)?.answers !== true,
         );
-        return down === undefined ? null : `${down.short}: ${findReplica(down, node)?.status ?? 'no response yet'}`;
+        return downDatabase === undefined
+          ? null
+          : `${downDatabase.short}: ${findReplica(downDatabase, node)?.status ?? 'no response yet'}`;
       };
       return [
         ...buildStartGuard(file, startServicesId, request),

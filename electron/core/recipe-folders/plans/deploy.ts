@@ -21,19 +21,22 @@ import { planDiscardPartialMembers, getLeaveSettings } from './remove.ts';
 import { waitForMembersStep } from './waits.ts';
 
 /**
- * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted one. The founders are the nodes
- * that form the cluster with the recipe's `bootstrap` steps; the others run its `join` steps. A node gets a marker file
- * once it has run all its steps.
- * If no node has the marker, the founders resume where they stopped: they remember which steps have succeeded, and
- * nothing is erased.
- * Otherwise the cluster exists, and each node without the marker leaves it, is recreated, and joins again.
+ * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted deploy.
+ * The founders are the nodes that form the cluster with the recipe's `bootstrap` steps; the other nodes run its `join`
+ * steps. A node is marked, with a marker file, once it has run all its steps, and is unfinished until then. There are
+ * three cases:
+ * - No cluster is requested: the nodes are only started and prepared.
+ * - No node is marked: the founders resume where they stopped. They remember which steps have succeeded, and nothing is
+ *   erased.
+ * - The cluster exists: each unfinished node that has begun to join leaves the cluster and is recreated. Then all
+ *   unfinished nodes join.
  * @param image see `Recipe.image`
- * @throws LabError 'input/invalid' if that could lose data, or cannot make a node a member
+ * @throws LabError 'input/invalid' if the plan could lose data, or cannot make a node a member
  */
 export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: string): readonly Step[] {
-  const { request, subnets, found, view } = lab;
-  const nodes = listNodesToDeploy(request, found);
-  const hasRun = (node: string) => found.nodes.some((one) => one.node === node && one.state !== 'created');
+  const { request, subnets, found: resources, view } = lab;
+  const nodes = listNodesToDeploy(request, resources);
+  const hasRun = (node: string) => resources.nodes.some((one) => one.node === node && one.state !== 'created');
   // A node that does not report whether it has the marker counts as marked, so that it is never erased.
   const unfinishedNodes = nodes.filter(
     (node) => !hasRun(node) || view?.nodes.some((one) => one.name === node && one.unfinished),
@@ -56,12 +59,13 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
     ];
   }
   refuseRemoved(lab, unfinishedNodes);
-  // Nodes join one after the other. The first unfinished node may have begun to join without any sign of it. A later
-  // one has begun only if it shows such a sign.
+  // Nodes join one after the other. The first unfinished node may have begun to join even if nothing shows it. A later
+  // node counts as partly joined only if it shows a sign of joining.
   const partlyJoined = unfinishedNodes.filter(
     (node, index) => hasRun(node) && (index === 0 || hasSignOfJoining(view, node)),
   );
   const members = getStepMembers(file, view);
+  // The steps to run before and after the containers of the partly joined nodes are replaced.
   const { before, after } = planDiscardPartialMembers(file, lab, partlyJoined);
   return [
     ...setUpSteps,
@@ -83,27 +87,29 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
  * @throws LabError 'input/invalid' if the cluster cannot accept a member now
  */
 export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readonly node: string }): readonly Step[] {
-  const { node, found, view } = lab;
+  const { node, found: resources, view } = lab;
   const planner = new NodeSetupPlanner(file, lab);
   if (!shouldFormCluster(lab.request)) {
-    const all = [...new Set([...found.nodes.map((one) => one.node), node])].toSorted();
+    const all = [...new Set([...resources.nodes.map((one) => one.node), node])].toSorted();
     return [planner.start([node]), ...planner.prepare([node], getFoundingMembers(all))];
   }
-  // If this is a retry, the node already exists.
-  const hasRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
+  // If this is a retry, the node already exists. If that node has finished its setup, only wait for it. Otherwise
+  // recreate it.
+  const hasRun = resources.nodes.some((one) => one.node === node && one.state !== 'created');
   const existingNode = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
   if (existingNode !== undefined && existingNode.unfinished !== true)
-    return [waitForMembersStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
+    return [waitForMembersStep(`joined:${node}`, [node], { before: view, size: resources.nodes.length })];
   refuseWhileNodeUnfinished(lab, node);
   const members = getStepMembers(file, view);
-  const replaces = existingNode === undefined ? [] : [node];
-  const { before, after } = planDiscardPartialMembers(file, lab, replaces);
+  const nodesToRecreate = existingNode === undefined ? [] : [node];
+  const { before, after } = planDiscardPartialMembers(file, lab, nodesToRecreate);
   const checks = file.join.filter(({ check }) => check);
   const leavesOnUndo = true;
   return [
+    // The checks of `join` run before the new node exists.
     ...new FileStepPlanner(lab).plan({ id: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
     ...before,
-    { ...planner.start([node]), replaces, afterUndo: planner.commands('forget', node, members) },
+    { ...planner.start([node]), replaces: nodesToRecreate, afterUndo: planner.commands('forget', node, members) },
     ...after,
     ...planner.prepare([node], withMember(members, node)),
     ...planner.join([node], members, leavesOnUndo),
@@ -123,6 +129,7 @@ const getFoundingMembers = (nodes: readonly string[]): StepMembers => ({
   leader: nodes[0] ?? null,
 });
 
+/** Refuses the deploy if a node has finished its setup, but is outside the cluster because it was removed since. */
 function refuseRemoved({ request, view }: LabContext, unfinishedNodes: readonly string[]): void {
   const removed = view?.nodes.find(({ name, outside }) => outside === true && !unfinishedNodes.includes(name));
   if (removed === undefined) return;
@@ -134,31 +141,35 @@ function refuseRemoved({ request, view }: LabContext, unfinishedNodes: readonly 
 
 /** Builds the phases of one plan that adds nodes: start, prepare, bootstrap and join. */
 class NodeSetupPlanner {
-  readonly #steps: FileStepPlanner;
+  readonly #stepPlanner: FileStepPlanner;
 
   constructor(
     private readonly file: RecipeFile,
     private readonly lab: LabContext,
   ) {
-    this.#steps = new FileStepPlanner(lab);
+    this.#stepPlanner = new FileStepPlanner(lab);
   }
 
   start(nodes: readonly string[]): StepOf<'nodes'> {
     const { file, lab } = this;
-    const places = nodes.map((node) => getNodeAddresses(node, lab.subnets));
-    return nodesStep(lab.request, places, buildFolderNodeKind(file, lab));
+    const nodeAddresses = nodes.map((node) => getNodeAddresses(node, lab.subnets));
+    return nodesStep(lab.request, nodeAddresses, buildFolderNodeKind(file, lab));
   }
 
   prepare(nodes: readonly string[], members: StepMembers): readonly Step[] {
     if (nodes.length === 0) return [];
-    const steps = this.#steps.plan({ id: 'prepare', steps: this.file.prepare, nodes, members, once: 'prepare' });
+    const steps = this.#stepPlanner.plan({ id: 'prepare', steps: this.file.prepare, nodes, members, once: 'prepare' });
     return [installScriptsStep(this.file, nodes), ...steps];
   }
 
+  /**
+   * Builds the steps by which the founders form the cluster. `branch` keeps the values that they save from reaching
+   * later phases.
+   */
   bootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
     return [
-      ...this.#steps
+      ...this.#stepPlanner
         .branch()
         .plan({ id: 'bootstrap', steps, nodes, members: getFoundingMembers(nodes), once: 'bootstrap' }),
       markStep('mark', nodes),
@@ -176,16 +187,18 @@ class NodeSetupPlanner {
       const joined = nodes.slice(0, index + 1);
       const members = joined.reduce(withMember, membersBefore);
       const id = `join:${node}`;
-      const [first, ...laterSteps] = this.#steps
+      const [firstStep, ...laterSteps] = this.#stepPlanner
         .branch()
         .plan({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
       const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.commands('leave', node, members)] : [];
-      // In an existing lab, wait for the new nodes only. Earlier members are waited for only if they were working
-      // before.
+      const withUndo = (step: StepOf<'commands'>) =>
+        leavesOnUndo ? { ...step, undo, nothingToUndo: () => false } : step;
+      // In an existing lab, wait for the new nodes, to which the wait adds the earlier members that were working. A new
+      // lab has no view yet, and waits for all members.
       const waitedFor = this.lab.view === null ? members.all : joined;
       // The first step carries the undo of the whole join.
       return [
-        ...(first === undefined ? [] : [leavesOnUndo ? { ...first, undo, nothingToUndo: () => false } : first]),
+        ...(firstStep === undefined ? [] : [withUndo(firstStep)]),
         ...laterSteps,
         markStep(`mark:${node}`, [node]),
         {
@@ -203,6 +216,7 @@ class NodeSetupPlanner {
       steps: this.file[id],
       nodes: [node],
       members,
+      // An undo never uses `force`.
       settings: getLeaveSettings(this.file, false),
       isNodeDown: id === 'forget',
     });

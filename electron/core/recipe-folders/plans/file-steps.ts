@@ -67,24 +67,27 @@ export class FileStepPlanner {
   }
 
   /**
-   * Plans one list of steps.
+   * Plans one list of steps. Each step of the recipe becomes one plan step, with one chain of commands for each node in
+   * `request.nodes`. A chain runs the script in each target, i.e. each node that the step's `on` selects. A step
+   * without any target is omitted.
    * @throws LabError 'input/invalid' if a step needs a member or a leader, and there is none
    */
   plan(request: StepListRequest): readonly StepOf<'commands'>[] {
     return request.steps.flatMap((step, index) => {
       const [firstNode = ''] = request.nodes;
-      // A shared step runs once for all founders, rather than once for each.
+      // A shared step runs once for all founders (the nodes that run `bootstrap`), rather than once for each.
       const isShared = request.once === 'bootstrap' && step.on !== 'node';
       const nodes = isShared ? [firstNode] : request.nodes;
       const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? firstNode : node}`;
       const chains = nodes.map((node) =>
         listTargetNodes(step, node, request).map((target): NodeCommand => {
           const isOnce = request.once === 'bootstrap' || (request.once === 'prepare' && target === node);
+          const onceName = isOnce ? `${request.once}-${index + 1}` : null;
           return {
             node: target,
             ...(step.on === 'leader' && request.isLeaderLater === true ? { nodeFrom: leaderCaptureNames.leader } : {}),
             environment: this.#buildEnvironment(step, request, node, target),
-            words: this.#buildArgv(step, isOnce ? `${request.once}-${index + 1}` : null),
+            words: this.#buildArgv(step, onceName),
             stdin: [step.run],
             ...(step.save === null
               ? {}
@@ -98,8 +101,8 @@ export class FileStepPlanner {
       return commandsStep(`${request.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
         ...(step.check && { isCheck: true }),
-        // A switchover has no undo: if the step fails, its own script must roll back. `hadNoEffect` is therefore a
-        // command that always succeeds.
+        // A switchover has no undo (`noWayBack`): if the step fails, its own script must roll back. `hadNoEffect`, the
+        // command that tests whether a failed step has left everything unchanged, therefore always succeeds.
         ...(request.isSwitchover === true && !step.check
           ? { noWayBack: { mustFinish: true, hadNoEffect: on(firstNode, 'true') } }
           : {}),
@@ -128,13 +131,16 @@ export class FileStepPlanner {
       ...[...this.#saved].map(([name, getCaptureName]) => [name, { captured: getCaptureName(node) }] as const),
     ];
     return {
+      // A script that runs in another node gets the `$node` and `$address` of the node that the step is about.
       ...(target === node ? {} : { node, address: getFolderNodeAddress(node, this.lab.subnets) }),
       ...Object.fromEntries(values.filter(([name]) => mentionsVariable(run, name))),
     };
   }
 
   /**
-   * Builds the argv of `run-script`, the program in a node that runs a script from its stdin.
+   * Builds the argv of `run-script`, the program in a node that runs a script from its stdin. `--retry` repeats a
+   * failed script for that many seconds, and `--if` limits retries to outputs with a text. `--keep` stores the output
+   * of a `--once` step, so that a later run can still save it.
    * @param once the name under which the node remembers that the step has succeeded, or null to run it every time
    */
   #buildArgv({ user, retry, timeout, save }: FileStep, once: string | null): readonly string[] {
@@ -175,8 +181,8 @@ function listTargetNodes(
 function explainFailure({ title, timeout, check }: FileStep, output: string, node: string, timedOut: boolean) {
   const reason = sanitiseScriptText(findCauseLine(output));
   if (check && !timedOut && reason !== '') return { message: `Refused by the check on ${node}: ${reason}` };
-  const what = timedOut ? `did not end within ${timeout} s` : 'failed';
+  const outcome = timedOut ? `did not end within ${timeout} s` : 'failed';
   return {
-    message: `The step "${title}" ${what} on ${node}${reason === '' ? ', and printed nothing.' : `: ${reason}`}`,
+    message: `The step "${title}" ${outcome} on ${node}${reason === '' ? ', and printed nothing.' : `: ${reason}`}`,
   };
 }

@@ -13,7 +13,11 @@ import { FolderReplicaComparer } from './replica-comparer.ts';
 import { canStartLoseWrites } from './on-disk.ts';
 import { isOnlyPrimary, type MemberRemoval } from './refusals.ts';
 
-/** Builds the steps that check an action of a recipe folder for data loss before it runs. */
+/**
+ * Builds the steps that check an action of a recipe folder for data loss before it runs. The guard gets the changes
+ * that the action makes (promote, erase or start a replica), and a comparer (`copies`) that finds out which writes each
+ * replica has.
+ */
 export function buildActionGuard(file: RecipeFile, action: FileAction, request: ActionRequest): readonly GuardStep[] {
   const isEffectUnknown = getActionEffect(file, action) === 'unknown';
   const changes = requireView(request).databases.flatMap((database) => listChanges(file, action, request, database));
@@ -33,7 +37,11 @@ export function buildActionGuard(file: RecipeFile, action: FileAction, request: 
   });
 }
 
-/** Translates an action's declared effect into the changes to one database that the guard has to check. */
+/**
+ * Translates an action's declared effect into the changes to one database that the guard has to check. Erasing a
+ * replica is checked in any database. Promotions and split brains only concern databases without voting. If the effect
+ * is unknown, both a promotion and the erasure of either side of a split brain are checked.
+ */
 function listChanges(
   file: RecipeFile,
   action: FileAction,
@@ -82,13 +90,17 @@ export function buildStartGuard(file: RecipeFile, action: string, request: Actio
   return guardSteps('guard-start', guarded, `Check that ${node} starts with its writes`);
 }
 
-/** Builds the steps that check these databases for data loss before a node is removed or replaced. */
+/**
+ * Builds the steps that check these databases for data loss before a node is removed or replaced. Removing the only
+ * primary counts as a promotion of another node, and removing any other node as erasing its replica.
+ */
 export function buildRemovalGuard(
   file: RecipeFile,
   lab: MemberRemoval,
   databases: readonly DatabaseView[],
 ): readonly Step[] {
   const { node } = lab;
+  // A node is new if it has not finished its setup.
   const isNew = !requireView(lab).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
   const changes = databases.map((database): GuardedChange =>
     isOnlyPrimary(database, node) ? { does: 'promote', database } : { does: 'erase', database, node, isNew },

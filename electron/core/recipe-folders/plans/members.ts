@@ -43,19 +43,22 @@ export function listFollowersByIndex(database: DatabaseView): readonly string[] 
   return listFailoverReadyNodes(database).toSorted((a, b) => getIndex(b) - getIndex(a));
 }
 
-/** Returns the members of a lab's cluster: the nodes that have joined and were not removed from it. */
+/**
+ * Returns the members of a lab's cluster: the nodes that have been started, have finished their setup, and are not
+ * `outside` (removed from) the cluster. The usable members are running and connected.
+ */
 export function getStepMembers(file: RecipeFile, view: LabView | null): StepMembers {
   const nodes = (view?.nodes ?? []).filter(
     ({ state, outside, unfinished }) => state !== 'created' && outside !== true && unfinished !== true,
   );
-  const countFaults = (node: string) =>
+  const countBrokenReplicas = (node: string) =>
     view?.databases.filter((one) => !isReplicaWorking(findReplica(one, node))).length ?? 0;
   const running = nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   return {
     all: nodes.map(({ name }) => name),
     usable: sortByConnectivity(
       view,
-      running.toSorted((a, b) => countFaults(a) - countFaults(b)),
+      running.toSorted((a, b) => countBrokenReplicas(a) - countBrokenReplicas(b)),
     ),
     leader: findMainLeader(file, view),
   };

@@ -13,9 +13,12 @@ import { findMainDatabaseView } from './members.ts';
 import { withWritesHeld } from './hold-writes.ts';
 
 /**
- * Plans an action with `repairs: old primary`, which makes a former primary follow the new one. With manual failover, a
- * node that is down is started for the action, but stays disconnected from the network until it reports that it is no
- * longer a primary, so that no client can write to it.
+ * Plans an action with `repairs: old primary`, which makes a former primary follow the new one.
+ * Usually the plan is the guard and the action's steps, with the node's writes blocked meanwhile. With manual failover,
+ * a node that is down gets an isolated start instead, so that no client can write to it:
+ * 1. Start the node and its server, disconnected from the network.
+ * 2. Run the guard and the action's steps.
+ * 3. Wait until the node is no longer a primary, and reconnect it.
  * @param planFor returns the action's own steps, and the guard that precedes them
  */
 export function planOldPrimaryRejoin(
@@ -50,12 +53,15 @@ export function planOldPrimaryRejoin(
   // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
   // primary, it has no writes of its own, so the guard is skipped.
   let isFollower = false;
-  // Called when the wait for the server ends. Sets `isFollower`, and returns the role as the result of that step.
+  // Called with the view in which the server first responds, as `tells` of that wait. Sets `isFollower`, and returns
+  // the role as the result of the wait.
   const recordRole = (current: LabView) => {
-    const main = findMainDatabaseView(file, current);
-    const replica = findReplica(main, node);
+    const mainDatabase = findMainDatabaseView(file, current);
+    const replica = findReplica(mainDatabase, node);
     isFollower =
-      main !== undefined && replica?.leads === false && getTally(main).leaders.includes(replica.sync?.node ?? '');
+      mainDatabase !== undefined &&
+      replica?.leads === false &&
+      getTally(mainDatabase).leaders.includes(replica.sync?.node ?? '');
     return replica?.role ?? '';
   };
   const unlessFollower = (step: GuardStep): GuardStep => ({
@@ -89,18 +95,18 @@ export function planOldPrimaryRejoin(
 }
 
 /**
- * Predicts the lab's view once the node is running, for planning the steps after its start. Its servers are assumed to
- * be primaries, since they may be.
+ * Predicts the lab's view once the node is running but cut, for planning the steps after its start. As the worst case,
+ * its servers are assumed to be primaries.
  */
 function predictViewAfterStart(view: LabView, node: string): LabView {
-  const leading = { kind: 'active', answers: true, leads: true, cut: true } as const;
+  const cutPrimaryFields = { kind: 'active', answers: true, leads: true, cut: true } as const;
   return {
     ...view,
     nodes: view.nodes.map((one) => (one.name === node ? { ...one, state: 'running', cut: true } : one)),
     databases: view.databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((one) =>
-        one.node === node && !hasVotes(database) ? { ...one, ...leading } : one,
+        one.node === node && !hasVotes(database) ? { ...one, ...cutPrimaryFields } : one,
       ),
     })),
   };

@@ -15,13 +15,15 @@ import { FileStepPlanner } from './file-steps.ts';
  * surviving node.
  */
 export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: FileRecovery): RecipeAction {
-  const main = getMainDatabase(file);
+  const mainDatabase = getMainDatabase(file);
   return recoverQuorumAction({
     comparedByFiles: [], // No database is compared by its files alone; `copies` compares the replicas.
     // A failover manager's store describes the old members, so it is recreated instead of recovered.
     disposableDatabases: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
     copies: (request) =>
-      main.kind === 'majority' ? createLogComparer(main.id, log) : new FolderReplicaComparer(file, request),
+      mainDatabase.kind === 'majority'
+        ? createLogComparer(mainDatabase.id, log)
+        : new FolderReplicaComparer(file, request),
     steps: (request) => {
       const nodes = [request.node];
       return new FileStepPlanner(request).plan({
@@ -35,17 +37,19 @@ export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: File
 }
 
 /**
- * Creates a comparer that checks a lost node's log for writes beyond the survivor's index. It copies the log to the
- * survivor, where the recipe's `lastWrite` script reads it. It returns a description of the missing writes, or null if
- * there are none. Only what the survivor has applied counts as preserved, since a product may discard the rest of its
- * log.
+ * Creates a comparer that checks the log of a lost node (`source`) for writes beyond the survivor's index. The comparer
+ * copies the log to the survivor, where the recipe's `lastWrite` script prints the index of its last write. The result
+ * describes the missing writes, and is null if there are none.
+ * Only what the survivor has applied counts as preserved, since a product may discard the rest of its log.
+ * @param mainDatabaseId the main database, which is the only one that `log` describes
  */
-const createLogComparer = (id: string, log: FileRecovery['log']): ReplicaComparer => ({
+const createLogComparer = (mainDatabaseId: string, log: FileRecovery['log']): ReplicaComparer => ({
   findMissingWrites: async (operator, { database, source, survivor }) => {
     const unknownText = `It is not known whether ${source} has writes of ${database.short} that ${survivor} lacks`;
     const survivorIndex = findReplica(database, survivor)?.index ?? null;
-    if (log === null || database.id !== id) return unknownText;
+    if (log === null || database.id !== mainDatabaseId) return unknownText;
     if (survivorIndex === null) return `${unknownText}, since ${survivor} does not report its position`;
+    // Null if the folder does not exist, and undefined if it cannot be read.
     const files = await tryRead(operator.folder(source, log.folder));
     if (files === null) return null; // The lost node has no log folder, and so no writes.
     if (files === undefined) return `${unknownText}, since its log cannot be read`;

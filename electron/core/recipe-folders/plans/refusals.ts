@@ -84,15 +84,15 @@ function refuseEndOfWrites(
   const canSwitchOver = file.leave.length > 0 && database.promotedBy !== undefined;
   if (isPrimary && !canSwitchOver) {
     const promote = file.databases.find(({ id }) => id === database.id)?.promote ?? null;
-    const how = promote === null ? '.' : `: ${quoteRemedy(request.name, actionRemedy(promote, candidate))}`;
-    throw refusal(`${node} is ${theActive} of ${short}.`, `Promote a ${backup} first${how}`);
+    const commandSuffix = promote === null ? '.' : `: ${quoteRemedy(request.name, actionRemedy(promote, candidate))}`;
+    throw refusal(`${node} is ${theActive} of ${short}.`, `Promote a ${backup} first${commandSuffix}`);
   }
   // A replaced standby does not reduce the count, since its successor will acknowledge writes again.
   if (isReplaced && !isPrimary) return;
-  const acknowledging = listReplicatingBackups(database).map((one) => one.node);
+  const acknowledgingStandbys = listReplicatingBackups(database).map((one) => one.node);
   // Removing the primary also costs a standby, because one is promoted.
-  const losesStandby = isPrimary || acknowledging.includes(node);
-  if (losesStandby && acknowledging.length <= (needsFollowers?.count ?? 0))
+  const losesStandby = isPrimary || acknowledgingStandbys.includes(node);
+  if (losesStandby && acknowledgingStandbys.length <= (needsFollowers?.count ?? 0))
     throw refusal(
       `Without ${node}, ${short} would have too few ${backup}s, so clients could no longer write.`,
       'Add a node first.',
@@ -101,8 +101,9 @@ function refuseEndOfWrites(
 
 /**
  * Refuses to form the cluster again from a node that may not have the newest data, because all other nodes would then
- * adopt its data.
- * @throws LabError 'input/invalid' unless it has the newest replica, or `force` is set
+ * adopt its data. It lists the possible losses, each with `what` would be lost and what to do `instead`: the cluster
+ * still has a quorum, another replica has a higher log index, or an index is unknown.
+ * @throws LabError 'input/invalid' if there is a possible loss, unless `force` is set
  */
 export function refuseStaleBootstrap({ id }: FileAction, request: ActionRequest): void {
   const node = request.node ?? '';

@@ -24,8 +24,8 @@ import { needsForcedRemoval } from '../../recipes/removal.ts';
  * @throws LabError 'input/invalid' if the cluster could not continue without the node
  */
 export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): readonly Step[] {
-  const { node, request, found } = lab;
-  if (found.nodes.every((one) => one.node === node))
+  const { node, request, found: resources } = lab;
+  if (resources.nodes.every((one) => one.node === node))
     throw new LabError('input/invalid', `${node} is the only node.`, {
       field: 'node',
       fix: `Destroy ${request.name} instead.`,
@@ -34,7 +34,7 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
   refuseUnsafeRemoval(file, lab);
   const planner = new LeavePlanner(file, lab, [node]);
   // Remove the member marker first, so that `quorate finish` replaces the node if its removal is interrupted.
-  const unmarking = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmarkMemberCommand(node)]], {
+  const unmarkStep = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmarkMemberCommand(node)]], {
     undo: [markMemberCommand(node)],
     undoAtOnce: true,
   });
@@ -48,7 +48,7 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
       lab,
       requireView(lab).databases.filter((one) => !hasVotes(one)),
     ),
-    ...(isMarked && !planner.skipsNode(node) ? [unmarking] : []),
+    ...(isMarked && !planner.skipsNode(node) ? [unmarkStep] : []),
     ...planner.before(),
     removeContainerStep(node),
     ...planner.after(),
@@ -67,8 +67,8 @@ export function planDiscardPartialMembers(
 ): Readonly<Record<'before' | 'after', readonly Step[]>> {
   if (nodes.length === 0) return { before: [], after: [] };
   const removals = nodes.map((node) => ({ ...lab, node, force: false }));
-  for (const one of removals) refuseUnsafeRemoval(file, one);
-  const guards = removals.flatMap((one) => buildRemovalGuard(file, one, requireView(lab).databases));
+  for (const removal of removals) refuseUnsafeRemoval(file, removal);
+  const guards = removals.flatMap((removal) => buildRemovalGuard(file, removal, requireView(lab).databases));
   const planner = new LeavePlanner(file, { ...lab, force: false }, nodes);
   return { before: [...guards, ...planner.before()], after: planner.after() };
 }
@@ -82,8 +82,8 @@ export const getLeaveSettings = ({ settings }: RecipeFile, force: boolean): { re
   settings.some(({ key }) => key === 'force') ? {} : { force };
 
 /** Whether a node can simply be deleted, because it was never started or no cluster was formed at all. */
-function isUntouched({ found, view }: LabContext, node: string): boolean {
-  if (found.nodes.some((one) => one.node === node && one.state === 'created')) return true;
+function isUntouched({ found: resources, view }: LabContext, node: string): boolean {
+  if (resources.nodes.some((one) => one.node === node && one.state === 'created')) return true;
   const allReplicas = view?.databases.flatMap(({ replicas }) => replicas) ?? [];
   return allReplicas.length > 0 && allReplicas.every(({ kind }) => kind === 'none');
 }
@@ -105,9 +105,13 @@ const waitStep = (id: string, title: string, unmet: StepOf<'wait'>['unmet']): St
   script: [],
 });
 
-/** Builds the steps by which nodes leave the cluster, before and after their containers are removed. */
+/**
+ * Builds the steps by which nodes leave the cluster. Before their containers are removed, the recipe's `leave` steps
+ * run, and a primary among them switches over. Afterwards, its `forget` steps run on the remaining nodes, which must
+ * then work without them.
+ */
 class LeavePlanner {
-  readonly #steps: FileStepPlanner;
+  readonly #stepPlanner: FileStepPlanner;
   readonly #view: LabView;
 
   constructor(
@@ -115,7 +119,7 @@ class LeavePlanner {
     private readonly lab: Omit<MemberRemoval, 'node'>,
     private readonly nodes: readonly string[],
   ) {
-    this.#steps = new FileStepPlanner(lab);
+    this.#stepPlanner = new FileStepPlanner(lab);
     this.#view = requireView(lab);
   }
 
@@ -150,7 +154,7 @@ class LeavePlanner {
   leave(node: string): readonly Step[] {
     const members = withMember(getStepMembers(this.file, this.#view), node);
     const { leave: steps } = this.file;
-    return this.#steps.plan({
+    return this.#stepPlanner.plan({
       id: `leave:${node}`,
       steps,
       nodes: [node],
@@ -162,7 +166,10 @@ class LeavePlanner {
     });
   }
 
-  /** Waits until another node has become the primary. The container stays until then, whatever `leave` has done. */
+  /**
+   * For each database whose only primary is this node, waits until another node has become the primary. This keeps the
+   * container until then, even if the `leave` steps have already finished.
+   */
   #waitForSwitchover(node: string): readonly Step[] {
     return this.#view.databases
       .filter((database) => isOnlyPrimary(database, node))
@@ -186,6 +193,7 @@ class LeavePlanner {
       ({ on, run }) => on === 'leader' || mentionsVariable(run, 'leader') || mentionsVariable(run, 'leaderAddress'),
     );
     const isLeaderLater = needsLeader && members.leader === null;
+    // If there is no leader now, this wait captures the next one at run time, for the `forget` steps to use.
     const waitForLeader: Step = {
       ...waitStep('new-leader', 'Wait for a leader', (view) =>
         findMainLeader(file, view) === null ? 'there is none' : null,
@@ -202,7 +210,7 @@ class LeavePlanner {
     return [
       ...(isLeaderLater ? [waitForLeader] : []),
       ...nodes.flatMap((node) =>
-        this.#steps.plan({ ...request, id: `forget:${node}`, nodes: [node], label: node, isNodeDown: true }),
+        this.#stepPlanner.plan({ ...request, id: `forget:${node}`, nodes: [node], label: node, isNodeDown: true }),
       ),
     ];
   }

@@ -38,12 +38,15 @@ export function getCanaryDigest({ canary }: RecipeFile): ReplicaDigester | undef
 }
 
 /**
- * Lets the guard compare the replicas of a recipe folder's databases, using what the recipe's scripts offer: the
- * `index` of the status line, a digest, or a test write with the canary. In a pair of replicas, `source` is the one
- * whose writes are at risk, and `survivor` is the one that must have them all.
+ * Lets the guard compare the replicas of a recipe folder's databases. In a pair of replicas, `source` is the one whose
+ * writes are at risk, and `survivor` is the one that must have them all.
+ * Depending on what the recipe's scripts offer, there are three ways to compare: the `index` (log position) in the
+ * status line, a test write with the canary, or a digest (a checksum of the data).
  */
 export class FolderReplicaComparer implements ReplicaComparer {
+  /** Says why a server would start without its data. Only set if the recipe has `onDisk`. */
   readonly explainEmptyStart?: NonNullable<ReplicaComparer['explainEmptyStart']>;
+  /** Says why the failover manager is about to replace a primary. Only set if the recipe has `givenUp`. */
   readonly explainPendingFailover?: NonNullable<ReplicaComparer['explainPendingFailover']>;
   readonly isDiskUnknown?: true;
   readonly #catchUpSeconds: number;
@@ -75,11 +78,16 @@ export class FolderReplicaComparer implements ReplicaComparer {
     return `its manager could not be asked: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`;
   }
 
+  /** Describes the writes of `source` that `survivor` may lack, or returns null if it has them all. */
   findMissingWrites(operator: Operator, pair: ReplicaPair): Promise<string | null> {
     const isPrimary = findReplica(pair.database, pair.survivor)?.leads === true;
     return isPrimary ? this.#findMissingOnPrimary(operator, pair) : this.#findMissingOnFollower(operator, pair);
   }
 
+  /**
+   * Runs the recipe's `unreplicated` script, which prints one line for each part of the data that only this node has. A
+   * failed script counts as a possible loss.
+   */
   async findUnreplicatedData(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null> {
     const { unreplicated: script, user } = this.#getDeclaration(database);
     // The script needs a running server. Erasing a replica that does not respond needs `force` anyway.
@@ -100,7 +108,12 @@ export class FolderReplicaComparer implements ReplicaComparer {
     return empty !== null && (await operator.attempt(scriptCommand(node, empty, user))).exitCode === 0;
   }
 
+  /**
+   * Reports a loss if a test write changes no file on the node, because the server then keeps its writes only in
+   * memory.
+   */
   async findUnsavedData(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null> {
+    // The users who may own the server's files. Null is root.
     const users = [null, this.#getDeclaration(database).user, ...this.file.services.map(({ user }) => user)];
     const isSaved = await this.#createTestWrite(database)?.changesFile(operator, node, users);
     if (isSaved !== false) return null; // Either the write has changed a file, or no test write was possible.
@@ -171,6 +184,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
     return 'status' in parsed ? (parsed.status.index ?? null) : null;
   }
 
+  /** Waits until the survivor has reached an index, or its time to catch up is over. A timeout is not an error. */
   async #awaitIndex(operator: Operator, { database, survivor }: ReplicaPair, index: number): Promise<void> {
     // `sed` drops whatever the status script prints before its JSON object.
     const hasReachedIndex = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
@@ -179,6 +193,10 @@ export class FolderReplicaComparer implements ReplicaComparer {
     );
   }
 
+  /**
+   * Whether both replicas have the same data, apart from the canary's writes. False if the recipe has no digest for
+   * this database.
+   */
   async #haveSameDigest(operator: Operator, { database, source, survivor }: ReplicaPair): Promise<boolean> {
     const digest = database.id === this.file.canary?.database ? getCanaryDigest(this.file) : undefined;
     return digest !== undefined && (await hasOnlyTestRows(digest, operator, { source, survivor }, null)) === true;

@@ -18,7 +18,9 @@ import { isOnlyPrimary } from './refusals.ts';
 import { isCheckStep } from '../../steps/step.ts';
 
 /**
- * Implements the setting `version` and the action `upgrade` for a recipe folder, from its key `upgrade`.
+ * Implements the setting `version` and the action `upgrade` for a recipe folder, from its key `upgrade`. Upgrading one
+ * node runs the recipe's checks, the guard, the `install` script and the recipe's other steps, and then waits for the
+ * new version. Upgrading the leader before the others gets a caution if the recipe has `leaderLast`.
  * @param image the name of the image with the older version
  */
 export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, image: string): ProductVersions {
@@ -32,9 +34,9 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
     help: `Installs ${to} in the running node, and restarts its servers.`,
     install,
     caution: ({ view, node }, nodesWithOldVersion) => {
-      const others = nodesWithOldVersion.filter((one) => one !== node);
-      if (leaderLast === null || others.length === 0 || findMainLeader(file, view) !== node) return null;
-      return `${node} leads, and ${formatList(others)} still ${plural(others.length, 'has', 'have')} ${from}. ${sanitiseScriptText(leaderLast)}`;
+      const otherOldNodes = nodesWithOldVersion.filter((one) => one !== node);
+      if (leaderLast === null || otherOldNodes.length === 0 || findMainLeader(file, view) !== node) return null;
+      return `${node} leads, and ${formatList(otherOldNodes)} still ${plural(otherOldNodes.length, 'has', 'have')} ${from}. ${sanitiseScriptText(leaderLast)}`;
     },
     steps: (request) => {
       refuseUnsafeRestart(request);
@@ -48,7 +50,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
         ...(listFollowersByIndex(database).length === 0 ? [{ does: 'stop', database, nodes: [node] } as const] : []),
       ]);
       const members = withMember(getStepMembers(file, view), node);
-      const guarded = {
+      const guardOptions = {
         changes,
         copies: new FolderReplicaComparer(file, request),
         consent: getActionConsent(upgradeId, request),
@@ -63,7 +65,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
       });
       return [
         ...steps.filter(isCheckStep),
-        ...guardSteps('guard', guarded),
+        ...guardSteps('guard', guardOptions),
         commandsStep('install', `Install ${to} on ${node}`, [install(node)], { timeout: 300_000 }),
         ...steps.filter((step) => !isCheckStep(step)),
         waitForUpgradeStep(request, to),

@@ -28,12 +28,12 @@ const reconnectTimeoutMs = 30_000;
 /**
  * Describes what keeps a database from being fully formed, or returns null if nothing does. It is formed when it
  * accepts writes, each of these nodes leads or follows in it, and their member lists agree.
- * @param gone the removed nodes, which must no longer be in any member list
+ * @param removedNodes the removed nodes, which must no longer be in any member list
  */
 export function describeUnformedDatabase(
   database: DatabaseView,
   nodes: readonly string[],
-  gone: readonly string[] = [],
+  removedNodes: readonly string[] = [],
 ): string | null {
   const { short, traits } = database;
   for (const node of nodes) {
@@ -51,12 +51,13 @@ export function describeUnformedDatabase(
     );
     if (servers.length > 0 && unlistedNodes.length > 0)
       return `${short} on ${node} does not list ${formatList(unlistedNodes)} as a voter`;
-    const stillListed = gone.filter((one) => servers.some((server) => server.node === one));
+    const stillListed = removedNodes.filter((one) => servers.some((server) => server.node === one));
     if (stillListed.length > 0) return `${short} on ${node} still lists ${formatList(stillListed)}`;
   }
   return disagreement;
 }
 
+/** Says why a node neither leads nor follows in a database, or returns null if it does one of the two. */
 function explainNotWorking(database: DatabaseView, node: string): string | null {
   const replica = findReplica(database, node);
   if (replica?.answers !== true) return replica?.status ?? 'no response yet';
@@ -111,8 +112,12 @@ function createPersistenceCheck(
 ): (at: Millis, problem: { readonly message: string; readonly fix?: string } | null) => void {
   let firstSeenAt: Millis | null = null;
   return (at, problem) => {
-    firstSeenAt = problem === null ? null : (firstSeenAt ?? at);
-    if (problem === null || at - (firstSeenAt ?? at) < toleranceMs) return;
+    if (problem === null) {
+      firstSeenAt = null;
+      return;
+    }
+    firstSeenAt ??= at;
+    if (at - firstSeenAt < toleranceMs) return;
     firstSeenAt = null;
     throw new LabError('command/failed', problem.message, problem.fix === undefined ? {} : { fix: problem.fix });
   };
@@ -131,9 +136,9 @@ export function createCrashCheck(
   const throwIfPersistent = createPersistenceCheck(crashToleranceMs);
   return ({ at, warnings }) => {
     const warning = warnings.find(({ code, node = '' }) => codes.includes(code) && nodes.includes(node));
-    const logged = warning?.quote === undefined ? '' : ` Its log: ${warning.quote.text}`;
+    const logSuffix = warning?.quote === undefined ? '' : ` Its log: ${warning.quote.text}`;
     const advice = warning?.fix === undefined || warning.isCauseUnknown === true ? {} : { fix: warning.fix };
-    throwIfPersistent(at, warning === undefined ? null : { message: `${warning.message}${logged}`, ...advice });
+    throwIfPersistent(at, warning === undefined ? null : { message: `${warning.message}${logSuffix}`, ...advice });
   };
 }
 
@@ -167,7 +172,8 @@ function findNonReplicatingFollower({ databases }: LabView, nodes: readonly stri
 }
 
 /**
- * The step that waits until these nodes work in every database.
+ * The step that waits until these nodes work in every database, and are marked as set up. It fails early if a status
+ * line stays invalid, a server keeps crashing, or a node in `old` does not resume replication.
  * @param before the view before the change. The members that worked in that view are waited for too
  * @param size the size of the cluster, for the shell commands that stand for this wait in an exported script
  * @param old those of `nodes` that were set up before this plan. They have their data, and only need to reconnect
@@ -181,9 +187,9 @@ export function waitForMembersStep(
     old = [],
   }: { readonly before: LabView | null; readonly size: number; readonly old?: readonly string[] },
 ): StepOf<'wait'> {
-  const refuseInvalid = createPersistenceCheck(invalidStatusToleranceMs);
-  const refuseBroken = createPersistenceCheck(reconnectTimeoutMs);
-  const refuseCrashing = createCrashCheck(nodes);
+  const failIfStatusStaysInvalid = createPersistenceCheck(invalidStatusToleranceMs);
+  const failIfNotReplicating = createPersistenceCheck(reconnectTimeoutMs);
+  const failIfCrashing = createCrashCheck(nodes);
   return {
     kind: 'wait',
     id,
@@ -191,9 +197,9 @@ export function waitForMembersStep(
     timeout: clusterFormTimeoutMs,
     unmet: (view) => {
       if (view.databases.length === 0) return 'no response yet';
-      refuseInvalid(view.at, findInvalidStatus(view, nodes));
-      refuseCrashing(view);
-      refuseBroken(view.at, findNonReplicatingFollower(view, old));
+      failIfStatusStaysInvalid(view.at, findInvalidStatus(view, nodes));
+      failIfCrashing(view);
+      failIfNotReplicating(view.at, findNonReplicatingFollower(view, old));
       for (const database of view.databases) {
         const missing = describeUnformedDatabase(database, [
           ...new Set([...nodes, ...listAwaitedMembers(before, database.id)]),

@@ -12,6 +12,10 @@ import { recipeFileNames } from '../format/recipe-file.ts';
 import { readRecipeFolder } from './folder-files.ts';
 import { buildRecipeManifest, folderDigestsSchema, computeVersionHash, type RecipeManifest } from './version.ts';
 
+/**
+ * One approval. A version is the content of a recipe folder at one time, and `hash` identifies it. The hash is computed
+ * from the text of recipe.yaml and two digests of the remaining files, `build` and `other`.
+ */
 const approvalSchema = v.looseObject({
   hash: recipeHash,
   name: v.string(),
@@ -79,7 +83,10 @@ export class ApprovalStore {
     return this.#file.watch(onChange);
   }
 
-  /** Reads only the recipe.yaml of a stored copy. Returns null if it is missing or does not match the hash. */
+  /**
+   * Returns the manifest of a stored copy: the text of its recipe.yaml, with the digests of the remaining files. Only
+   * recipe.yaml is read, under each name that it can have. Returns null if it is missing or does not match the hash.
+   */
   readManifest({ hash, build, other }: StoredApproval): RecipeManifest | null {
     const candidates = recipeFileNames.map((name) => ({
       build,
@@ -106,7 +113,7 @@ export class ApprovalStore {
     change: (records: ApprovalRecords) => ApprovalRecords,
     copy?: { readonly hash: string; readonly files: readonly TarFile[] },
   ): Promise<void> {
-    const work = async () => {
+    const updateUnderLock = async () => {
       if (copy !== undefined && this.files(copy.hash) === null)
         await writeFolder(join(this.folder, copy.hash), join(this.folder, stagingFolderName), copy.files);
       let referencedHashes: readonly string[] | null = null;
@@ -123,7 +130,7 @@ export class ApprovalStore {
       await this.#removeCopiesExcept(referencedHashes ?? []);
     };
     const tooLong = () => new Error(`another process has been writing there for ${lockTimeoutMs / 1000} s`);
-    await withProcessLock(this.folder, work, { limit: lockTimeoutMs, tooLong }).catch((cause: Error) => {
+    await withProcessLock(this.folder, updateUnderLock, { limit: lockTimeoutMs, tooLong }).catch((cause: Error) => {
       if (cause instanceof LabError) throw cause;
       throw new LabError('input/invalid', `Recipes cannot be stored in ${this.folder}: ${cause.message}.`, { cause });
     });
@@ -144,14 +151,15 @@ function readRecords(text: string | null): {
   readonly records: ApprovalRecords;
   readonly state: 'good' | 'damaged' | 'newer';
 } {
-  const none = { approvals: [], trusted: [], tests: [] };
-  if (text === null) return { records: none, state: 'good' };
+  const emptyRecords = { approvals: [], trusted: [], tests: [] };
+  if (text === null) return { records: emptyRecords, state: 'good' };
+  // An editor may have added a byte order mark.
   const value = tryParseJson(text.replace(/^\ufeff/, ''));
   const hasNewerFormat = v.is(v.object({ format: v.pipe(v.number(), v.gtValue(currentFormat)) }), value);
-  if (hasNewerFormat) return { records: none, state: 'newer' };
+  if (hasNewerFormat) return { records: emptyRecords, state: 'newer' };
   const list = v.array(v.unknown());
   if (!v.is(v.object({ approvals: list, trusted: list, tests: list }), value))
-    return { records: none, state: 'damaged' };
+    return { records: emptyRecords, state: 'damaged' };
   const records = {
     approvals: value.approvals.filter((one) => v.is(approvalSchema, one)),
     trusted: value.trusted.filter((one) => v.is(trustedFolderSchema, one)),

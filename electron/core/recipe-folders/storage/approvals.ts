@@ -32,22 +32,26 @@ export interface RecipePermissions {
 const listNeeds = ({ file }: CompiledVersion) => file.needs.map(({ need }) => need);
 
 /**
- * Decides which versions of recipe folders may run. A folder contains untrusted code, so it needs the user's approval,
- * unless it is shipped with Quorate or is in a folder that the user trusts.
+ * Decides which versions of recipe folders may run. A version is the content of a folder at one time, identified by its
+ * hash. It contains untrusted code, so it must be one of:
+ * - shipped with Quorate;
+ * - approved by the user. An approval is `partial` if the user has seen only the recipe.yaml from a lab's labels;
+ * - in a folder that the user trusts, with the same name as before and no new needs.
  */
 export class RecipeApprovals {
   constructor(private readonly versions: RecipeFolderVersions) {}
 
+  /** Returns what a version may do, from its approval or from the trust in its folder. */
   getPermissions(version: CompiledVersion): RecipePermissions {
     const needs = listNeeds(version);
     if (this.versions.isShipped(version)) return { may: 'all', allowed: needs };
     const { approvals, trusted } = this.versions.approvalStore.records();
     const approval = approvals.find(({ hash }) => hash === version.hash);
     const trust = trusted.find(
-      (one) =>
-        one.folder === this.versions.findFolder(version) &&
-        one.name === version.file.name &&
-        needs.every((need) => one.needs.includes(need)),
+      (trustedFolder) =>
+        trustedFolder.folder === this.versions.findFolder(version) &&
+        trustedFolder.name === version.file.name &&
+        needs.every((need) => trustedFolder.needs.includes(need)),
     );
     const allowed = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
     const currentFolder = this.versions.findFolder(version);
@@ -58,7 +62,13 @@ export class RecipeApprovals {
     return { may: approval === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
   }
 
-  /** Stores the user's approval of a version, and a copy of its files. @throws LabError 'input/invalid' */
+  /**
+   * Stores the user's approval of a version, and a copy of its files.
+   * @param add also list the version in the catalogue under the recipe's name
+   * @param trustFolder also approve later versions in the same folder
+   * @param allow the needs that weaken host isolation and that the user allows
+   * @throws LabError 'input/invalid'
+   */
   async approve(
     version: CompiledVersion,
     { add, trustFolder, allow = [] }: Omit<RecipeApproval, 'hash'>,
@@ -74,11 +84,11 @@ export class RecipeApprovals {
         `${file.name} has no need "${unknownNeed}" that has to be allowed.`,
         hostNeeds.length === 0 ? 'Leave it out.' : `It has ${formatList(hostNeeds)}.`,
       );
-    if (
+    const wouldHideShippedRecipe =
       add === true &&
       this.versions.shippedNames().includes(file.name) &&
-      this.versions.findByName(file.name) === this.versions.shipped(file.name)
-    )
+      this.versions.findByName(file.name) === this.versions.shipped(file.name);
+    if (wouldHideShippedRecipe)
       throw refuse(
         'name',
         `Quorate has a recipe "${file.name}" itself.`,
@@ -92,6 +102,8 @@ export class RecipeApprovals {
         'Pass its path to the command line.',
       );
     const files = this.versions.files(version);
+    // Without the files, only a partial approval is possible. That is not enough to add a recipe, or if its folder was
+    // read earlier.
     if (files === null && (add === true || this.versions.wasRead(version)))
       throw refuse(
         'hash',
@@ -135,19 +147,19 @@ export class RecipeApprovals {
 
   /**
    * Refuses to create these nodes unless their recipe version and its privileges are approved.
-   * @param carriers the lab's networks, whose labels hold the recipe's manifest and the lab's owner
+   * @param labNetworks the lab's networks, whose labels hold the recipe's manifest and the lab's owner
    */
-  async refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: RecipeNetworks): Promise<void> {
+  async refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], labNetworks: RecipeNetworks): Promise<void> {
     const hash = request.recipeVersion ?? '';
     // In the user's own lab, the approval given for the deploy holds for as long as the lab or one of its snapshots
     // exists.
-    const isOwnLab = carriers.some(
+    const isOwnLab = labNetworks.some(
       ({ labels }) =>
         labels[labelKeys.owner] === getCurrentOwner() &&
         parseRecipeManifest(labels[labelKeys.recipeFile], hash) !== null,
     );
     if (isOwnLab) return;
-    const version = this.versions.getLabVersion(request.recipe, hash, carriers);
+    const version = this.versions.getLabVersion(request.recipe, hash, labNetworks);
     const { may, allowed, isUnrecorded } = this.getPermissions(version);
     if (may === 'nothing') throw unapprovedError(version);
     // A virtual machine has its own kernel, so its privileges cannot affect the host.
@@ -170,8 +182,9 @@ export class RecipeApprovals {
   }
 
   /**
-   * Returns the files from which to build the image with this digest. Only those of a shipped or approved version are
-   * ever built.
+   * Returns the files from which to build a recipe's image. Only the files of a shipped or approved version are ever
+   * built.
+   * @param build the digest of the files that the image is built from
    * @throws LabError 'image/unavailable'
    */
   getFilesToBuild(name: string, build: string): readonly TarFile[] {

@@ -53,7 +53,10 @@ export function compileRecipe(
   return { version: { hash, manifest, file: parsed.recipe, recipe }, problems, warnings };
 }
 
-/** Compiles a whole recipe folder, and reports all problems of its recipe.yaml, Dockerfile and other files. */
+/**
+ * Compiles a whole recipe folder, and reports all its problems, in this order: those of recipe.yaml, a second recipe
+ * file, those of the Dockerfile, and those found while the folder was read.
+ */
 export function compileFolder({ files, problems }: FolderFiles, readText?: RecipeTextReader): CompileResult {
   const [recipeFile, duplicate] = files.filter(({ path }) => isRecipeYamlPath(path));
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');

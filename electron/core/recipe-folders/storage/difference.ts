@@ -37,34 +37,42 @@ function markLines(oldLines: readonly string[], newLines: readonly string[]): re
   let [head, tail] = [0, 0];
   while (head < shorter && oldLines[head] === newLines[head]) head++;
   while (head + tail < shorter && oldLines.at(-1 - tail) === newLines.at(-1 - tail)) tail++;
-  const [a, b] = [oldLines.slice(head, oldLines.length - tail), newLines.slice(head, newLines.length - tail)];
+  const [oldMiddle, newMiddle] = [
+    oldLines.slice(head, oldLines.length - tail),
+    newLines.slice(head, newLines.length - tail),
+  ];
   const mark = (sign: string, lines: readonly string[]) => lines.map((line) => sign + line);
-  const middle = a.length * b.length > maxLinePairs ? [...mark('-', a), ...mark('+', b)] : align(a, b);
+  const middle =
+    oldMiddle.length * newMiddle.length > maxLinePairs
+      ? [...mark('-', oldMiddle), ...mark('+', newMiddle)]
+      : align(oldMiddle, newMiddle);
   return [...mark(' ', oldLines.slice(0, head)), ...middle, ...mark(' ', oldLines.slice(oldLines.length - tail))];
 }
 
-/**
- * Marks the lines of the old text `a` and the new text `b`, with the usual table for the longest common subsequence.
- */
-function align(a: readonly string[], b: readonly string[]): readonly string[] {
-  const table = new Uint16Array((a.length + 1) * (b.length + 1));
-  /** The length of the longest common subsequence of `a` from line `i` and `b` from line `j`. */
-  const common = (i: number, j: number) => table[i * (b.length + 1) + j] ?? 0;
-  for (let i = a.length - 1; i >= 0; i--)
-    for (let j = b.length - 1; j >= 0; j--)
-      table[i * (b.length + 1) + j] =
-        a[i] === b[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
+/** Marks the lines of the old and the new text, with the usual table for the longest common subsequence. */
+function align(oldLines: readonly string[], newLines: readonly string[]): readonly string[] {
+  const table = new Uint16Array((oldLines.length + 1) * (newLines.length + 1));
+  /** The length of the longest common subsequence of `oldLines` from line `i` and `newLines` from line `j`. */
+  const commonLength = (i: number, j: number) => table[i * (newLines.length + 1) + j] ?? 0;
+  for (let i = oldLines.length - 1; i >= 0; i--)
+    for (let j = newLines.length - 1; j >= 0; j--)
+      table[i * (newLines.length + 1) + j] =
+        oldLines[i] === newLines[j]
+          ? commonLength(i + 1, j + 1) + 1
+          : Math.max(commonLength(i + 1, j), commonLength(i, j + 1));
+  // Walk through both texts. Keep a common line; otherwise remove or add a line, whichever leaves the longer common
+  // subsequence.
   const lines: string[] = [];
-  for (let [i, j] = [0, 0]; i < a.length || j < b.length;) {
-    if (i < a.length && a[i] === b[j]) {
-      lines.push(` ${a[i]}`);
+  for (let [i, j] = [0, 0]; i < oldLines.length || j < newLines.length;) {
+    if (i < oldLines.length && oldLines[i] === newLines[j]) {
+      lines.push(` ${oldLines[i]}`);
       i++;
       j++;
-    } else if (j === b.length || (i < a.length && common(i + 1, j) >= common(i, j + 1))) {
-      lines.push(`-${a[i]}`);
+    } else if (j === newLines.length || (i < oldLines.length && commonLength(i + 1, j) >= commonLength(i, j + 1))) {
+      lines.push(`-${oldLines[i]}`);
       i++;
     } else {
-      lines.push(`+${b[j]}`);
+      lines.push(`+${newLines[j]}`);
       j++;
     }
   }

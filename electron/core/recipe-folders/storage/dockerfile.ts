@@ -49,19 +49,26 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
     ];
   const lines = text.split('\n');
   const instructions = parseInstructions(lines);
-  const from = instructions.findLast(({ word }) => word === 'FROM');
-  const lastStage = instructions.filter(({ line }) => line > (from?.line ?? 0));
-  const user = lastStage.findLast(({ word }) => word === 'USER');
+  const lastFrom = instructions.findLast(({ word }) => word === 'FROM');
+  const lastStage = instructions.filter(({ line }) => line > (lastFrom?.line ?? 0));
+  const lastUser = lastStage.findLast(({ word }) => word === 'USER');
+  // Pairs of a line number and the refusal of that line, if any.
   const refusals: (readonly [number, Refusal | null])[] = [
     ...lines.map((line, index) => [index + 1, refuseComment(line)] as const),
     ...instructions.map((one) => [one.line, refuseAnywhere(one)] as const),
     ...lastStage.map((one) => [one.line, refuseInLastStage(one)] as const),
   ];
-  if (from === undefined || lines[from.line - 1]?.match(fromParent) === null)
-    refusals.push([from?.line ?? 1, [`The image must be based on ${parentName}.`, `Write \`FROM ${parentName}\`.`]]);
+  if (lastFrom === undefined || lines[lastFrom.line - 1]?.match(fromParent) === null)
+    refusals.push([
+      lastFrom?.line ?? 1,
+      [`The image must be based on ${parentName}.`, `Write \`FROM ${parentName}\`.`],
+    ]);
   // Root can be written as `root`, `0`, `root:root` or `0:0`.
-  if (user !== undefined && !/^(root|0)(:(root|0))?$/.test(user.rest))
-    refusals.push([user.line, ['A node has to start as root.', 'Give the service a `user` in recipe.yaml instead.']]);
+  if (lastUser !== undefined && !/^(root|0)(:(root|0))?$/.test(lastUser.rest))
+    refusals.push([
+      lastUser.line,
+      ['A node has to start as root.', 'Give the service a `user` in recipe.yaml instead.'],
+    ]);
   return refusals
     .flatMap(([line, refusal]) => (refusal === null ? [] : [{ ...createFileProblem('Dockerfile', ...refusal), line }]))
     .toSorted((a, b) => a.line - b.line);
@@ -70,16 +77,17 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
 /** Splits a Dockerfile into instructions as builders do: comments and empty lines do not end a continued line. */
 function parseInstructions(lines: readonly string[]): readonly Instruction[] {
   const joined: { text: string; line: number }[] = [];
-  let current: { text: string; line: number } | undefined;
+  let openInstruction: { text: string; line: number } | undefined;
   for (const [index, text] of lines.entries()) {
-    if (/^\s*(#|$)/.test(text)) continue;
-    if (current === undefined) {
-      current = { text: '', line: index + 1 };
-      joined.push(current);
+    const isCommentOrEmpty = /^\s*(#|$)/.test(text);
+    if (isCommentOrEmpty) continue;
+    if (openInstruction === undefined) {
+      openInstruction = { text: '', line: index + 1 };
+      joined.push(openInstruction);
     }
-    const continues = /\\[ \t]*$/.test(text);
-    current.text += continues ? text.trimEnd().slice(0, -1) : text;
-    if (!continues) current = undefined;
+    const endsInBackslash = /\\[ \t]*$/.test(text);
+    openInstruction.text += endsInBackslash ? text.trimEnd().slice(0, -1) : text;
+    if (!endsInBackslash) openInstruction = undefined;
   }
   return joined.map(({ text, line }) => {
     const [, word = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(text.trim()) ?? [];
@@ -87,6 +95,7 @@ function parseInstructions(lines: readonly string[]): readonly Instruction[] {
   });
 }
 
+/** Refuses a line with a comment that changes how the file is built, or with a control character. */
 function refuseComment(line: string): Refusal | null {
   // In Quorate's own Dockerfiles, a line `# with ../PATH` adds files from another folder to the build.
   if (/^# with \.\./.test(line)) return ['A recipe cannot use files outside its folder.', 'Copy them into it.'];
@@ -115,8 +124,9 @@ function refuseInLastStage({ word, rest }: Instruction): Refusal | null {
   if (word === 'CMD' || word === 'ENTRYPOINT')
     return [`${word} would replace the supervisor of the node.`, 'List the program under `services` in recipe.yaml.'];
   if (word !== 'LABEL') return null;
-  // Remove the values, so that `a="x y" "b"=z` becomes `a= "b"=`. The first three alternatives match escapes and quoted
-  // parts of a key, which are kept, so that an `=` inside them is not taken for the start of a value.
+  // Remove the values, so that `a="x y" "b"=z` becomes `a= "b"=`. The pattern matches an escape, a double-quoted text,
+  // a single-quoted text, or `=` with its whole value. Only the last kind is shortened. The first three are matched so
+  // that an `=` inside a quoted key is not taken for the start of a value.
   const keys = rest.replaceAll(/\\.|"(?:\\.|[^"\\])*"|'[^']*'|=(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'\\])*/g, (part) =>
     part.startsWith('=') ? '=' : part,
   );

@@ -90,8 +90,8 @@ export function readRecipeFolder(folder: string): FolderFiles {
 }
 
 /**
- * Returns a fingerprint that changes whenever the files of a recipe folder do, without reading their contents. Returns
- * null if its recipe.yaml is gone.
+ * Returns a fingerprint that changes whenever the files of a recipe folder do. It lists the path, size and change time
+ * of each entry, so no contents are read. Returns null if the folder or its recipe.yaml is gone.
  */
 export function fingerprintFolder(folder: string): string | null {
   const stamps: string[] = [];
@@ -108,6 +108,7 @@ export function fingerprintFolder(folder: string): string | null {
     if (!readdirSync(folder).some(isRecipeYamlPath)) return null;
     walk(folder);
   } catch (error) {
+    // An error before the first entry means that the folder is gone. A later error becomes part of the fingerprint.
     if (stamps.length === 0) return null;
     stamps.push(describeFileError(error));
   }
@@ -137,8 +138,8 @@ export function decodeUtf8Text(content: Uint8Array): string | null {
  * than `maxBytes`.
  */
 function readWithin(folder: string, parts: readonly string[], maxBytes: number): Buffer | null {
-  const real = realpathSync.native(join(folder, ...parts));
-  const relativePath = relative(folder, real);
+  const realPath = realpathSync.native(join(folder, ...parts));
+  const relativePath = relative(folder, realPath);
   if (isAbsolute(relativePath) || relativePath.split(sep)[0] === '..')
     throw new Error('it is a link that leaves the folder');
   if (relativePath.split(sep).some(isIgnoredRecipeFile)) throw new Error('it is a link to a hidden file');
@@ -146,23 +147,23 @@ function readWithin(folder: string, parts: readonly string[], maxBytes: number):
     if (stats.isDirectory()) throw new Error('it is a link to a folder');
     if (!stats.isFile()) throw new Error('it is a pipe, a socket or a device');
   };
-  requireRegularFile(statSync(real));
+  requireRegularFile(statSync(realPath));
   // The file could be replaced after the checks, and opening a pipe would block forever, so open it non-blocking and
   // check again.
-  const file = openSync(real, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
+  const descriptor = openSync(realPath, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
-    const stats = fstatSync(file);
+    const stats = fstatSync(descriptor);
     requireRegularFile(stats);
     if (stats.size > maxBytes) return null;
     const content = Buffer.alloc(stats.size);
     for (let filled = 0; filled < content.length;) {
-      const count = readSync(file, content, filled, content.length - filled, null);
+      const count = readSync(descriptor, content, filled, content.length - filled, null);
       if (count === 0) return content.subarray(0, filled);
       filled += count;
     }
     return content;
   } finally {
-    closeSync(file);
+    closeSync(descriptor);
   }
 }
 
@@ -179,7 +180,7 @@ class FileCollector {
   readonly #files: TarFile[] = [];
   readonly #problems: FolderProblem[] = [];
   #entryCount = 0;
-  #isFull = false;
+  #hasReachedLimit = false;
 
   refuse(path: string, message: string, fix?: string): void {
     this.#problems.push(createFileProblem(path, message, fix));
@@ -187,7 +188,7 @@ class FileCollector {
 
   /** Whether a file or folder with this path is to be read. If not, the reason is recorded as a problem. */
   acceptsPath(parts: readonly string[]): boolean {
-    if (this.#isFull) return false;
+    if (this.#hasReachedLimit) return false;
     const path = parts.join('/');
     this.#entryCount++;
     if (this.#entryCount > folderLimits.files) this.#refuseOverLimit(path, `${folderLimits.files} files and folders`);
@@ -199,7 +200,10 @@ class FileCollector {
     return false;
   }
 
-  /** @param bytes the file's content, or null if the file was too large to be read */
+  /**
+   * Adds a file with normalised content, unless it exceeds the size limit.
+   * @param bytes the file's content, or null if the file was too large to be read
+   */
   add(path: string, bytes: Uint8Array | null): void {
     if (bytes === null || bytes.length > this.bytesLeft)
       return this.#refuseOverLimit(path, `${folderLimits.bytes / 2 ** 20} MiB`);
@@ -214,12 +218,18 @@ class FileCollector {
     }
   }
 
+  /**
+   * Returns the files sorted by path, and all problems, including paths that would clash on a file system that ignores
+   * case.
+   */
   finish(): FolderFiles {
     const files = this.#files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
-    const paths = files.map(({ path }) => path.toLowerCase());
+    const lowerCasePaths = files.map(({ path }) => path.toLowerCase());
     // Ignoring case, a file clashes if another file has the same path, or the path of one of its parent folders.
     const clashes = files.filter((_, index) =>
-      paths.some((other, at) => at !== index && `${paths[index]}/`.startsWith(`${other}/`)),
+      lowerCasePaths.some(
+        (otherPath, otherIndex) => otherIndex !== index && `${lowerCasePaths[index]}/`.startsWith(`${otherPath}/`),
+      ),
     );
     for (const { path } of clashes)
       this.refuse(path, 'Another file has this path, apart from capitals.', 'Rename one.');
@@ -227,17 +237,19 @@ class FileCollector {
   }
 
   #refuseOverLimit(path: string, limit: string): void {
-    this.#isFull = true;
+    this.#hasReachedLimit = true;
     this.refuse(path, `A recipe can have at most ${limit}.`, 'Let the Dockerfile download what is large.');
   }
 }
 
 /**
  * Normalises a text file by removing any byte order mark and converting CRLF to LF, since a script with CRLF does not
- * run. Binary files are unchanged.
+ * run. Binary files are unchanged. recipe.yaml and the Dockerfile are always text, so they are also converted from
+ * other encodings.
  */
 function normaliseText(path: string, bytes: Uint8Array): Uint8Array {
   if (isRecipeYamlPath(path) || path === 'Dockerfile') return Buffer.from(decodeText(bytes).text);
   const text = decodeUtf8Text(bytes);
+  // `\r+\n` also matches repeated CRs. The look-behind makes a match begin at the first of them.
   return text === null ? bytes : Buffer.from(text.replace(/^\ufeff+/, '').replaceAll(/(?<!\r)\r+\n/g, '\n'));
 }

@@ -17,7 +17,8 @@ const maxShownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
 
 /**
  * Builds the review that the user sees before approving a version of a recipe folder: its files, its privileges, and
- * what has changed since the last approved version.
+ * what has changed since the earlier version, which is the last one that the user has approved in full. `replaces`
+ * names the version that the catalogue lists under this name now.
  */
 export function buildRecipeReview(
   version: CompiledVersion,
@@ -31,12 +32,12 @@ export function buildRecipeReview(
   const otherApprovals = versions.approvalStore
     .records()
     .approvals.filter((one) => one.name === file.name && one.hash !== hash);
-  const earlier = versions.findByHash(otherApprovals.findLast(({ partial }) => !partial)?.hash ?? '');
-  const earlierFiles = files === null || earlier === undefined ? null : getFiles(earlier);
+  const earlierVersion = versions.findByHash(otherApprovals.findLast(({ partial }) => !partial)?.hash ?? '');
+  const earlierFiles = files === null || earlierVersion === undefined ? null : getFiles(earlierVersion);
   const replaces = otherApprovals.find(({ added }) => added)?.hash;
   const removedFiles = earlierFiles?.map(({ path }) => path).filter((path) => !files?.some((one) => one.path === path));
   // Without an earlier version, no need is marked as new.
-  const hadNeed = (need: string) => earlier?.file.needs.some((one) => one.need === need) !== false;
+  const hadNeed = (need: string) => earlierVersion?.file.needs.some((one) => one.need === need) !== false;
   return {
     ...versions.describe(version),
     name: file.name,
@@ -49,12 +50,14 @@ export function buildRecipeReview(
     ),
     // Without the files, only the recipe.yaml from a lab's labels can be shown.
     ...(files === null ? { partial: true } : {}),
-    privileges: explainNeeds(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))).map((one) => ({
-      ...one,
-      ...(one.level === 'host' && allowed.includes(one.need) ? { allowed: true } : {}),
-      ...(hadNeed(one.need) ? {} : { isNew: true }),
-    })),
-    ...(earlier && removedFiles ? { earlier: { hash: earlier.hash, removedFiles } } : {}),
+    privileges: explainNeeds(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))).map(
+      (privilege) => ({
+        ...privilege,
+        ...(privilege.level === 'host' && allowed.includes(privilege.need) ? { allowed: true } : {}),
+        ...(hadNeed(privilege.need) ? {} : { isNew: true }),
+      }),
+    ),
+    ...(earlierVersion && removedFiles ? { earlier: { hash: earlierVersion.hash, removedFiles } } : {}),
     ...(replaces === undefined ? {} : { replaces }),
   };
 }
@@ -69,7 +72,12 @@ function getRank(file: TarFile): number {
   return isBuildFile(file) ? 3 : 4;
 }
 
-function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | null): readonly ReviewedFile[] {
+/**
+ * Prepares the files for the review, the most important first. A file's text is left out if it is binary or exceeds the
+ * size limits. If there are `earlierFiles`, each file is marked as new, the same or changed, with a line diff where
+ * possible.
+ */
+function reviewFiles(files: readonly TarFile[], earlierFiles: readonly TarFile[] | null): readonly ReviewedFile[] {
   let remainingBytes: number = maxShownBytes.all;
   return files
     .toSorted((a, b) => getRank(a) - getRank(b))
@@ -80,11 +88,11 @@ function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | nul
       const text = isAlwaysShown || fits ? toDisplayText(content) : null;
       if (text !== null) remainingBytes -= content.length;
       const shown = { path, bytes: content.length, text };
-      if (before === null) return shown;
-      const old = before.find((one) => one.path === path)?.content;
-      if (old === undefined) return { ...shown, change: 'new' };
-      if (Buffer.compare(old, content) === 0) return { ...shown, change: 'same' };
-      const oldText = text === null || old.length > maxShownBytes.file ? null : toDisplayText(old);
+      if (earlierFiles === null) return shown;
+      const oldContent = earlierFiles.find((one) => one.path === path)?.content;
+      if (oldContent === undefined) return { ...shown, change: 'new' };
+      if (Buffer.compare(oldContent, content) === 0) return { ...shown, change: 'same' };
+      const oldText = text === null || oldContent.length > maxShownBytes.file ? null : toDisplayText(oldContent);
       const difference = text === null || oldText === null ? {} : { difference: diffLines(oldText, text) };
       return { ...shown, change: 'changed', ...difference };
     });
@@ -99,5 +107,6 @@ function toDisplayText(content: Uint8Array): string | null {
   const isScript = content[0] === 0x23 && content[1] === 0x21; // `#!`
   const text = isScript ? Buffer.from(content).toString() : decodeUtf8Text(content);
   const escape = (letter: string) => `\\u${(letter.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
+  // Matches control characters, format characters, and line and paragraph separators, apart from line feeds and tabs.
   return text?.replaceAll(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escape) ?? null;
 }

@@ -35,13 +35,15 @@ export function readHelperPrograms(recipe: string, resources: string): HelperPro
   const recipePrograms = files
     .filter(isBuildFile)
     .map(({ path, content }) => [posix.basename(path), decodeUtf8Text(content) ?? ''] as const);
-  const status = join(resources, '..', 'images', 'node', 'root', perlLibraryFolder, 'status.pl');
-  return new Map([...recipePrograms, ['status.pl', readFileSync(status, 'utf8')]]);
+  const statusLibraryPath = join(resources, '..', 'images', 'node', 'root', perlLibraryFolder, 'status.pl');
+  return new Map([...recipePrograms, ['status.pl', readFileSync(statusLibraryPath, 'utf8')]]);
 }
 
 /**
- * Adapts the current recipe to a lab whose nodes run the image of an earlier version: each script embeds the helper
- * programs that it needs, and the status scripts update the installed service scripts.
+ * Adapts the current recipe to a lab whose nodes run the image of an earlier version:
+ * - That image may lack helper programs, so each script embeds the programs that it needs.
+ * - The nodes still have the old service scripts. The status scripts run regularly, so they get code that updates those
+ *   scripts.
  * @param old the lab's own version
  */
 export function adaptRecipeToOldImage(
@@ -51,24 +53,27 @@ export function adaptRecipeToOldImage(
 ): RecipeFile {
   const services = current.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
   const databases = current.databases.map((database) => {
-    const before = old.services.find(({ name }) => name === database.service);
-    const latest = services.find(({ name }) => name === database.service);
+    const oldService = old.services.find(({ name }) => name === database.service);
+    const currentService = services.find(({ name }) => name === database.service);
     const update =
-      before && latest && before.run !== latest.run ? [buildServiceUpdate(latest.name, before.run, latest.run)] : [];
+      oldService && currentService && oldService.run !== currentService.run
+        ? [buildServiceUpdate(currentService.name, oldService.run, currentService.run)]
+        : [];
     return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
   });
   return { ...current, services, databases, data: current.data && { ...current.data, programs } };
 }
 
 /**
- * Returns shell code that replaces a service's script in a node with the current one, for its next start, unless the
- * user has edited the old script.
+ * Returns shell code that replaces a service's script in a node with the current one, which takes effect at the
+ * service's next start. The code does nothing unless the file is writable and still equals `oldScript`, so the user's
+ * edits are kept. It writes a temporary file and renames that.
  */
-function buildServiceUpdate(name: string, before: BashScript, latest: BashScript): BashScript {
+function buildServiceUpdate(name: string, oldScript: BashScript, currentScript: BashScript): BashScript {
   const path = `/etc/service/${name}/script`;
   return [
-    `if [[ -w ${path} && $(<${path}) == ${formatShellLine([before.trimEnd()])} ]]; then cat >${path}.$$ <<'END_OF_SERVICE'`,
-    latest.trimEnd(),
+    `if [[ -w ${path} && $(<${path}) == ${formatShellLine([oldScript.trimEnd()])} ]]; then cat >${path}.$$ <<'END_OF_SERVICE'`,
+    currentScript.trimEnd(),
     'END_OF_SERVICE',
     `mv ${path}.$$ ${path}; fi`,
   ].join('\n');
@@ -76,17 +81,17 @@ function buildServiceUpdate(name: string, before: BashScript, latest: BashScript
 
 /** Finds the programs that a script mentions, and transitively those that they mention. */
 function findMentionedPrograms(script: BashScript, programs: HelperPrograms): HelperPrograms {
-  const found = new Map<string, string>();
+  const mentionedPrograms = new Map<string, string>();
   const texts = [script];
   // The loop also visits the programs that it appends to `texts`.
   for (const text of texts)
     for (const word of text.split(/[^\w.-]+/)) {
-      const program = found.has(word) ? undefined : programs.get(word);
+      const program = mentionedPrograms.has(word) ? undefined : programs.get(word);
       if (program === undefined) continue;
-      found.set(word, program);
+      mentionedPrograms.set(word, program);
       texts.push(program);
     }
-  return found;
+  return mentionedPrograms;
 }
 
 /**
@@ -96,18 +101,18 @@ function findMentionedPrograms(script: BashScript, programs: HelperPrograms): He
 function withPrograms(script: BashScript, programs: HelperPrograms): BashScript {
   // One here-document for each program. The image's library folder is removed from quoted paths, so that Perl finds the
   // unpacked libraries through `PERL5LIB`.
-  const writes = [...findMentionedPrograms(script, programs)].map(
+  const writeCommands = [...findMentionedPrograms(script, programs)].map(
     ([name, text]) =>
       `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${perlLibraryFolder}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
   );
-  if (writes.length === 0) return script;
-  const hash = createHash('sha256').update(writes.join()).digest('hex').slice(0, 12);
+  if (writeCommands.length === 0) return script;
+  const hash = createHash('sha256').update(writeCommands.join()).digest('hex').slice(0, 12);
   // Unpack into a temporary folder, and rename that. If another run wins the race, use its folder (`-O`: owned by this
   // user).
   return [
     `programs=\${TMPDIR:-/tmp}/quorate-programs-$UID-${hash}`,
     'if [ ! -O "$programs" ]; then new=$(mktemp -d); trap \'rm -rf "$new"\' EXIT',
-    ...writes,
+    ...writeCommands,
     'chmod -R u+x "$new"; mv -T "$new" "$programs" 2>/dev/null || { rm -r "$new"; [ -O "$programs" ]; }; fi',
     'export PATH=$programs:$PATH PERL5LIB=$programs',
     script,

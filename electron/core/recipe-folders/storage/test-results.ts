@@ -8,6 +8,7 @@ const storedTest = v.object({ hash: recipeHash, at: v.number(), result: recipeTe
 /** The maximum number of recipe versions whose test result is retained. */
 const maxTestResults = 200;
 
+/** How much of the test was run, from the smallest scope to the largest. */
 const scopes = ['part', 'quick', 'full'] as const;
 
 /**

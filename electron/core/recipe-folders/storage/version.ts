@@ -21,7 +21,8 @@ const manifestSchema = v.object({ ...folderDigestsSchema.entries, text: v.string
 export type RecipeManifest = v.InferOutput<typeof manifestSchema>;
 
 /**
- * Whether a file affects the image. A change to recipe.yaml, a README, a walkthrough or a lab file needs no new image.
+ * Whether a file affects the image. recipe.yaml does not, nor do the top-level files `*.md` (READMEs and walkthroughs)
+ * and `*.quorate.yaml` (lab files).
  */
 export const isBuildFile = ({ path }: TarFile): boolean =>
   !isRecipeYamlPath(path) && !/^[^/]+\.(md|quorate\.ya?ml)$/i.test(path);

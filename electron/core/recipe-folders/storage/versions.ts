@@ -31,18 +31,20 @@ import type { RecipeTestResults } from './test-results.ts';
 const maxPendingUploads = 8;
 
 /**
- * Finds the versions of recipe folders by name, hash or path, wherever they are: shipped with Quorate, approved and
- * stored, in a folder, uploaded, or in the labels of a lab. Files are read lazily, and none of their code runs.
+ * Finds the versions of recipe folders by name, hash or path. A version is the content of a folder at one time,
+ * identified by its hash. It can be shipped with Quorate, approved and stored, in a folder, uploaded, or in the labels
+ * of a lab. Labels hold only its manifest: recipe.yaml and the digests of the other files.
+ * To compile a version is to parse it into a `Recipe`. Files are read lazily, and none of their code runs.
  */
 export class RecipeFolderVersions {
   /** One object for each hash, so that callers can compare recipes by identity. */
-  readonly #known = new Map<string, CompiledVersion>();
-  readonly #shipped = new Map<string, CompiledVersion>();
+  readonly #versionsByHash = new Map<string, CompiledVersion>();
+  readonly #shippedByName = new Map<string, CompiledVersion>();
   /** The folder in which this process last saw each version, by hash. */
-  readonly #folders = new Map<string, string>();
+  readonly #foldersByHash = new Map<string, string>();
   readonly #uploads = new Map<string, readonly TarFile[]>();
   /** The cached hash of each folder. A screen polls it repeatedly, and a folder can be large. */
-  readonly #hashes = new Map<string, { readonly stamp: string; readonly hash: string }>();
+  readonly #hashesByFolder = new Map<string, { readonly stamp: string; readonly hash: string }>();
   #shippedNames: readonly string[] | undefined;
 
   /**
@@ -68,8 +70,8 @@ export class RecipeFolderVersions {
   }
 
   /**
-   * Returns the version that a new lab of this name gets. An added recipe takes precedence if a later Quorate ships one
-   * of the same name.
+   * Returns the version that a new lab of this name gets. A recipe that the user has added takes precedence over a
+   * shipped recipe of the same name.
    */
   findByName(name: string): CompiledVersion | undefined {
     const added = this.approvalStore.records().approvals.find((one) => one.added && one.name === name);
@@ -79,14 +81,14 @@ export class RecipeFolderVersions {
   /** Returns the shipped version of a recipe, if there is one. @throws LabError 'internal' if it is invalid */
   shipped(name: string): CompiledVersion | undefined {
     if (this.resources === null || !this.shippedNames().includes(name)) return undefined;
-    const known = this.#shipped.get(name);
+    const known = this.#shippedByName.get(name);
     if (known !== undefined) return known;
     const { version, problems } = this.#remember(
       compileFolder(readRecipeFolder(resolveRecipeFolder(join(this.resources, name)))),
     );
     if (version === null)
       throw new LabError('internal', `Quorate's recipe ${name} is damaged: ${problems.map(formatProblem).join(' ')}`);
-    this.#shipped.set(name, version);
+    this.#shippedByName.set(name, version);
     return version;
   }
 
@@ -96,7 +98,7 @@ export class RecipeFolderVersions {
 
   /** Finds a version that this process has seen, or that is stored with an approval. */
   findByHash(hash: string): CompiledVersion | undefined {
-    const known = this.#known.get(hash);
+    const known = this.#versionsByHash.get(hash);
     if (known !== undefined) return known;
     const approval = this.approvalStore.records().approvals.find((one) => one.hash === hash);
     const manifest = approval === undefined ? null : this.approvalStore.readManifest(approval);
@@ -114,7 +116,7 @@ export class RecipeFolderVersions {
       new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${why}`, {
         fix: `${fix} Terminals, faults and destroy still work.`,
       });
-    let version = this.#known.get(hash);
+    let version = this.#versionsByHash.get(hash);
     if (version === undefined) {
       const manifest = networks
         .map(({ labels }) => parseRecipeManifest(labels[labelKeys.recipeFile], hash))
@@ -140,7 +142,7 @@ export class RecipeFolderVersions {
   loadFolder(path: string): CompileResult {
     const folder = resolveRecipeFolder(path);
     const compiled = this.#compileWithAllChecks(readRecipeFolder(folder));
-    if (compiled.version !== null) this.#folders.set(compiled.version.hash, folder);
+    if (compiled.version !== null) this.#foldersByHash.set(compiled.version.hash, folder);
     return compiled;
   }
 
@@ -159,6 +161,9 @@ export class RecipeFolderVersions {
     });
   }
 
+  /**
+   * Compiles the files that a browser has uploaded, and holds the latest valid uploads in memory for their approval.
+   */
   loadUpload(files: Parameters<typeof readUpload>[0]): CompileResult {
     const upload = readUpload(files);
     const compiled = this.#compileWithAllChecks(upload);
@@ -172,16 +177,17 @@ export class RecipeFolderVersions {
 
   /** Returns the folder in which this process has seen a version, if any. */
   findFolder({ hash }: CompiledVersion): string | undefined {
-    return this.#folders.get(hash);
+    return this.#foldersByHash.get(hash);
   }
 
   /** Whether this process has seen the version's files, and not just the manifest in a lab's labels. */
   wasRead({ hash }: CompiledVersion): boolean {
-    return this.#folders.has(hash) || this.#uploads.has(hash);
+    return this.#foldersByHash.has(hash) || this.#uploads.has(hash);
   }
 
   /**
-   * Returns exactly the files of this version, or null if they are not available, e.g. because its folder has changed.
+   * Returns the files of this version: from its upload, from the copy stored with its approval, or from its folder if
+   * that still has the same hash. Returns null if none of these is available.
    */
   files(version: CompiledVersion): readonly TarFile[] | null {
     const { hash, file } = version;
@@ -197,14 +203,17 @@ export class RecipeFolderVersions {
   hashFolder(folder: string): string | null {
     const stamp = fingerprintFolder(folder);
     if (stamp === null) return null;
-    const known = this.#hashes.get(folder);
+    const known = this.#hashesByFolder.get(folder);
     const hash =
       known?.stamp === stamp ? known.hash : computeVersionHash(buildRecipeManifest(readRecipeFolder(folder).files));
-    this.#hashes.set(folder, { stamp, hash });
+    this.#hashesByFolder.set(folder, { stamp, hash });
     return hash;
   }
 
-  /** Describes where a version comes from, and the result of its last test. */
+  /**
+   * Describes the result of a version's last test, and its origin: `shipped`, `added` to the catalogue by the user,
+   * read from a `folder`, or only known from the labels of a `lab`.
+   */
   describe(version: CompiledVersion): RecipeVersion {
     const { hash } = version;
     const { approvals } = this.approvalStore.records();
@@ -220,8 +229,8 @@ export class RecipeFolderVersions {
   }
 
   /**
-   * Chooses how to read a version's recipe.yaml. A lab of a superseded version (see `superseded-versions.ts`) gets the
-   * current scripts.
+   * Chooses how to read a version's recipe.yaml. A superseded version is a released version of a shipped recipe whose
+   * scripts can lose data. Its labs get the current scripts, adapted to their old image.
    */
   #chooseReader(name: string, manifest: RecipeManifest): RecipeTextReader {
     const { resources } = this;
@@ -238,10 +247,11 @@ export class RecipeFolderVersions {
     return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reserved: this.reserved })));
   }
 
+  /** Registers a compiled version. If its hash is already known, the result has the known object instead. */
   #remember(compiled: CompileResult): CompileResult {
     if (compiled.version === null) return compiled;
-    const version = this.#known.get(compiled.version.hash) ?? compiled.version;
-    this.#known.set(version.hash, version);
+    const version = this.#versionsByHash.get(compiled.version.hash) ?? compiled.version;
+    this.#versionsByHash.set(version.hash, version);
     return { ...compiled, version };
   }
 }

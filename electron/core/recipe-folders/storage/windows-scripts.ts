@@ -15,11 +15,13 @@ export function convertWindowsScript(file: TarFile): TarFile {
   const asciiStart = isUtf16 ? start.replace(/^\xff\xfe|^\xfe\xff/, '').replaceAll('\0', '') : start;
   const isProgram = asciiStart.startsWith('#!');
   const isScript = isProgram || /\.(?:ba)?sh$/.test(path);
+  // Text in UTF-8 has already been normalised when the folder was read.
   if (!isScript || decodeUtf8Text(content) !== null) return file;
   const isTextWithCrlf = !content.includes(0) && /^[^\n]*\r\n/.test(start);
   if (!isUtf16 && !isTextWithCrlf) return file;
   // Keep the encoding of a script that declares it in its first two lines, as Python scripts can (PEP 263).
-  const utf8Content = /^(?:.*\r\n)?#.*coding[:=]/.test(start) ? null : toUtf8(content);
+  const declaresEncoding = /^(?:.*\r\n)?#.*coding[:=]/.test(start);
+  const utf8Content = declaresEncoding ? null : toUtf8(content);
   if (utf8Content === null && isUtf16) return file;
   // If the encoding stays, convert only the line endings. Latin-1 preserves every other byte.
   const converted =
