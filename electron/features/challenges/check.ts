@@ -18,6 +18,7 @@ import type { ChallengeRecipe } from './challenge-recipe.ts';
  */
 const repairGraceMs = 5000;
 
+/** The outcome for one goal. `isMet` is null if unknown, and `seen` tells the learner what is wrong. */
 type Finding = Pick<ChallengeGoalView, 'isMet' | 'seen'>;
 
 const unchecked: Finding = { isMet: null, seen: '' };
@@ -47,13 +48,13 @@ export function buildChallengeGoals(
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function checkChallengeGoals(
-  subject: ChallengeRecipe,
+  challengeRecipe: ChallengeRecipe,
   lab: TestedLab,
   setUp: ChallengeSetUp,
 ): Promise<readonly ChallengeGoalView[]> {
-  const client = new CanaryClient(subject.tested, lab);
+  const client = new CanaryClient(challengeRecipe.tested, lab);
   const { goals } = await runScriptedTrial(client, {
-    schedule: () => tryGoals(subject, client, setUp),
+    schedule: () => tryGoals(challengeRecipe, client, setUp),
     // There are no faults to undo, since the learner ends them. Returning true lets the trial remove its test rows,
     // which is only possible if clients work.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
@@ -61,26 +62,31 @@ export async function checkChallengeGoals(
   return goals;
 }
 
-async function tryGoals(subject: ChallengeRecipe, client: CanaryClient, setUp: ChallengeSetUp) {
+/**
+ * Judges the three goals. It runs the test client while a recent repair takes effect, then lists the earlier data, and
+ * finally compares the lab's fault tolerance with that before the trouble.
+ */
+async function tryGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient, setUp: ChallengeSetUp) {
   const { lab } = client;
   const describeProblem = () =>
-    describeLostRedundancy(lab.view, setUp.before) ?? describeRemainingTrouble(subject, lab, setUp);
+    describeLostRedundancy(lab.view, setUp.before) ?? describeRemainingTrouble(challengeRecipe, lab, setUp);
   const [workedAtOnce] = await Promise.all([
     doClientsWorkImmediately(client),
     lab.waitUntil(repairGraceMs * lab.timeoutFactor, () => lab.isSteady && describeProblem() === null),
   ]);
   // Retry after a first failure, because a client can need a moment to find a server that has just returned.
   const doClientsWork = workedAtOnce || (describeProblem() === null && (await describeClientFailure(client)) === null);
-  const writes = canWrite(lab.view, []);
-  const isSplit = !writes.can && writes.cause === 'split';
-  const data = await checkEarlierData(client, setUp, doClientsWork);
+  const writeAbility = canWrite(lab.view, []);
+  const isSplit = !writeAbility.can && writeAbility.cause === 'split';
+  const dataFinding = await checkEarlierData(client, setUp, doClientsWork);
   let clientProblem: string | null = null;
   if (isSplit) clientProblem = 'Clients do not all write to the same copy.';
   else if (!doClientsWork) clientProblem = 'At least one fails.';
+  const unsteadyProblem = lab.isSteady ? null : 'The cluster has not come to rest yet.';
   const goals = buildChallengeGoals(setUp.before, {
     client: toFinding(clientProblem),
-    margin: toFinding(describeProblem() ?? (lab.isSteady ? null : 'The cluster has not come to rest yet.')),
-    data,
+    margin: toFinding(describeProblem() ?? unsteadyProblem),
+    data: dataFinding,
   });
   return { goals, clientsWork: doClientsWork };
 }
@@ -104,6 +110,9 @@ function describeRemainingTrouble(
   return hasTroubleWarning || !isHealthy ? 'Something is still wrong.' : null;
 }
 
+/**
+ * Whether the test client's `write` and `works` scripts succeed on every member at the first attempt, and writes work.
+ */
 async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> {
   const { members } = client.lab;
   const [first] = members;
@@ -126,6 +135,7 @@ async function checkEarlierData(
   clientsWork: boolean,
 ): Promise<Finding> {
   const results = await Promise.all(client.lab.members.map((node) => client.run('list', node)));
+  // For each node whose listing succeeded, the number of earlier rows that the listing lacks.
   const missingCounts = results
     .filter(({ exitCode }) => exitCode === 0)
     .map(({ stdout }) => parseCanaryList(stdout).get(series))

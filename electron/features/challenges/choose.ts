@@ -43,8 +43,8 @@ export function listChallengeTasks(
         .filter((one) => getTaskLabKey([one]) === getTaskLabKey([outage]))
         .filter(({ says }) => !needsFollowers || says?.code !== 'replica/crashing');
       // Vary the partner from one outage to the next.
-      const first = compatible[index % compatible.length];
-      return first === undefined ? [] : [[first, outage]];
+      const partner = compatible[index % compatible.length];
+      return partner === undefined ? [] : [[partner, outage]];
     });
   return { easy: withLevel('easy').map((one) => [one]), medium: withLevel('medium').map((one) => [one]), hard: pairs };
 }
@@ -90,6 +90,7 @@ export function chooseChallenge(
   });
 }
 
+/** Returns a seed for a random task, preferring the unsolved ones. */
 function randomSeed(tasks: readonly ChallengeTask[], solved: ReadonlySet<string>): number {
   const unsolved = [...tasks.entries()].flatMap(([index, task]) => (solved.has(getTaskKey(task)) ? [] : index));
   const candidates = unsolved.length > 0 ? unsolved : [...tasks.keys()];

@@ -20,11 +20,13 @@ export function withChallengeConcealment(handlers: RpcHandlers, challenges: Chal
   };
 }
 
+/** Returns the challenge's report: the symptom that the learner is told. Empty if there is none yet. */
 const getChallengeReport = (challenges: Challenges, lab: string): string => challenges.find(lab)?.report ?? '';
 
 const concealIfNeeded = (challenges: Challenges, view: LabView): LabView =>
   challenges.isConcealed(view.name) ? concealLabView(view, getChallengeReport(challenges, view.name)) : view;
 
+/** Returns replacements for the calls that would reveal a challenge's trouble, or that remove its lab or nodes. */
 function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial<RpcHandlers['calls']> {
   type Call<I, O> = (input: I, signal: AbortSignal) => Promise<O>;
   /** Wraps a call that would show the headline, or mistake the challenge's data for its own test rows. */
@@ -95,6 +97,10 @@ function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): P
   };
 }
 
+/**
+ * Returns replacements for the topics that would reveal a trouble. Views are stripped, and events and history are
+ * empty.
+ */
 function concealingTopics(topics: RpcHandlers['topics'], challenges: Challenges): Partial<RpcHandlers['topics']> {
   /** Subscribes again whenever the lab becomes concealed or is revealed. */
   const resubscribeOnChange = (lab: string, subscribe: (isConcealed: boolean) => () => void) => {
@@ -111,12 +117,14 @@ function concealingTopics(topics: RpcHandlers['topics'], challenges: Challenges)
       stop();
     };
   };
+  /** Stands in for a subscription: sends one value, and returns an unsubscribe function that does nothing. */
   const sendOnce = (send: () => void) => {
     send();
     return () => undefined;
   };
   const concealSummaryIfNeeded = (lab: LabSummary) =>
     challenges.isConcealed(lab.name) ? concealLabSummary(lab, getChallengeReport(challenges, lab.name)) : lab;
+  // An action that runs while a challenge starts is part of staging its trouble.
   const isStagingRun = ({ lab, kind }: RunView) => kind === 'action' && challenges.find(lab)?.state === 'starting';
   return {
     lab: (input, push, end) =>

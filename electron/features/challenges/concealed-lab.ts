@@ -12,7 +12,9 @@ const buildChallengeWarning = (lab: string, report: string): Warning => ({
 
 /**
  * Strips a lab's view down to what the engine knows, so that it does not reveal a challenge's trouble: no databases,
- * roles or warnings. The keys that stay are listed explicitly, so that a new key is hidden by default.
+ * roles or warnings. The keys that stay are listed explicitly, so that a new key is hidden by default. The lab's state
+ * only tells whether a run is changing it (`forming`) or not (`unknown`).
+ * @param report the symptom that the learner is told, or empty
  */
 export function concealLabView(view: LabView, report: string): LabView {
   const { name, request, recipeTitle, createdAt, runId, observed, networks, at, place, cli } = view;

@@ -13,12 +13,17 @@ import { hasExpectedWarning, findMatchingWarnings } from '../trials/scripted/jud
 import type { StagedTrouble, LabRedundancy } from './record.ts';
 import { describeLostRedundancy } from './redundancy.ts';
 
+// Builds the symptom report and the hints of a challenge, from its trouble's definition and from the lab's warnings.
+//
+// In a trouble, `says` is the expected warning, `mend` the steps of the manual repair, and `challenge.look` an optional
+// text that says where to look. A trouble refers to nodes by role, such as `leader`, and a `RoleAssignment` maps these
+// roles to nodes. In a `StagedTrouble`, `about` lists the affected nodes, and `cause` is shown when the challenge ends.
+
 type Actions = RecipeInfo['actions'];
 
 /**
  * Returns the lab's warnings that are about a challenge's trouble. Two codes are left out, because a learner's own
- * changes, such as adding a fourth voter, can cause them. Here and below, a trouble's `says` is its expected warning,
- * and `mend` its manual repair.
+ * changes, such as adding a fourth voter, can cause them.
  */
 export const findTroubleWarnings = (
   view: LabView,
@@ -73,11 +78,12 @@ export function addHintsFromWarning(
   const repair = listRepairCommands(view, warnings, staged.mend, actions);
   if (repair.length === 0) return null;
   const { message = '', quote } = pickClearestWarning(warnings) ?? {};
-  const log = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
+  const logAdvice = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
+  const hasOwnWhereHint = trouble.challenge?.look != null;
   return {
     ...staged,
     cause: { ...staged.cause, warning: message, repair },
-    where: trouble.challenge?.look == null ? `${staged.where}${log}` : staged.where,
+    where: hasOwnWhereHint ? staged.where : `${staged.where}${logAdvice}`,
     line: buildEvidenceLine(warnings),
     repair,
   };
@@ -114,8 +120,8 @@ export function listRepairCommands(
   actions: Actions,
 ): readonly string[] {
   const warningRemedies = warnings.flatMap(({ remedies = [] }) => remedies.slice(0, 1));
-  const remedies =
-    warningRemedies.length > 0 || manualRepair.length > 0 ? warningRemedies : listRepairs(view, actions).slice(0, 1);
+  const hasSpecificRepair = warningRemedies.length > 0 || manualRepair.length > 0;
+  const remedies = hasSpecificRepair ? warningRemedies : listRepairs(view, actions).slice(0, 1);
   const anyNode = view.nodes.find(({ state, auxiliary }) => state === 'running' && auxiliary === undefined)?.name;
   const completeRemedies = remedies.flatMap((remedy): readonly Remedy[] => {
     // A product command (`type`) that names no node can run on any node.
@@ -147,6 +153,7 @@ export function buildSymptomReport(
 }
 
 /** Translates a fault step of a trouble's manual repair into the commands that a user would type. */
+// A step is one of: a script (`run`), a change of a node's state (`act`), or an action of the recipe (`do`).
 function toUserCommands(
   { name: lab, nodes }: LabView,
   step: FaultStep,

@@ -45,6 +45,7 @@ const stagedTroubleSchema = v.object({
 export type StagedTrouble = v.InferOutput<typeof stagedTroubleSchema>;
 
 const setUpSchema = v.object({
+  /** The symptom that the learner is told. */
   report: v.string(),
   /** The data written before the trouble: the series of the recipe's test client, and in `rows` its write numbers. */
   series: v.string(),
@@ -63,6 +64,7 @@ const challengeRecordSchema = v.object({
   at: v.number(),
   recipe: v.string(),
   recipeVersion: v.optional(v.string()),
+  /** The engine target that was requested. */
   on: v.optional(v.string()),
   level: v.picklist(challengeLevels),
   seed: v.number(),
@@ -72,9 +74,12 @@ const challengeRecordSchema = v.object({
   error: v.nullable(v.string()),
   setUp: v.nullable(setUpSchema),
   goals: list(challengeGoal),
+  /** How often the learner has had the goals checked. */
   checks: v.number(),
   checkedAt: v.nullable(v.number()),
+  /** How many hints have been revealed. */
   hints: v.pipe(v.number(), v.maxValue(hintKinds.length)),
+  /** The learner's commands and actions. */
   typed: list(typedCommand),
   endedAt: v.nullable(v.number()),
 });

@@ -25,8 +25,9 @@ const timeoutsMs = {
 } as const;
 
 /**
- * Sets up a challenge in a new lab: writes data, and stages the first task that does harm. A task is a list of one or
- * two troubles, and the later tasks are fallbacks. The report is the symptom that the learner is told.
+ * Sets up a challenge in a new lab: waits until the lab is healthy, writes data, and stages the first task that does
+ * harm. A task is a list of one or two troubles, and the later tasks are fallbacks. The report is the symptom that the
+ * learner is told.
  * A warning can take half a minute to appear, so it is only awaited here if the report or the next trouble depends on
  * it. Otherwise the result has the deadline `noticeBy`, and the warning is awaited later.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
@@ -37,29 +38,32 @@ export async function stageChallenge(
   tasks: readonly ChallengeTask[],
 ): Promise<ChallengeSetUp> {
   const describeProblem = () => explainUnhealthy({ ...lab.view, warnings: [] });
-  if (!(await lab.waitUntil(timeoutsMs.notice * lab.timeoutFactor, () => describeProblem() === null)))
-    throw new LabError('step/timeout', `The new lab does not work: ${describeProblem()}.`);
+  const isHealthy = await lab.waitUntil(timeoutsMs.notice * lab.timeoutFactor, () => describeProblem() === null);
+  if (!isHealthy) throw new LabError('step/timeout', `The new lab does not work: ${describeProblem()}.`);
   const before = measureRedundancy(lab.view);
   const client = new CanaryClient(tested, lab);
   const [user, rows] = await Promise.all([SimulatedUser.create(lab), writeData(client)]);
   for (const task of tasks) {
+    // Maps the roles by which troubles name their nodes, such as `leader`, to the nodes that have them now.
     const roles = new RoleAssignment(lab.view, client.roles);
-    const troubles: StagedTrouble[] = [];
+    const stagedTroubles: StagedTrouble[] = [];
     for (const trouble of task) {
-      const waitsForWarning = trouble !== task.at(-1) || !hasFixedReport(trouble);
+      const isLastTrouble = trouble === task.at(-1);
+      const waitsForWarning = !isLastTrouble || !hasFixedReport(trouble);
       const staged = await stageOne(client, user, roles, trouble, waitsForWarning);
       if (staged === null) break;
-      troubles.unshift(staged); // The trouble that is staged last is repaired first.
+      stagedTroubles.unshift(staged); // The trouble that is staged last is repaired first.
     }
-    const lastTrouble = task[troubles.length - 1];
-    if (lastTrouble !== undefined && troubles.length === task.length) {
+    const lastTrouble = task.at(-1);
+    const areAllStaged = stagedTroubles.length === task.length;
+    if (lastTrouble !== undefined && areAllStaged) {
       const secondTroubleNote = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
         report: `${buildSymptomReport(lab.view, lastTrouble, roles, before)}${secondTroubleNote}`,
         series: client.drill,
         rows,
         before,
-        troubles,
+        troubles: stagedTroubles,
         ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getNoticeTimeoutMs(client) }),
       };
     }

@@ -36,6 +36,7 @@ export async function listLogsOfRunningNode(
       throw new LabError('command/failed', `No response within ${(readTimeoutMs * timeoutFactor) / 1000} s.`);
     return result;
   };
+  // Prints one line per file: inode, size, modification time in seconds, user id, group id and path.
   const statResult = await run('stat', '--format=%i %s %.3Y %u %g %n', '--', ...logs.map(({ path }) => path));
   // Missing files are no error, because a node does not have every log of its recipe.
   const errors = statResult.stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
@@ -49,7 +50,8 @@ export async function listLogsOfRunningNode(
       const dd = ['dd', `if=${path}`, ...range, 'bs=64K', 'status=none'];
       let result = await run(...dd);
       // In most nodes, root cannot read the files of other users, but it can switch to the file's owner.
-      if (result.exitCode !== 0 && user !== '0')
+      const isOwnedByRoot = user === '0';
+      if (result.exitCode !== 0 && !isOwnedByRoot)
         result = await run('setpriv', `--reuid=${user}`, `--regid=${group}`, '--clear-groups', ...dd);
       if (result.exitCode !== 0) throw new LabError('command/failed', result.stderr.trim());
       return result.stdout;
@@ -72,6 +74,7 @@ export async function copyLogsOfStoppedNode(
   for (const log of logs) {
     const tail = await engine.copyEndFrom(id, log.path, maxBytes);
     if (tail === null) continue;
+    // `size` is that of the whole file, whereas `bytes` holds only its end.
     const { size, bytes } = tail;
     const read = (start: number) =>
       Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (size - start))));

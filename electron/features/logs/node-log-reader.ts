@@ -21,13 +21,15 @@ interface Position {
 
 /**
  * Polls the log files of one node, and returns each line once, even if the node is stopped, replaced or restored in
- * between.
+ * between. While a file stays the same, reading resumes at the stored byte offset. A file that was rotated or is in
+ * another container is read anew, and the lines that were already returned are recognised by their time. A note is a
+ * message for the user about a node's logs, such as a read error.
  */
 export class NodeLogReader {
   readonly #positions = new Map<string, Position>();
   /**
-   * The container, state and start of that state when a stopped or paused node was last read. The files of such a node
-   * do not change, so they are read only once.
+   * The last successful read of a stopped or paused node. The files of such a node do not change, so they are read only
+   * once. `state` identifies that stop by the container id, its state, and since when.
    */
   #lastStoppedRead: { readonly state: string; readonly notes: readonly LogNote[] } | null = null;
 
@@ -60,15 +62,17 @@ export class NodeLogReader {
         : copyLogsOfStoppedNode(this.engine, node, this.logs, this.maxBytesPerFile));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
       for (const file of files) {
-        const read = await this.#read(node, file).catch((thrown: unknown) => addFailureNote(file.log.path, thrown));
-        lines.push(read?.lines ?? []);
-        if (read?.isCut === true) completeFrom = getLaterTime(completeFrom, read.lines[0]?.at ?? null);
+        const fileResult = await this.#read(node, file).catch((thrown: unknown) =>
+          addFailureNote(file.log.path, thrown),
+        );
+        lines.push(fileResult?.lines ?? []);
+        if (fileResult?.isCut === true) completeFrom = getLaterTime(completeFrom, fileResult.lines[0]?.at ?? null);
       }
     } catch (thrown) {
       addFailureNote('the logs', thrown);
     }
-    this.#lastStoppedRead =
-      stoppedState === null || notes.some((note) => note.failed) ? null : { state: stoppedState, notes };
+    const hasFailed = notes.some((note) => note.failed);
+    this.#lastStoppedRead = stoppedState === null || hasFailed ? null : { state: stoppedState, notes };
     return { lines: lines.flat(), notes, completeFrom };
   }
 
@@ -107,6 +111,8 @@ export class NodeLogReader {
       offset,
       last,
     });
-    return { lines, isCut: hasSkippedBytes && lines.length === parsedLines.length };
+    // If some of these lines had been seen before, so had the skipped bytes before them, and nothing is missing.
+    const areAllLinesNew = lines.length === parsedLines.length;
+    return { lines, isCut: hasSkippedBytes && areAllLinesNew };
   }
 }

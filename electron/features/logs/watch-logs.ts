@@ -24,10 +24,9 @@ export interface LogDependencies {
 const pollIntervalMs = 1000;
 /** The number of nodes that are read at the same time. */
 const concurrentNodes = 4;
-/**
- * The most that one poll reads: `all` is shared by all files, and `file` limits each. A request with `long` gets 16
- * times as much.
- */
+/** How many times more a request with `long` reads, to show older lines. */
+const longBudgetFactor = 16;
+/** The most that one poll reads: `all` is shared by all files, and `file` limits each. */
 const budgetBytes = { all: 8 * 2 ** 20, file: 256 * 2 ** 10 };
 
 /**
@@ -65,11 +64,14 @@ export function watchLogs(
       );
       const hasChanges = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(pushedNotes);
       if (hasChanges && !signal.aborted) push({ ...batch, notes, first: previousBatch === null });
-      [previousBatch, pushedNotes] = [{ ...batch, lines: [] }, notes];
+      // A failed poll repeats `previousBatch`, so store it without its lines.
+      previousBatch = { ...batch, lines: [] };
+      pushedNotes = notes;
       await sleep(Math.max(pollIntervalMs, Date.now() - startedAt), undefined, { signal });
     }
   };
   follow().catch((thrown: unknown) => {
+    // A failure of the initial poll is an error. A later one means that the lab was destroyed.
     if (!signal.aborted) end(previousBatch === null ? toWireError(thrown) : null);
   });
   return () => stopping.abort();
@@ -77,7 +79,7 @@ export function watchLogs(
 
 /** Polls the logs of all nodes of a lab, or of one node, and merges their lines by time. */
 export class LabLogReader {
-  readonly #nodes = new Map<string, NodeLogReader>();
+  readonly #readersByNode = new Map<string, NodeLogReader>();
 
   constructor(
     private readonly deps: LogDependencies,
@@ -90,15 +92,16 @@ export class LabLogReader {
     const found = await this.deps.labs.find(lab);
     const { logs = [] } = getLabRecipe(this.deps.recipes, readLabRequest(lab, found), found);
     const allNodes = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
-    const nodes = allNodes.filter(({ node }) => node === (onlyNode ?? node));
+    const nodes = allNodes.filter(({ node }) => onlyNode === undefined || node === onlyNode);
     // A node that was seen before is no error, because it can be missing briefly while it is restored.
-    if (onlyNode !== undefined && nodes.length === 0 && !this.#nodes.has(onlyNode))
+    if (onlyNode !== undefined && nodes.length === 0 && !this.#readersByNode.has(onlyNode))
       throw unknownNode(lab, onlyNode, allNodes);
     const bytesPerFile = Math.floor(Math.min(budgetBytes.file, budgetBytes.all / (nodes.length * logs.length)));
     const pollNode = (node: FoundNode) => {
       const reader =
-        this.#nodes.get(node.node) ?? new NodeLogReader(this.deps.engine, logs, bytesPerFile * (long ? 16 : 1));
-      this.#nodes.set(node.node, reader);
+        this.#readersByNode.get(node.node) ??
+        new NodeLogReader(this.deps.engine, logs, bytesPerFile * (long ? longBudgetFactor : 1));
+      this.#readersByNode.set(node.node, reader);
       return reader.poll(node, signal);
     };
     const results: NewLogLines[] = [];

@@ -25,8 +25,9 @@ interface Piece {
 }
 
 /**
- * A queue of a shell's output that has not been written to the terminal's screen yet. During a flood, it can drop old
- * plain text that would scroll out of the scrollback anyway.
+ * A queue of a shell's output that has not been written to the terminal's screen yet. Output is queued in pieces. A
+ * piece is plain if it has only text, line ends and colours. During a flood, old plain pieces can be dropped, since
+ * they would scroll out of the scrollback anyway.
  */
 export class OutputBacklog {
   #pieces: Piece[] = [];
@@ -42,6 +43,7 @@ export class OutputBacklog {
     return this.#pieces[0]?.isPlain === true;
   }
 
+  /** Queues output, split into pieces of at most `pieceBytes` that end at a line feed where possible. */
   push(bytes: Uint8Array): void {
     const joined = this.#joinLine(bytes);
     for (let from = 0; from < joined.length;) {
@@ -49,7 +51,7 @@ export class OutputBacklog {
       const isLastChunk = from + chunk.length >= joined.length;
       const lastLineFeed = chunk.lastIndexOf(lineFeed);
       const piece = isLastChunk || lastLineFeed === -1 ? chunk : chunk.subarray(0, lastLineFeed + 1);
-      this.#put(analyse(piece));
+      this.#append(analyse(piece));
       from += piece.length;
     }
   }
@@ -69,17 +71,19 @@ export class OutputBacklog {
   dropOld(lines: number): void {
     let colours: readonly Uint8Array[] = [];
     for (let oldest = this.#pieces[0]; oldest?.isPlain === true; oldest = this.#pieces[0]) {
-      if (this.#lines - oldest.lines < lines || colours.length > maxColourSequences) break;
+      const wouldScrollOut = this.#lines - oldest.lines >= lines;
+      if (!wouldScrollOut || colours.length > maxColourSequences) break;
       this.take();
       colours = oldest.resets ? oldest.colours : [...colours, ...oldest.colours];
     }
     if (colours.length === 0) return;
+    // Put the dropped pieces' colour sequences back at the front, so that the remaining text has the right colours.
     const colourPiece = analyse(Buffer.concat(colours));
     this.#pieces.unshift(colourPiece);
     this.#updateTotals(colourPiece, 1);
   }
 
-  #put(piece: Piece): void {
+  #append(piece: Piece): void {
     this.#pieces.push(piece);
     this.#updateTotals(piece, 1);
   }
@@ -99,7 +103,9 @@ export class OutputBacklog {
     this.#updateTotals(last, -1);
     const completeLines = last.bytes.subarray(0, lastLineStart);
     // A plain piece without colours need not be analysed again.
-    this.#put(last.isPlain && last.colours.length === 0 ? { ...last, bytes: completeLines } : analyse(completeLines));
+    this.#append(
+      last.isPlain && last.colours.length === 0 ? { ...last, bytes: completeLines } : analyse(completeLines),
+    );
     return Buffer.concat([last.bytes.subarray(lastLineStart), bytes]);
   }
 }
@@ -118,6 +124,7 @@ function analyse(bytes: Uint8Array): Piece {
     // In UTF-8, 0xC2 begins the C1 control characters.
     const isPrintable = byte >= 0x20 && byte !== 0xc2;
     if (isPrintable) continue;
+    const isPlainControl = byte >= 0x07 && byte <= 0x0d; // BEL to CR
     if (byte === lineFeed) lines += 1;
     else if (byte === escape) {
       const end = findColourSequenceEnd(bytes, index);
@@ -131,7 +138,7 @@ function analyse(bytes: Uint8Array): Piece {
         else colours.push(colour);
         index = end - 1;
       }
-    } else if (byte < 0x07 || byte > 0x0d) isPlain = false;
+    } else if (!isPlainControl) isPlain = false;
   }
   return { bytes, lines, isPlain, colours, resets };
 }

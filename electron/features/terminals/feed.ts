@@ -3,8 +3,8 @@ import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalSink } from '../../lib/rpc/handlers.ts';
 
 /**
- * Sends a terminal's output to one attached page, with credit-based flow control: at most one window of bytes is
- * unacknowledged, and the rest is queued.
+ * Sends a terminal's output to one attached page of the user interface, with flow control. At most `windowBytes` may be
+ * unacknowledged, and the rest is queued. The credit is how many more bytes may be sent now.
  */
 export class TerminalFeed {
   readonly #sink: TerminalSink;
@@ -53,6 +53,7 @@ export class TerminalFeed {
     this.#send();
   }
 
+  /** Sends as much of the queue as the credit allows. Once the queue is empty after `finish`, ends the stream. */
   #send(): void {
     while (!this.#isInactive) {
       const oldest = this.#queue[0];

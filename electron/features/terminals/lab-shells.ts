@@ -56,10 +56,10 @@ export class LabShells {
    * Sets the shared variables of all shells in a lab, including future ones. Resolves when the open shells have them.
    */
   async share(lab: string, values: ReadonlyMap<string, string>): Promise<void> {
-    const open = this.listTerminals(lab).filter(({ state }) => state === 'open');
+    const openTerminals = this.listTerminals(lab).filter(({ state }) => state === 'open');
     const hasChanged = this.#sharedVariables.set(lab, values);
-    if (hasChanged) for (const terminal of open) this.#writeVariables(terminal);
-    await Promise.all(open.flatMap((terminal) => this.#lastVariablesWrite.get(terminal) ?? []));
+    if (hasChanged) for (const terminal of openTerminals) this.#writeVariables(terminal);
+    await Promise.all(openTerminals.flatMap((terminal) => this.#lastVariablesWrite.get(terminal) ?? []));
   }
 
   /**
@@ -115,6 +115,7 @@ export class LabShells {
     for (const checkIdle of [...this.#idleWaiters]) checkIdle();
   }
 
+  /** Starts writing the shared variables into a terminal's node. A failure is printed in the terminal. */
   #writeVariables(terminal: Terminal): void {
     const writing = this.#sharedVariables
       .write(terminal.lab, this.#nodeIds.get(terminal) ?? '')

@@ -38,6 +38,9 @@ export class OutputThrottle {
     this.#remainingBytes = Math.max(-frameMs * budgetBytes.perMs, this.#remainingBytes - byteCount);
   }
 
+  /**
+   * Refills the budget for the elapsed time, and starts a frame's timer. Frames continue for as long as output arrives.
+   */
   #nextFrame(): void {
     const now = performance.now();
     this.#remainingBytes = Math.min(

@@ -27,6 +27,7 @@ function toPlainText(text: string): string {
   const ctrlU = '\x15';
   for (const char of stripVTControlCharacters(withoutPasteMarkers)) {
     if (char === '\b' || char === '\x7f') characters.pop();
+    // Ctrl-U deletes back to the last Enter.
     else if (char === ctrlU) characters.length = characters.lastIndexOf('\r') + 1;
     else if (char >= ' ' || '\t\n\r'.includes(char)) characters.push(char);
   }
@@ -36,17 +37,21 @@ function toPlainText(text: string): string {
 /** Removes the echo of what was typed while a command ran, e.g. the next command, since that is not its output. */
 function withoutEcho(text: string, typed: string): string {
   const lines = typed.split('\n');
-  const unfinished = lines.pop() ?? '';
+  const unfinishedLine = lines.pop() ?? '';
   const withoutEchoedLines = lines.reduce(
     (remaining, line) => (line === '' ? remaining : remaining.replace(`${line}\n`, '')),
     text,
   );
   let matchingLength = 0;
-  while (matchingLength < unfinished.length && withoutEchoedLines[matchingLength] === unfinished[matchingLength])
+  while (
+    matchingLength < unfinishedLine.length &&
+    withoutEchoedLines[matchingLength] === unfinishedLine[matchingLength]
+  )
     matchingLength += 1;
-  // Remove the echo of the last typed line, which had no Enter yet. Accept a partial match, since the user may have
-  // continued typing after the command ended. One or two equal characters can be chance.
-  return matchingLength === unfinished.length || matchingLength > 2
+  // Remove the echo of the last typed line, which had no Enter yet and is echoed at the start of the text. Accept a
+  // partial match, since the user may have continued typing after the command ended. One or two equal characters can be
+  // chance.
+  return matchingLength === unfinishedLine.length || matchingLength > 2
     ? withoutEchoedLines.slice(matchingLength)
     : withoutEchoedLines;
 }

@@ -44,12 +44,15 @@ interface RunningCommand {
  * - `prompt`: the shell is about to print its prompt.
  */
 export class ShellCommands {
+  /** The beginning of a mark whose end has not arrived yet. */
   #partialMark = Buffer.alloc(0);
+  /** The running command, if `onCommand` has asked to be told of its end. */
   #watchedCommand: RunningCommand | null = null;
+  /** `busy` after Enter, `prompting` between the prompt's mark and its text, and then `idle`. */
   #state: 'busy' | 'prompting' | 'idle' = 'busy';
   /** The input since the Enter that the shell is working on. */
   #typed = '';
-  #status = 0;
+  #lastExitCode = 0;
   #isCommandRunning = false;
 
   /** @param onPrompt called with the exit status when the shell waits for input again */
@@ -77,10 +80,10 @@ export class ShellCommands {
     }
     // Ignore a bracketed paste (`ESC [200~ … ESC [201~`), since its line ends do not submit a command.
     const keys = text.replace(/\x1b\[200~[^]*?(\x1b\[201~|$)/, '');
-    const enter = keys.search(/[\r\n]/);
-    if (enter === -1) return;
+    const enterIndex = keys.search(/[\r\n]/);
+    if (enterIndex === -1) return;
     this.#state = 'busy';
-    this.#typed = keys.slice(enter + 1);
+    this.#typed = keys.slice(enterIndex + 1);
   }
 
   /** Processes the shell's output. */
@@ -112,37 +115,38 @@ export class ShellCommands {
     // Earlier input would be echoed twice.
     if (this.#state === 'prompting') {
       this.#state = 'idle';
-      this.onPrompt(this.#status);
+      this.onPrompt(this.#lastExitCode);
     }
     if (this.#watchedCommand === null) return;
     this.#watchedCommand.bytes += bytes.length;
     if (this.#watchedCommand.bytes <= maxCaptureBytes) this.#watchedCommand.output.push(Buffer.from(bytes));
   }
 
+  /** Applies a mark: records a failure, or ends the previous command and, for `start`, begins the next. */
   #handleMark(mark: string): void {
-    const [kind, status = '', pipe = '', ...text] = mark.split(';');
+    const [kind, status = '', pipeStatuses = '', ...textParts] = mark.split(';');
     if (kind === 'failed') {
       if (this.#watchedCommand?.firstFailureCode === 0) this.#watchedCommand.firstFailureCode = Number(status);
       return;
     }
     // Both `start` and `prompt` end the previous command, because of several pasted commands only the last one is
     // followed by a prompt.
-    this.#status = getPipelineExitCode(Number(status), pipe.split(' ').map(Number));
-    this.#finish(this.#status);
+    this.#lastExitCode = getPipelineExitCode(Number(status), pipeStatuses.split(' ').map(Number));
+    this.#finish(this.#lastExitCode);
     this.#state = kind === 'prompt' ? 'prompting' : 'busy';
     if (kind === 'prompt') this.#typed = '';
     this.#isCommandRunning = kind === 'start';
     if (kind !== 'start') return;
     // Strip the entry number that `history` prints first.
-    const onEnd = this.onCommand(
-      text
-        .join(';')
-        .replace(/^ *\d+[* ] /, '')
-        .replaceAll('\r', ''),
-    );
+    const commandText = textParts
+      .join(';')
+      .replace(/^ *\d+[* ] /, '')
+      .replaceAll('\r', '');
+    const onEnd = this.onCommand(commandText);
     if (onEnd !== null) this.#watchedCommand = { onEnd, output: [], bytes: 0, firstFailureCode: 0 };
   }
 
+  /** Reports the end of the watched command, if any. An earlier failure within it replaces the exit code. */
   #finish(exitCode: number | null): void {
     if (this.#watchedCommand === null) return;
     const { onEnd, output, bytes, firstFailureCode } = this.#watchedCommand;
@@ -155,13 +159,15 @@ export class ShellCommands {
 }
 
 /**
- * Returns the exit code of a command, given its status and those of its last pipeline. If the command succeeded, this
- * is the first failure within the pipeline, ignoring SIGPIPE. The exception is a success although the pipeline's last
- * program failed: the command then only tested the pipeline, e.g. with `!` or `if`.
+ * Returns the exit code of a command, given its status and those of the programs in its last pipeline.
+ * - If the command failed, this is its status.
+ * - If it succeeded although the pipeline's last program failed, it only tested the pipeline, e.g. with `!` or `if`.
+ *   This is 0.
+ * - Otherwise it is the first failure within the pipeline, ignoring SIGPIPE, or else 0.
  */
-function getPipelineExitCode(status: number, pipe: readonly number[]): number {
-  if (status !== 0 || pipe.at(-1) !== 0) return status;
-  return pipe.find((one) => one !== 0 && one !== brokenPipeExitCode) ?? 0;
+function getPipelineExitCode(status: number, pipeStatuses: readonly number[]): number {
+  if (status !== 0 || pipeStatuses.at(-1) !== 0) return status;
+  return pipeStatuses.find((one) => one !== 0 && one !== brokenPipeExitCode) ?? 0;
 }
 
 /** Returns the index of a mark whose end has not arrived yet; the length if there is none. */

@@ -11,10 +11,10 @@ import { TerminalTypist } from './typist.ts';
 
 /**
  * Backpressure limits on the backlog, the output that waits for the screen.
- * - `high`: the program is paused above this size. It holds more one-letter lines than the scrollback does, so most
- *   such lines are dropped. They are the worst case, which xterm processes at 6 MB/s (Node 20).
- * - `plain`: replaces `high` for plain text that scrolls. It holds a whole scrollback of wide lines, because none of
- *   them can be dropped before that much is waiting.
+ * - `high`: the program is paused above this size. Very short lines are the slowest for xterm (6 MB/s with Node 20).
+ *   This size holds more of them than the scrollback, so most can be dropped.
+ * - `plain`: replaces `high` for plain text that scrolls. Wide lines can only be dropped once a whole scrollback of
+ *   them is waiting, which needs this much.
  * - `low`: the program is resumed below this size.
  * Larger limits would delay the visible effect of Ctrl-C, which comes after the backlog and after what the engine has
  * buffered (measured: 1.4 MB with Docker 20.10).
@@ -47,10 +47,13 @@ export interface TerminalOptions {
 }
 
 /**
- * One terminal on a node: it connects a shell to a screen that any number of pages can show. Output passes through a
- * backlog, from which it goes to the backend's screen and to the feed (the flow-controlled stream) of each page. A
- * terminal outlives closed pages and restarts of its node. After a restart, its owner starts a new shell in it with
+ * One terminal on a node: it connects a shell to a screen that any number of pages of the user interface can show. A
+ * terminal outlives closed pages and restarts of its node. After a restart, `Terminals` starts a new shell in it with
  * {@link run}.
+ * Output waits in a backlog, and goes from there in pieces to the backend's headless screen and to each page's feed
+ * (its flow-controlled stream). During a flood, the throttle holds pieces back, and plain text that would scroll out of
+ * the scrollback is dropped. If the backlog still grows too large, the shell is paused.
+ * The `typist` tracks the shell's commands, and types commands for walkthroughs.
  */
 export class Terminal {
   readonly terminalId: string;
@@ -76,7 +79,7 @@ export class Terminal {
     this.lab = options.lab;
     this.node = options.node;
     const { onCommand = () => null, onIdle = () => undefined } = options;
-    this.typist = new TerminalTypist((keys) => this.#write(keys), onCommand, onIdle);
+    this.typist = new TerminalTypist((keys) => this.#sendKeys(keys), onCommand, onIdle);
     this.#title = options.node;
     this.#size = options.size;
     this.#screen = new HeadlessScreen(options.size);
@@ -136,8 +139,8 @@ export class Terminal {
    * attribute, because terminals adjust the contrast of colours to keep them readable, but not that of dim text.
    */
   printNotice(line: string): void {
-    const leave = this.#screen.isAlternate ? leaveAlternate : '';
-    this.#print(Buffer.from(`${leave}${resetModes}\r\n\x1b[90m${line}\x1b[0m\r\n`));
+    const leaveSequence = this.#screen.isAlternate ? leaveAlternate : '';
+    this.#print(Buffer.from(`${leaveSequence}${resetModes}\r\n\x1b[90m${line}\x1b[0m\r\n`));
   }
 
   /** Call this when the node is down. The screen stays as it is until {@link run} is called. */
@@ -155,7 +158,7 @@ export class Terminal {
       this.#flush();
     });
     return {
-      write: (bytes) => this.#write(bytes),
+      write: (bytes) => this.#sendKeys(bytes),
       ack: (byteCount) => {
         feed.ack(byteCount);
         this.#flush();
@@ -194,7 +197,7 @@ export class Terminal {
     await shell?.kill();
   }
 
-  #write(keys: Uint8Array): void {
+  #sendKeys(keys: Uint8Array): void {
     this.typist.commands.input(keys);
     this.#shell?.write(keys);
   }
@@ -215,7 +218,9 @@ export class Terminal {
     const canScreenTakeMore = () => this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes;
     while (!this.#isAnyFeedLagging && canScreenTakeMore()) {
       this.#backlog.dropOld(this.#screen.capacityInLines);
-      if (this.#isFlooded || !this.#flushPiece()) break;
+      if (this.#isFlooded) break;
+      const hasSentPiece = this.#flushPiece();
+      if (!hasSentPiece) break;
     }
     this.#isFlushing = false;
     this.#pauseIfNeeded();
@@ -252,7 +257,9 @@ export class Terminal {
   #pauseIfNeeded(): void {
     if (!this.#shell) return;
     const high = this.#canDropOldOutput ? backlogLimitsBytes.plain : backlogLimitsBytes.high;
-    const shouldPause = this.#backlog.bytes > (this.#isPaused ? backlogLimitsBytes.low : high);
+    // Once paused, the program stays paused until the backlog has shrunk to the low limit.
+    const limitBytes = this.#isPaused ? backlogLimitsBytes.low : high;
+    const shouldPause = this.#backlog.bytes > limitBytes;
     if (shouldPause === this.#isPaused) return;
     this.#isPaused = shouldPause;
     if (shouldPause) this.#shell.pause();

@@ -36,8 +36,11 @@ type OnEntered = (lab: string, node: string, text: string) => void;
 type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
 
 /**
- * The registry of the terminals in all labs. A terminal survives closed pages and restarts of its node, after which it
- * gets a new shell. It ends when it is closed, its shell exits, or its node is removed.
+ * The registry of the terminals in all labs. A terminal is `waiting` while it has no shell, `open` while it has one,
+ * and finally `closed`. It survives closed pages of the user interface, and restarts of its node: it then waits, and
+ * the engine's start event gives it a new shell. It is closed on request, when the user exits its shell, or when its
+ * node is removed.
+ * In an engine's listing, a non-empty `missing` means that the engine did not respond.
  */
 export class Terminals {
   readonly shells: LabShells;
@@ -122,7 +125,7 @@ export class Terminals {
     this.#beingReplaced.add(lab);
     return () => {
       this.#beingReplaced.delete(lab);
-      for (const terminal of this.#listByLab(lab)) if (terminal.state === 'waiting') void this.#restart(terminal);
+      for (const terminal of this.#listByLab(lab)) if (terminal.state === 'waiting') void this.#restartShell(terminal);
     };
   }
 
@@ -134,8 +137,8 @@ export class Terminals {
     if (this.#byId.size === 0) return;
     // The previous engine is gone, so its events have ended or are about to.
     this.#eventSubscription?.abort();
-    this.#listen();
-    for (const terminal of this.#byId.values()) if (terminal.state === 'waiting') void this.#restart(terminal);
+    this.#subscribeToEvents();
+    for (const terminal of this.#byId.values()) if (terminal.state === 'waiting') void this.#restartShell(terminal);
   }
 
   /** Kills all shells when the backend shuts down. */
@@ -144,6 +147,7 @@ export class Terminals {
     await Promise.allSettled([...this.#byId.values()].map((terminal) => terminal.close(null)));
   }
 
+  /** Registers a new terminal, and starts its shell if the node is running. */
   async #create({ lab, node, key, cols, rows }: OpenTerminalRequest): Promise<Terminal> {
     await this.#requireNode(lab, node);
     const terminal: Terminal = new Terminal({
@@ -163,9 +167,9 @@ export class Terminals {
       this.#byId.delete(terminal.terminalId);
       if (this.#byId.size === 0) this.#eventSubscription?.abort();
     });
-    this.#listen();
+    this.#subscribeToEvents();
     try {
-      await this.#start(terminal);
+      await this.#startShell(terminal);
     } catch (thrown) {
       await terminal.close(toWireError(thrown));
       throw thrown;
@@ -175,7 +179,7 @@ export class Terminals {
   }
 
   /** Starts a shell if the node is running. Otherwise the terminal keeps waiting. */
-  async #start(terminal: Terminal): Promise<void> {
+  async #startShell(terminal: Terminal): Promise<void> {
     const node = await this.#requireNode(terminal.lab, terminal.node);
     if (node.state !== 'running' || terminal.state !== 'waiting') return;
     const size = terminal.size;
@@ -208,13 +212,14 @@ export class Terminals {
     const isGone = node === undefined && missing.length === 0 && !this.#beingReplaced.has(terminal.lab);
     // `since` is when the node last changed its state, so it differs after a restart.
     const hasKeptRunning = node?.state === 'running' && node.since === startedAt;
-    if (isGone || (hasKeptRunning && !deadNodeExitCodes.includes(exitCode))) return terminal.close(null);
+    const wasExitedByUser = hasKeptRunning && !deadNodeExitCodes.includes(exitCode);
+    if (isGone || wasExitedByUser) return terminal.close(null);
     terminal.waitForNode();
     terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
     // Check that the node responds: an engine lists a dead node as running until it has cleaned up, and would print its
     // own error in place of a shell.
     if (hasKeptRunning && !(await this.#responds(node.id))) return;
-    await this.#restart(terminal);
+    await this.#restartShell(terminal);
   }
 
   async #responds(nodeId: string): Promise<boolean> {
@@ -224,10 +229,13 @@ export class Terminals {
     );
   }
 
-  async #restart(terminal: Terminal): Promise<void> {
+  /**
+   * Tries to start a new shell in a waiting terminal. An error closes the terminal, unless a later event will retry.
+   */
+  async #restartShell(terminal: Terminal): Promise<void> {
     if (terminal.state !== 'waiting') return;
     try {
-      await this.#start(terminal);
+      await this.#startShell(terminal);
     } catch (thrown) {
       const error = toWireError(thrown);
       // Keep waiting if there is no engine (`engineReady` tries again), or if the node is being replaced (the new
@@ -239,23 +247,25 @@ export class Terminals {
     if (isOpen(terminal)) terminal.printNotice(`${terminal.node} is running. This is a new shell.`);
   }
 
-  #listen(): void {
+  /** Subscribes to the engine's events, unless a subscription is active. */
+  #subscribeToEvents(): void {
     if (this.#eventSubscription && !this.#eventSubscription.signal.aborted) return;
-    const events = new AbortController();
-    this.#eventSubscription = events;
+    const subscription = new AbortController();
+    this.#eventSubscription = subscription;
     const ended = () => {
-      if (this.#eventSubscription === events) this.#eventSubscription = null;
+      if (this.#eventSubscription === subscription) this.#eventSubscription = null;
     };
-    this.#engine.events((event) => this.#onEvent(event), ended, events.signal).catch(ended);
+    this.#engine.events((event) => this.#onEvent(event), ended, subscription.signal).catch(ended);
   }
 
+  /** Closes the terminals of a node that was removed, and gives new shells to those of a node that is back. */
   #onEvent(event: EngineEvent): void {
     if (event.kind !== 'node') return;
     const terminals = this.#listByLab(event.lab).filter((terminal) => terminal.node === event.name);
     if (event.action === 'destroy' && !this.#beingReplaced.has(event.lab))
       for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
     if (['start', 'unpause', 'reachable'].includes(event.action))
-      for (const terminal of terminals) void this.#restart(terminal);
+      for (const terminal of terminals) void this.#restartShell(terminal);
   }
 
   #onceClosed(terminal: Terminal, act: () => void): void {

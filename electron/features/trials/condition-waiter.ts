@@ -79,6 +79,7 @@ export class ConditionWaiter {
    * @throws LabError 'step/timeout' with the message of the last failure, 'cancelled'
    */
   async retry<T>(task: Cancellable, timeoutMs: number, work: () => Promise<T>): Promise<T> {
+    // Holds the one successful result. It is an array because the result itself may be undefined.
     const results: T[] = [];
     let lastFailure = '';
     await this.until(

@@ -109,7 +109,11 @@ export class OpenTrials {
     const parsed = v.safeParse(recordSchema, await this.files.read(lab));
     if (!parsed.success) return null;
     const { containers, process: owner } = parsed.output;
-    if (containers !== null && !(await find()).nodes.some(({ id }) => containers.includes(id))) return null;
+    if (containers !== null) {
+      const { nodes } = await find();
+      const isSameLab = nodes.some(({ id }) => containers.includes(id));
+      if (!isSameLab) return null;
+    }
     return { record: parsed.output, isRunning: owner !== null && isOwnerRunning(owner) };
   }
 
@@ -124,8 +128,9 @@ export class OpenTrials {
   /** Checks that no trial except the one with `id` blocks the lab. @throws LabError 'lab/busy' */
   async assertNoOtherTrial(lab: string, found: Pick<FoundResources, 'nodes'>, id?: string): Promise<void> {
     const other = await this.find(lab, () => Promise.resolve(found));
-    if (other !== null && other.record.id !== id && (other.isRunning || !isDiscardable(other)))
-      throw createTrialBusyError(lab, other);
+    if (other === null || other.record.id === id) return;
+    const blocksLab = other.isRunning || !isDiscardable(other);
+    if (blocksLab) throw createTrialBusyError(lab, other);
   }
 
   /**
@@ -145,6 +150,7 @@ export class OpenTrials {
   /** Removes the record of a lab. @param id if given, the record is only removed if it belongs to this trial */
   async forget(lab: string, id?: string): Promise<void> {
     const stored = await this.files.read(lab);
+    // Only the id is checked, so that a record that does not fit the full schema can be removed too.
     const isMatch = id === undefined ? stored !== undefined : v.is(v.object({ id: v.literal(id) }), stored);
     if (isMatch) await this.files.remove(lab);
   }

@@ -73,24 +73,29 @@ export class Results {
     };
     this.lines = Object.fromEntries(kinds.map(createLinesEntry)) as Results['lines'];
     this.unfinished = new ResultLines(file, { schema: unfinishedRun, most: maxResults, keyOf: ({ run }) => run });
+    // Enough for one lab per result of each kind, and per unfinished run.
     const most = maxResults * (kinds.length + 1);
     this.#deploys = new ResultLines(file, { schema: deploySchema, most, keyOf: ({ deployed }) => deployed });
   }
 
-  /** Returns the results of all kinds, newest first. A run in progress is only listed once it has figures. */
+  /**
+   * Returns the results of all kinds, newest first. It joins the stored figures with the unfinished runs, and adds as
+   * `stop` how a run ended early. A run without figures is only listed once it has ended early. A result from before
+   * its lab's latest deploy is marked `ofEarlierLab`.
+   */
   list(): readonly ResultEntry[] {
     const unfinishedRuns = new Map(this.unfinished.list().map((run) => [run.result, run]));
-    // A run is taken out of this map when its result has figures, so the map ends up with the runs that have none.
-    const withFigures = kinds
-      .flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[])
-      .map((result) => {
-        const stop =
-          result.kind === 'writing'
-            ? findWritingInterruption(result.figures)
-            : findEarlyStop(unfinishedRuns.get(result.id));
-        unfinishedRuns.delete(result.id);
-        return stop === null ? result : { ...result, stop };
-      });
+    // Keyed by result id. A run is taken out of this map below if its result has figures, which leaves the runs that
+    // have none.
+    const storedResults = kinds.flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[]);
+    const withFigures = storedResults.map((result) => {
+      const stop =
+        result.kind === 'writing'
+          ? findWritingInterruption(result.figures)
+          : findEarlyStop(unfinishedRuns.get(result.id));
+      unfinishedRuns.delete(result.id);
+      return stop === null ? result : { ...result, stop };
+    });
     const withoutFigures = [...unfinishedRuns.values()].flatMap((run) => {
       const stop = findEarlyStop(run);
       return stop === null ? [] : [{ kind: run.of, id: run.result, lab: run.lab, at: run.at, figures: null, stop }];
@@ -189,6 +194,7 @@ export class Results {
     await this.lines.experiment.add(figures);
     await this.#getExperimentFile(report.id).write(JSON.stringify(report));
     const listIds = () => this.lines.experiment.list().map(({ id }) => id);
+    // Only a full list can have dropped a result, whose report is then left over.
     if (listIds().length === maxResults) await removeUnlistedFiles(join(this.stateFolder, 'experiments'), listIds);
   }
 
@@ -255,6 +261,7 @@ function findEarlyStop(run: UnfinishedRun | undefined): RunStop | null {
   return { how: run.state === 'running' ? 'interrupted' : run.state, title: run.title, cause: run.cause };
 }
 
+/** Whether a Keep writing session's process is still alive. A session that has ended stores no process. */
 const isWriting = ({ process }: StoredWriting): boolean => process !== undefined && isOwnerRunning(process);
 
 const findWritingInterruption = (counts: StoredWriting): RunStop | null =>

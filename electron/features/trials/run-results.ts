@@ -6,8 +6,10 @@ import type { LiveRun } from '../../core/runs/live-run.ts';
 import type { Results, UnfinishedRun } from './results.ts';
 
 /**
- * Records in {@link Results} how each trial's run ended and which steps it executed. The figures (the key numbers of a
- * result) are not stored here: a trial stores them itself, as soon as it has them.
+ * Records in {@link Results} how each trial's run ended and which steps it executed. A run is entered in the
+ * `unfinished` list when it starts, in case its process is killed. When it ends, its report is stored, and the entry is
+ * removed or gets the reason why the run did not complete. The figures (the key numbers of a result) are not stored
+ * here: a trial stores them itself, as soon as it has them.
  */
 export class RunResults {
   #pendingWrites: Promise<void> = Promise.resolve();
@@ -24,7 +26,8 @@ export class RunResults {
     const initialView = run.view();
     if (initialView.kind === 'deploy')
       this.#queue(() => this.results.recordDeploy(initialView.lab, initialView.startedAt));
-    if (getRunResultRef(initialView) === null) return;
+    const hasResult = getRunResultRef(initialView) !== null;
+    if (!hasResult) return;
     // If the drill has already taken place when the run starts, the run only repairs the node that the drill left
     // broken.
     const isRepair = initialView.drill?.at != null;
@@ -64,10 +67,10 @@ export class RunResults {
 
   async #recordEnd(view: RunView, runEntry: Omit<UnfinishedRun, 'state'>): Promise<void> {
     const { results } = this;
-    const { of, result } = runEntry;
-    const hasFigures = results.list().some(({ id, figures }) => id === result && figures !== null);
+    const { of: kind, result: resultId } = runEntry;
+    const hasFigures = results.list().some(({ id, figures }) => id === resultId && figures !== null);
     // Store the report first, so that a window that sees the run end can read the whole report.
-    await results.storeReport(of, result, { ...pickTrialViews(view), steps: listExecutedSteps(view) });
+    await results.storeReport(kind, resultId, { ...pickTrialViews(view), steps: listExecutedSteps(view) });
     // A complete run with figures needs no entry. Every other run stays listed, with the reason why it did not
     // complete.
     if (view.state === 'done' && hasFigures) return results.unfinished.remove(runEntry.run);
@@ -76,6 +79,7 @@ export class RunResults {
     await results.unfinished.add({ ...runEntry, state: isCancelled ? 'cancelled' : 'failed', cause });
   }
 
+  /** Appends the steps of a later repair run to the report of its drill. */
   async #addRepair(view: RunView, { kind, id }: { readonly kind: TrialKind; readonly id: string }): Promise<void> {
     const drillSteps = (await this.results.report(kind, id))?.steps ?? [];
     await this.results.storeReport(kind, id, {

@@ -88,12 +88,16 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
   }
 }
 
+/**
+ * Stops the clients, ends the faults, checks the rows, removes them, and closes the trial's record. A part that fails
+ * is added to `trial.left`, and the later parts still run.
+ */
 async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
-  const attempt = (what: string, part: () => Promise<unknown>, more: Pick<RollbackFailure, 'isRows'> = {}) =>
+  const attempt = (what: string, part: () => Promise<unknown>, extraFields: Pick<RollbackFailure, 'isRows'> = {}) =>
     part().then(
       () => true,
       (error: unknown) => {
-        trial.left.push({ what, error: toWireError(error), ...more });
+        trial.left.push({ what, error: toWireError(error), ...extraFields });
         return false;
       },
     );
@@ -101,11 +105,11 @@ async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan,
     stage.work('remove', 'Remove the rows of the clients', (task) => plan.removeRows?.() ?? trial.removeRows(task));
   // Stop the clients first, because ending a fault could let a pending write succeed.
   const labExists = await trial.stopClients();
-  if (!labExists) return trial.end?.(true);
+  if (!labExists) return trial.end?.(/* isRolledBack */ true);
   const areFaultsEnded = await plan.undo(attempt, isComplete);
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
-  const areRowsRemoved =
-    plan.hasRows?.() === false || (await attempt('Rows of the clients may be left', removeRows, { isRows: true }));
+  const hasNoRows = plan.hasRows?.() === false;
+  const areRowsRemoved = hasNoRows || (await attempt('Rows of the clients may be left', removeRows, { isRows: true }));
   const isRolledBack = areFaultsEnded && (areRowsRemoved || plan.mayLeaveRows?.() === true);
   await trial.end?.(isRolledBack);
 }

@@ -31,13 +31,14 @@ export async function planTrialCleanup(
   const openTrial = await openTrials.find(name, () => deps.labs.find(name));
   if (openTrial === null) return null;
   // A recipe test in this process applies the remedies that its lab suggests, and `finish` can be one of them.
-  if (openTrial.isRunning && openTrial.record.kind === 'recipe-test' && openTrial.record.process?.pid === process.pid)
-    return null;
+  const isOwnRecipeTest = openTrial.record.kind === 'recipe-test' && openTrial.record.process?.pid === process.pid;
+  if (openTrial.isRunning && isOwnRecipeTest) return null;
   if (openTrial.isRunning) throw createTrialBusyError(name, openTrial);
   const { record } = openTrial;
   const snapshots = await deps.engine.snapshots.list(name);
   // If the lab has a snapshot that waits to be restored, that restore comes first, and it also ends the trial.
   if (snapshots.some(needsSnapshotRestore)) return null;
+  // A proof takes a snapshot before it begins. That snapshot is removed below, once the rollback has succeeded.
   const proofSnapshot = snapshots.find(isProofSnapshot);
   // An upgrade may have been interrupted after it removed a node's old container and before it created the new one.
   await recreateMissingNodes(deps, name);
@@ -56,9 +57,12 @@ export async function planTrialCleanup(
         const failover = new FailoverDriver(stage, trial, actions, disks);
         await runTrial(stage, trial, {
           schedule: () => Promise.resolve(),
-          undo: async (attempt) =>
-            (await attempt('A node cannot come back', () => waitUntilSafeToEndFaults(trial))) && failover.undo(attempt),
+          undo: async (attempt) => {
+            const isSafeToEndFaults = await attempt('A node cannot come back', () => waitUntilSafeToEndFaults(trial));
+            return isSafeToEndFaults && failover.undo(attempt);
+          },
         });
+        // `left` lists the parts of the rollback that have failed.
         const hasRollbackFailed = trial.left.length > 0;
         if (hasRollbackFailed) {
           const fix = `Restoring the snapshot ${proofSnapshot?.name} goes back to before the proof, and discards all later changes.`;

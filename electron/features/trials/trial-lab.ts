@@ -94,13 +94,13 @@ export function subscribeToLabViews(
 ): () => void {
   const maxTimeoutMs = 2 ** 31 - 1;
   const stop = new AbortController();
-  const unmet = (view: LabView) => {
+  const neverMet = (view: LabView) => {
     onView(view);
     return '';
   };
-  // The condition is never met, so this wait serves as a subscription. It also ends if the engine stops responding,
-  // which needs no report because the clients notice it too.
-  labs.waitFor(lab, unmet, { timeout: maxTimeoutMs, signal: stop.signal }).catch((error: unknown) => {
+  // An `unmet` function that never returns null makes this wait endless, so it serves as a subscription. The wait also
+  // ends if the engine stops responding, which needs no report because the clients notice that too.
+  labs.waitFor(lab, neverMet, { timeout: maxTimeoutMs, signal: stop.signal }).catch((error: unknown) => {
     if (error instanceof LabError && error.code === 'input/unknown')
       onGone(new LabError('input/unknown', `${lab} was destroyed.`, { field: 'lab' }));
   });

@@ -44,6 +44,7 @@ export const createTrialRules = (openTrials: OpenTrials, writing: WritingCoordin
   },
   // Tells Keep writing which kind of run is about to change the lab.
   announce: ({ engine }, lab, kind) => writing.announce(lab, kind, () => engine.list(lab)),
+  // Returns the step that deletes the test rows that Keep writing has left behind, or null if there is nothing to do.
   planLeftoverRowRemoval: async (deps, lab) => {
     if (!(await hasLeftoverRows(deps, writing.open, lab))) return null;
     // An incomplete lab may be unable to delete the rows, and that must not keep it from being finished.
@@ -70,9 +71,9 @@ export async function findTrialWarning(engines: Engines, openTrials: OpenTrials,
   const { kind } = trial.record;
   const texts = describeOpenTrial(lab, trial);
   if (trial.isRunning) return kind === 'experiment' ? { code: 'experiment/running', ...texts } : null;
-  return isDiscardable(trial) && !isStillBroken(trial, await engine.list(lab))
-    ? null
-    : { code: `${kind}/interrupted`, ...texts, remedies };
+  // An interrupted drill needs no warning once its node works again.
+  const isHarmless = isDiscardable(trial) && !isStillBroken(trial, await engine.list(lab));
+  return isHarmless ? null : { code: `${kind}/interrupted`, ...texts, remedies };
 }
 
 /** Whether a node that the trial broke is still not running, or still detached from all networks. */

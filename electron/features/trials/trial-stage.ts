@@ -25,7 +25,7 @@ export const workStep = (id: string, title: string, run: Work['run'], lines: Wor
  * waits for the lab's view.
  */
 export class TrialStage {
-  readonly #ids = new Set<string>();
+  readonly #usedStepIds = new Set<string>();
   #isUncancellable = false;
 
   constructor(
@@ -42,8 +42,8 @@ export class TrialStage {
   async run(steps: readonly Step[], { whole = false } = {}): Promise<void> {
     if (steps.length === 0) return;
     const uniqueSteps = steps.map((step) => {
-      const id = this.#ids.has(step.id) ? `${this.#ids.size + 1}:${step.id}` : step.id;
-      this.#ids.add(id);
+      const id = this.#usedStepIds.has(step.id) ? `${this.#usedStepIds.size + 1}:${step.id}` : step.id;
+      this.#usedStepIds.add(id);
       return { ...step, id };
     });
     const mustFinish = whole || this.#isUncancellable;
@@ -52,8 +52,12 @@ export class TrialStage {
 
   /** Runs a function as one step. @throws LabError */
   async work<T>(id: string, title: string, run: (...args: Parameters<Work['run']>) => Promise<T>): Promise<T> {
+    // A step returns nothing, so pass its one result out through an array.
     const results: T[] = [];
-    await this.run([workStep(id, title, async (...args) => void results.push(await run(...args)))]);
+    const step = workStep(id, title, async (...args) => {
+      results.push(await run(...args));
+    });
+    await this.run([step]);
     return results[0] as T;
   }
 

@@ -72,6 +72,7 @@ export class Trial {
     if (failure !== null) throw new LabError('source/silent', failure);
   }
 
+  /** Removes the record after a complete rollback. Otherwise it stays without a process, for `quorate finish`. */
   end(isRolledBack: boolean): Promise<void> {
     this.isRolledBack = isRolledBack;
     return isRolledBack ? this.open.forget(this.name, this.record.id) : this.updateRecord({ process: null });
@@ -92,10 +93,11 @@ export class Trial {
    * recreated nodes.
    */
   async trackReplacedContainers(): Promise<void> {
-    const known = this.record.containers ?? [];
-    const added = (await this.deps.labs.find(this.name)).nodes.filter(({ id }) => !known.includes(id));
-    for (const { node, id } of added) this.sockets.replacedContainerIds.set(node, id);
-    if (added.length > 0) await this.updateRecord({ containers: [...known, ...added.map(({ id }) => id)] });
+    const knownIds = this.record.containers ?? [];
+    const addedNodes = (await this.deps.labs.find(this.name)).nodes.filter(({ id }) => !knownIds.includes(id));
+    for (const { node, id } of addedNodes) this.sockets.replacedContainerIds.set(node, id);
+    if (addedNodes.length > 0)
+      await this.updateRecord({ containers: [...knownIds, ...addedNodes.map(({ id }) => id)] });
   }
 
   /**
@@ -103,7 +105,10 @@ export class Trial {
    * reach either side of a split brain.
    */
   isClientPinned(node: string): boolean {
-    return this.record.clients.includes(node) && this.clients.parts.createClient(node).local?.node !== null;
+    if (!this.record.clients.includes(node)) return false;
+    // `local` is an optional special endpoint for the node's client. Its `node` is null if it leads to no fixed server.
+    const discoversServer = this.clients.parts.createClient(node).local?.node === null;
+    return !discoversServer;
   }
 
   /** Returns the nodes that lead: more than one only in a split brain, and none in a leaderless database. */
@@ -129,7 +134,8 @@ export class Trial {
   async #isGone(): Promise<boolean> {
     const containerIds = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replacedContainerIds.values()];
     try {
-      return !(await this.deps.labs.find(this.name)).nodes.some(({ id }) => containerIds.includes(id));
+      const { nodes } = await this.deps.labs.find(this.name);
+      return !nodes.some(({ id }) => containerIds.includes(id));
     } catch (error) {
       return error instanceof LabError && error.code === 'input/unknown';
     }

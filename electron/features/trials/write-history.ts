@@ -75,6 +75,7 @@ export class WriteHistory {
     const index = this.sent;
     this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null });
     return (result, endedAt, why) => {
+      // `index` counts from the client's first write. The write may have been dropped by `forgetUpTo` in the meantime.
       if (index >= this.#forgottenCount)
         this.#writes[index - this.#forgottenCount] = { n, sentAt, endedAt, result, why: why ?? null };
     };

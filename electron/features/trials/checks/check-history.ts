@@ -26,6 +26,9 @@ const getEndMs = ({ ms, took }: Write) => ms + took;
  * Checks an experiment for lost writes and stale reads, by comparing the results that the clients received with the
  * rows that exist at the end. Each write inserts its own row, so this needs no search over orderings, and takes time
  * proportional to the history.
+ * A write is *lost* if it was acknowledged but has no row, and *surviving* if it was acknowledged and has one. In the
+ * result, `gaps` are the periods without a surviving write, and `points` are all writes, for the chart. Figures that
+ * need the rows are null without `finalRead`.
  * @param finalRead null if the rows were not read, which makes the verdict `unknown`
  * @param durationMs how long the clients wrote
  */
@@ -34,15 +37,18 @@ export function checkHistory(
   finalRead: FinalRead | null,
   durationMs: number,
 ): HistoryCheckResult {
-  const checked = history.map((client) => {
+  const checkedClients = history.map((client) => {
     const presentRows = finalRead && (finalRead.get(client.node) ?? new Set<number>());
     const lostWrites = new Set(presentRows === null ? [] : findLostWrites(client.writes, presentRows));
     const isLost = (write: Write) => lostWrites.has(write);
     const surviving = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
     return { ...client, isLost, surviving, counts: countWrites(client.writes, presentRows) };
   });
-  const staleReadsByClient = checked.map((client) => (finalRead === null ? [] : findStaleReads(client, checked)));
-  const total = (key: keyof WriteOutcomeCounts) => checked.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
+  const staleReadsByClient = checkedClients.map((client) =>
+    finalRead === null ? [] : findStaleReads(client, checkedClients),
+  );
+  const total = (key: keyof WriteOutcomeCounts) =>
+    checkedClients.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
   const [acknowledged, lost] = [total('acknowledged'), total('lost')];
   const canJudge = finalRead !== null && acknowledged !== 0;
   const verdictIfJudged = lost > 0 ? 'lost' : 'kept';
@@ -56,13 +62,13 @@ export function checkHistory(
       unknownPresent: finalRead && total('unknownPresent'),
       refusedPresent: finalRead && total('refusedPresent'),
     },
-    lost: checked.flatMap(({ node, writes, isLost }) => groupLostWrites(node, writes, isLost)),
+    lost: checkedClients.flatMap(({ node, writes, isLost }) => groupLostWrites(node, writes, isLost)),
     gaps: findWriteGaps(
-      checked.flatMap(({ surviving }) => surviving.map(getEndMs)),
+      checkedClients.flatMap(({ surviving }) => surviving.map(getEndMs)),
       durationMs,
     ),
-    clients: checked.map(({ node, writes, reads, counts }, index) => {
-      const ages = (staleReadsByClient[index] ?? []).map(({ age }) => age);
+    clients: checkedClients.map(({ node, writes, reads, counts }, index) => {
+      const staleReadAges = (staleReadsByClient[index] ?? []).map(({ age }) => age);
       const failedReads = reads.filter(({ has }) => has === null).length;
       return {
         node,
@@ -73,11 +79,11 @@ export function checkHistory(
         latency: computeLatency(writes),
         reads: reads.length - failedReads,
         failedReads,
-        staleReads: finalRead && ages.length,
-        maxAge: ages.length === 0 ? null : ages.reduce((a, b) => Math.max(a, b)),
+        staleReads: finalRead && staleReadAges.length,
+        maxAge: staleReadAges.length === 0 ? null : staleReadAges.reduce((a, b) => Math.max(a, b)),
       };
     }),
-    points: checked.flatMap(({ node, writes, isLost }) =>
+    points: checkedClients.flatMap(({ node, writes, isLost }) =>
       writes.map((write) => ({ node, ms: write.ms, took: write.took, result: isLost(write) ? 'lost' : write.result })),
     ),
     stale: staleReadsByClient.flat(),
@@ -95,22 +101,27 @@ function findStaleReads(
 ): readonly StaleRead[] {
   return reads.flatMap(({ ms, has }) => {
     if (has === null) return [];
-    const missing = writers.flatMap((writer) => findFirstMissing(writer.surviving, has[writer.node] ?? []) ?? []);
+    const firstMissingWrites = writers.flatMap((writer) => {
+      const seenRanges = has[writer.node] ?? [];
+      return findFirstMissing(writer.surviving, seenRanges) ?? [];
+    });
     // The age is how long before the read its oldest missing write was acknowledged. It is -Infinity if none is
     // missing.
-    const ageMs = ms - Math.min(...missing.map(getEndMs));
+    const ageMs = ms - Math.min(...firstMissingWrites.map(getEndMs));
     return ageMs > 0 ? [{ node, ms, age: ageMs }] : [];
   });
 }
 
 /**
  * Returns the first write whose number is in none of the ranges that a read returned. A client waits for each result
- * before its next write, so that write was also acknowledged first.
+ * before its next write, so of the missing writes, this one was acknowledged first. Both lists must be sorted by
+ * number.
  */
 function findFirstMissing(writes: readonly Write[], ranges: readonly (readonly [number, number])[]): Write | undefined {
   let firstUnseen = writes[0];
   for (const [first, last] of ranges) {
     if (firstUnseen === undefined || firstUnseen.n < first) break;
+    // If this range has the write, skip all writes in the range.
     if (firstUnseen.n <= last) firstUnseen = findFirstAfter(writes, last);
   }
   return firstUnseen;
@@ -142,6 +153,7 @@ function groupLostWrites(
       continue;
     }
     if (currentRange === null) {
+      // `first` and `last` are write numbers, and `from` and `to` times. The zeros are filled in below.
       currentRange = { node, count: 0, first: write.n, last: 0, from: getEndMs(write), to: 0 };
       ranges.push(currentRange);
     }
@@ -151,8 +163,8 @@ function groupLostWrites(
 }
 
 /** Returns the periods in which no client had a write acknowledged, if they are long enough to count as a pause. */
-const findWriteGaps = (times: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
-  splitTimeSpan(times, { from: 0, to: durationMs }).filter(
+const findWriteGaps = (latenciesMs: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
+  splitTimeSpan(latenciesMs, { from: 0, to: durationMs }).filter(
     ({ from, to }) => to - from > getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 }),
   );
 

@@ -74,6 +74,7 @@ export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): Wri
   const failedOrStalled = ({ result, sentAt, endedAt }: ClientWrite) =>
     result !== 'acknowledged' || (endedAt ?? 0) - sentAt > history.pace;
   const failedOrStalledTimes = history.writes.filter(failedOrStalled).map(({ sentAt }) => sentAt);
+  // As in `WriteGap`, `last` is the acknowledgement before a gap, and `first` the one after it.
   const gaps = times.flatMap((first, index) => {
     const last = times[index - 1];
     if (last === undefined || first <= faultAt) return [];
@@ -92,10 +93,9 @@ export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): Wri
   const lastAcknowledgedAt = times.at(-1) ?? null;
   const newestEndedWrite = history.writes.findLast(({ result }) => result !== null);
   const isFailing = newestEndedWrite !== undefined && newestEndedWrite.result !== 'acknowledged';
+  const longestGapMs = longestGap?.length ?? -1;
   const isOngoing =
-    isFailing &&
-    lastAcknowledgedAt !== null &&
-    (newestEndedWrite.endedAt ?? 0) - lastAcknowledgedAt > (longestGap?.length ?? -1);
+    isFailing && lastAcknowledgedAt !== null && (newestEndedWrite.endedAt ?? 0) - lastAcknowledgedAt > longestGapMs;
   if (isOngoing || longestGap === undefined) return { last: lastAcknowledgedAt, first: null, length: null };
   return { last: longestGap.last, first: longestGap.first, length: longestGap.length };
 }

@@ -25,7 +25,8 @@ export const getIdleHeadline = (view: LabView): Verdict => computeVerdict(asIdle
 export type WritePrediction = Pick<TrialResult, 'headline' | 'predicted' | 'reason' | 'maybe'>;
 
 /**
- * Returns whether the headline predicts that writes work after losing `node`. With null, predicts for the lab as it is.
+ * Returns whether the headline predicts that writes work after losing `node`, which is so if it lists the node as
+ * `expendable`. With null, predicts for the lab as it is.
  */
 export function predictWrites(view: LabView, node: string | null): WritePrediction {
   const { text: headline, expendable } = getIdleHeadline(view);
@@ -45,8 +46,9 @@ export function judgePrediction({ predicted, maybe }: WritePrediction, happened:
 }
 
 /**
- * Waits until the lab's headline has been unchanged for a while and no check is about to change it, then returns the
- * view. On timeout, returns the latest view.
+ * Waits until the lab's headline has been unchanged for a while and is decided, then returns the view. The headline is
+ * undecided while the state is unknown or an election is under way. Before returning, it has the lab's warning checks
+ * run once more, in case one is about to change the headline. On timeout, returns the latest view.
  * @param options `steady`: how long the headline must be unchanged, in milliseconds
  * @throws LabError 'cancelled' | 'input/unknown'
  */

@@ -22,7 +22,7 @@ export function areWritesWorking(history: WriteHistory, since: Millis, now: Mill
   )
     return false;
   // The current streak begins with the first acknowledgement after the latest pause.
-  const streakStartedAt =
-    times.findLast((time, index) => time - (times[index - 1] ?? -Infinity) > pauseThresholdMs) ?? lastAcknowledgedAt;
+  const followsPause = (time: Millis, index: number) => time - (times[index - 1] ?? -Infinity) > pauseThresholdMs;
+  const streakStartedAt = times.findLast(followsPause) ?? lastAcknowledgedAt;
   return lastAcknowledgedAt - streakStartedAt >= steadyWritesMs;
 }

@@ -33,8 +33,10 @@ export interface NodeClientOptions {
 
 /**
  * A trial's test client that is pinned to the server on its own node, whatever that server's role. It sends one
- * numbered write at a time, never retries one, and optionally reads all rows to detect stale reads. All times are taken
- * in this process, so a write that ends before a read begins was really acknowledged before it.
+ * numbered write at a time, never retries a failed one, and optionally reads all rows to detect stale reads. All times
+ * are taken in this process, so a write that ends before a read begins was really acknowledged before it.
+ * A write ends as `acknowledged`, as `refused` (no connection, or the server responded with an error), or as `unknown`
+ * (no response). A server only accepts a write if it has the series' mark, a row that registers the series.
  */
 export class NodeClient {
   readonly node: string;
@@ -121,9 +123,8 @@ export class NodeClient {
       isInDoubt = false;
       return isWritten;
     };
-    // A server only accepts a write if it has the series' mark (the row that registers the series). A replica that was
-    // promoted before it had all rows may lack the mark, so write the mark again. Not after the client has stopped:
-    // then the cleanup has removed the mark on purpose.
+    // A write returns false if the mark is missing, as on a replica that was promoted before it had all rows. Write the
+    // mark again, unless the client has stopped: then the cleanup has removed the mark on purpose.
     const markAndResend = async () => {
       if (this.#isRunning) await server.query((connection) => connection.mark(series));
       return this.#isRunning && send();
@@ -134,9 +135,10 @@ export class NodeClient {
       recordResult('acknowledged', Date.now());
       // A costly client waits about as long as its write took, so that its processes do not starve the servers on a
       // busy machine.
-      return this.#delayFactor === 1
-        ? delaysMs.write
-        : Math.min(maxCostlyDelayMs, Math.max(delaysMs.write, Date.now() - sentAt));
+      const isCostly = this.#delayFactor !== 1;
+      if (!isCostly) return delaysMs.write;
+      const tookMs = Date.now() - sentAt;
+      return Math.min(maxCostlyDelayMs, Math.max(delaysMs.write, tookMs));
     } catch (error) {
       const { code, message } = toWireError(error);
       const isRefusedByServer = code === 'source/unreadable';
@@ -157,9 +159,12 @@ export class NodeClient {
       const rows = await reader.query((connection) => connection.list());
       // After the stop the rows are being removed, so this read would look stale.
       if (!this.#isRunning) return 0;
-      const has = Object.fromEntries([...series].map(([node, name]) => [node, toRanges(rows.get(name) ?? [])]));
-      this.#reads.push({ ms: startedAt, took: Date.now() - startedAt, has });
-      return delaysMs.read + delaysMs.perRow * [...rows.values()].reduce((sum, { size }) => sum + size, 0);
+      const rangesByNode = Object.fromEntries(
+        [...series].map(([node, name]) => [node, toRanges(rows.get(name) ?? [])]),
+      );
+      this.#reads.push({ ms: startedAt, took: Date.now() - startedAt, has: rangesByNode });
+      const rowCount = [...rows.values()].reduce((sum, { size }) => sum + size, 0);
+      return delaysMs.read + delaysMs.perRow * rowCount;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       if (this.#isRunning) this.#reads.push({ ms: startedAt, took: Date.now() - startedAt, has: null });

@@ -70,8 +70,9 @@ export class TrialClients {
   }
 
   /**
-   * The milliseconds between two writes of a writer: the default interval, plus three more for each step of the links'
-   * timeout factor above 1. Writes that are sent faster than one round trip would queue up.
+   * The milliseconds between two writes of a writer. It grows with the links' timeout factor, because writes that are
+   * sent faster than one round trip would queue up. A factor of 1 gives the default interval, 2 gives four times that,
+   * and 3 seven times.
    */
   get pace(): number {
     return defaultWriteIntervalMs + (this.parts.factors.links - 1) * 3 * defaultWriteIntervalMs;
@@ -82,7 +83,10 @@ export class TrialClients {
     return timeoutMs * this.parts.factors.engine * this.parts.factors.links;
   }
 
-  /** Adds a writer that has not connected yet. */
+  /**
+   * Adds a writer that has not connected yet. The first writer's series is the trial's id, and later ones get `ID.w1`
+   * and so on.
+   */
   addWriter(node: string, onServer: WriterOptions['onServer'] = () => undefined): SeriesWriter {
     const { id, createClient } = this.parts;
     const writer = new SeriesWriter({

@@ -29,15 +29,17 @@ export type RowReadResult = { readonly found: RowsBySeries; readonly node: strin
 
 /**
  * Manages the rows that a trial's test clients write to the lab's database: it prepares them, reads them back and
- * removes them. Each client writes one series of numbered rows. A series also has a mark, a row that must exist before
- * a server accepts the series' writes.
+ * removes them.
+ * Each client writes one series of numbered rows, whose name begins with the trial's id. A series also has a mark, a
+ * row that must exist before a server accepts the series' writes. There are two kinds of client: writers follow the
+ * leader, and node clients are pinned to the server on their node.
  */
 export class TrialRows {
   constructor(private readonly clients: TrialClients) {}
 
   /**
-   * The clients to send requests through. Writers (the clients that follow the leader) are preferred, because they find
-   * a server that accepts writes. Without writers, each node's pinned client is used.
+   * The clients to send requests through. Writers are preferred, because they find a server that accepts writes.
+   * Without writers, the node clients are used.
    */
   get #servers(): readonly QueryableServer[] {
     const { writers, nodeClients } = this.clients;
@@ -48,7 +50,7 @@ export class TrialRows {
    * All series to remove. The probe series has no writes: writing its mark only tests whether a server accepts writes.
    * The trial's id is included because released versions used it as their probe series.
    */
-  get #series(): readonly string[] {
+  get #seriesToRemove(): readonly string[] {
     return [...new Set([this.clients.parts.id, this.clients.probeSeries, ...this.clients.series])];
   }
 
@@ -59,14 +61,14 @@ export class TrialRows {
    */
   async begin(task: Cancellable): Promise<void> {
     for (const { node } of this.#servers) this.cleanUpIfKilled(node);
-    const before = await this.#readOtherTrialsRows(task);
+    const rowsBefore = await this.#readOtherTrialsRows(task);
     // Rows of another trial that still grow belong to a running trial. Otherwise they are leftovers.
-    if (before.size > 0) {
+    if (rowsBefore.size > 0) {
       await new Promise((resolve) => setTimeout(resolve, timeoutsMs.growthCheck));
-      const after = await this.#readOtherTrialsRows(task);
-      const hasGrown = [...after].some(([series, rows]) => rows.size > (before.get(series)?.size ?? 0));
+      const rowsAfter = await this.#readOtherTrialsRows(task);
+      const hasGrown = [...rowsAfter].some(([series, rows]) => rows.size > (rowsBefore.get(series)?.size ?? 0));
       if (hasGrown) throw this.#createBusyError();
-      await this.#queryAnyServer(task, (connection) => connection.cleanUp([...after.keys()]));
+      await this.#queryAnyServer(task, (connection) => connection.cleanUp([...rowsAfter.keys()]));
     }
     for (const series of this.clients.series) await this.#queryAnyServer(task, (connection) => connection.mark(series));
   }
@@ -74,7 +76,7 @@ export class TrialRows {
   /** Arranges for a node to remove the rows if Quorate is killed, where the recipe supports that. */
   cleanUpIfKilled(node: string): void {
     const writer = this.clients.writers.findLast((one) => one.node === node);
-    (writer?.client ?? this.clients.parts.createClient(node)).cleanUpIfKilled?.(this.#series);
+    (writer?.client ?? this.clients.parts.createClient(node)).cleanUpIfKilled?.(this.#seriesToRemove);
   }
 
   /**
@@ -93,7 +95,8 @@ export class TrialRows {
     const { changes, nodeClients, series } = this.clients;
     const assertHasMark = async ({ server }: { readonly server: QueryableServer }) => {
       const rows = await server.query((connection) => connection.list());
-      if (rows.has(series.at(-1) ?? '')) return;
+      const lastMarkedSeries = series.at(-1) ?? '';
+      if (rows.has(lastMarkedSeries)) return;
       throw new LabError('source/silent', 'The mark has not arrived.');
     };
     const replicated = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.replicated), () =>
@@ -147,7 +150,7 @@ export class TrialRows {
     const removeOwnRows = async (connection: TestConnection) => {
       const ownSeries = await listOwnSeries(connection);
       if (ownSeries.length === 0) return;
-      await connection.cleanUp([...new Set([...this.#series, ...ownSeries])]);
+      await connection.cleanUp([...new Set([...this.#seriesToRemove, ...ownSeries])]);
       if ((await listOwnSeries(connection)).length > 0)
         throw new LabError('source/unreadable', 'The server still has them.');
     };
@@ -165,11 +168,12 @@ export class TrialRows {
     return catchFailureMessage(changes.retry(task, this.clients.scaleTimeout(timeoutMs), removeFromEachNode));
   }
 
+  /** Removes the rows through a writer's connections. Returns the reason why some may remain, or null. */
   async #removeThroughWriter(task: Cancellable, writer: SeriesWriter): Promise<string | null> {
     // Without a mark there are no rows, so a failure does not matter. Try once anyway: writing a mark can take several
     // statements, of which only the last may have been refused.
     const hasRows = writer.marked.size > 0;
-    const cleanUp = (connection: TestConnection) => connection.cleanUp(this.#series);
+    const cleanUp = (connection: TestConnection) => connection.cleanUp(this.#seriesToRemove);
     const failure = await catchFailureMessage(
       this.#queryAnyServer(task, cleanUp, [writer], hasRows ? timeoutsMs.request : 0),
     );
@@ -182,9 +186,11 @@ export class TrialRows {
    */
   async #readOtherTrialsRows(task: Cancellable): Promise<RowsBySeries> {
     const { value } = await this.#queryAnyServer(task, this.#listAll);
-    return new Map(
-      [...value].filter(([series]) => isOwnSeries(series) && getSeriesOwner(series) !== this.clients.parts.id),
-    );
+    const isOfOtherTrial = (series: string) => {
+      const isWrittenByQuorate = isOwnSeries(series);
+      return isWrittenByQuorate && getSeriesOwner(series) !== this.clients.parts.id;
+    };
+    return new Map([...value].filter(([series]) => isOfOtherTrial(series)));
   }
 
   /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */

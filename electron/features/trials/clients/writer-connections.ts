@@ -38,8 +38,10 @@ interface ConnectionOptions {
 /**
  * The connection pool of a trial's `SeriesWriter`, the test client that follows the leader. It keeps a connection (a
  * session) to every server address (a remote), reconnects quickly after a fault, and chooses the servers to write to.
- * An address belongs either to a fixed node, or to none (`node` is null), like a virtual address that moves between
- * nodes.
+ * - An address belongs either to a fixed node, or to none (`node` is null), like a virtual address that moves between
+ *   nodes.
+ * - A session is `open` once its server has responded, and *stalled* while a request on it is overdue.
+ * - A server is *clustered* if it is a member of a cluster, and *standalone* otherwise.
  */
 export class WriterConnections {
   /** The current connections to each address. There are several only until one of them responds. */
@@ -97,7 +99,8 @@ export class WriterConnections {
     if (candidates.some((session) => !this.#isStalled(session))) return candidates;
     const connecting = this.options.client.remotes.flatMap((remote) => {
       const session = this.#sessions.get(remote)?.findLast(({ open, ended }) => !open && !ended);
-      return remote.node !== null || session === undefined ? [] : [session];
+      const isVirtualAddress = remote.node === null;
+      return isVirtualAddress && session !== undefined ? [session] : [];
     });
     return [...connecting, ...candidates];
   }
@@ -127,6 +130,10 @@ export class WriterConnections {
     return this.#rankWritableSessions().some((session) => !this.#isStalled(session));
   }
 
+  /**
+   * Opens a session. When its server first responds, it closes the other sessions to that address that it can replace.
+   * It also reports the end of its connection, and its server becoming leader.
+   */
   #dial(remote: ServerEndpoint): ServerSession {
     const { client } = this.options;
     let wasOpen = false;
@@ -146,8 +153,8 @@ export class WriterConnections {
 
   /** Reports each new leader once. */
   #reportNewLeader(session: ServerSession): void {
-    const leads = session.writableSince !== null;
-    if (!leads) {
+    const isWritable = session.writableSince !== null;
+    if (!isWritable) {
       this.#reportedLeaders.delete(session);
       return;
     }
@@ -183,7 +190,7 @@ export class WriterConnections {
    */
   #rankWritableSessions(): readonly ServerSession[] {
     const now = Date.now();
-    const rank = (session: ServerSession) => {
+    const getPenalty = (session: ServerSession) => {
       const hasRefusedRecently = session.refusedAt !== null && now - session.refusedAt < refusalPenaltyMs;
       const isSlow = this.#isStalled(session, slowResponseMs);
       return (hasRefusedRecently ? 1 : 0) + (isSlow ? 2 : 0);
@@ -193,7 +200,7 @@ export class WriterConnections {
       .filter(({ writableSince }) => writableSince !== null)
       .toSorted(
         (a, b) =>
-          rank(a) - rank(b) ||
+          getPenalty(a) - getPenalty(b) ||
           acceptedLastWrite(b) - acceptedLastWrite(a) ||
           (b.writableSince ?? 0) - (a.writableSince ?? 0),
       );

@@ -37,6 +37,9 @@ const costlyLimits = { readIntervalMs: 1000, pendingWrites: 10 } as const;
  * The test client that measures failover (the canary). It writes at a fixed interval, normally 200 ms, to the same
  * addresses as any other client of the lab, and reads its rows back from every server. In a cluster it follows the
  * leader, and reconnects without the backoff that other clients can have.
+ * A remote is a server's address, and a session one connection to it. A write ends as `acknowledged`, `refused` or
+ * `unknown` (no response). A read finds a server `current` if it has the last acknowledged write, `stale` if not, or
+ * `silent` if it is unresponsive.
  */
 export class SeriesWriter {
   readonly node: string;
@@ -46,7 +49,7 @@ export class SeriesWriter {
   /** The servers that may have the series' mark, the row without which no server accepts the series' writes. */
   readonly marked = new Set<ServerEndpoint>();
   readonly #connections: WriterConnections;
-  readonly #reads = new Map<ServerEndpoint, ReadState['state']>();
+  readonly #readStates = new Map<ServerEndpoint, ReadState['state']>();
   #timer: NodeJS.Timeout | null = null;
   #isWriting = false;
 
@@ -59,7 +62,7 @@ export class SeriesWriter {
       ...options,
       client: withMarkTracking(options.client, this.marked),
       hasWritten: () => this.history.writes.length > 0,
-      onUnresponsive: (remote) => this.#reads.set(remote, 'silent'),
+      onUnresponsive: (remote) => this.#readStates.set(remote, 'silent'),
       // Write to a new leader at once, because the next regular write can be 200 ms away.
       onLeader: () => this.writeNow(),
     });
@@ -69,7 +72,9 @@ export class SeriesWriter {
   get reads(): readonly ReadState[] {
     const isListed = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
       node !== null || this.options.client.isCostly !== true;
-    return [...this.#reads].filter(isListed).map(([{ node, address }, state]) => ({ node: node ?? address, state }));
+    return [...this.#readStates]
+      .filter(isListed)
+      .map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
   /**
@@ -111,6 +116,7 @@ export class SeriesWriter {
     return (await this.#send(request)).value;
   }
 
+  /** Runs once per write interval: reconnects, writes, reads from each server, and probes idle followers. */
   #tick(): void {
     this.#connections.connect();
     if (!this.#isWriting) return;
@@ -135,6 +141,7 @@ export class SeriesWriter {
     return isWithinRoundTrip || awaitsFirstAcknowledgement || waiting.length >= costlyLimits.pendingWrites;
   }
 
+  /** Sends the next numbered write, and records its result in the history. */
   async #attemptWrite(): Promise<void> {
     const [n, sentAt] = [this.history.sent + 1, Date.now()];
     const recordResult = this.history.send(n, sentAt);
@@ -155,9 +162,10 @@ export class SeriesWriter {
   }
 
   /**
-   * Tries the servers in turn until one accepts the request.
-   * @param isMeasuredWrite if a server does not respond to a measured write, no other server is tried, because the
-   *   first server may have committed the write
+   * Tries the servers in turn until one accepts the request. After a refusal, the next server is tried. After no
+   * response, it is only tried if this is not a measured write. Any other error ends the attempt.
+   * @param isMeasuredWrite true for a numbered write, which an unresponsive server may have committed and so must not
+   *   be sent twice
    * @throws LabError
    */
   async #send<T>(
@@ -194,7 +202,9 @@ export class SeriesWriter {
     if (refusingServers.size === 0 || unresponsive.length === 0) return failure;
     const names = (remotes: Iterable<ServerEndpoint>) =>
       formatList([...remotes].map(({ node, address }) => node ?? address).toSorted());
-    const message = `${names(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, and ${names(refusingServers)} ${plural(refusingServers.size, 'accepts', 'accept')} no writes.`;
+    const unresponsiveText = `${names(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond`;
+    const refusingText = `${names(refusingServers)} ${plural(refusingServers.size, 'accepts', 'accept')} no writes`;
+    const message = `${unresponsiveText}, and ${refusingText}.`;
     return new LabError('source/silent', message, { cause: failure, detail: failure.message });
   }
 
@@ -211,19 +221,27 @@ export class SeriesWriter {
     throw new LabError('source/unreadable', 'The mark of the client is missing.');
   }
 
+  /**
+   * Checks whether a server has the last acknowledged write. While the response is overdue, the server counts as
+   * `silent`.
+   */
   async #read(session: ServerSession): Promise<void> {
     const { onChange, client } = this.options;
     const lastAcknowledged = this.history.acknowledged().at(-1);
     if (!session.open || session.isReading || lastAcknowledged === undefined) return;
-    const readIntervalMs =
+    const costlyReadIntervalMs =
       client.isCostly === true ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip) : null;
     // A costly client reads less often, and only from read-only replicas (the role `copy`).
-    if (readIntervalMs !== null && (session.role !== 'copy' || Date.now() - session.readAt < readIntervalMs)) return;
+    if (
+      costlyReadIntervalMs !== null &&
+      (session.role !== 'copy' || Date.now() - session.readAt < costlyReadIntervalMs)
+    )
+      return;
     session.isReading = true;
     session.readAt = Date.now();
     const unresponsiveTimer = setTimeout(
       () => this.#setRead(session, 'silent'),
-      readIntervalMs ?? defaultWriteIntervalMs * 3,
+      costlyReadIntervalMs ?? defaultWriteIntervalMs * 3,
     );
     try {
       const { value: hasRow } = await session.query((connection) => connection.read(this.series, lastAcknowledged.n));
@@ -238,8 +256,9 @@ export class SeriesWriter {
     }
   }
 
+  /** Records the outcome of a read. A late response on a connection that has since ended is ignored. */
   #setRead(session: ServerSession, state: ReadState['state']): void {
-    if (session.open || state === 'silent') this.#reads.set(session.remote, state);
+    if (session.open || state === 'silent') this.#readStates.set(session.remote, state);
   }
 
   /** Returns the message for a write that has no server to go to. */

@@ -79,16 +79,20 @@ export class DataPathMonitor {
     this.#close();
   }
 
+  /**
+   * Records the pings in a chunk of output. A reply was sent one round trip ago, and a missed ping one interval ago.
+   */
   #read(text: string): void {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop() ?? '';
     for (const line of lines) {
       const [, repliedSeq, roundTripMs, missedSeq] =
         /^\d+ bytes from .*icmp_seq=(\d+) .*time=([\d.]+) ms|^no answer yet for icmp_seq=(\d+)/.exec(line) ?? [];
-      const n = Number(repliedSeq ?? missedSeq ?? 0);
+      const sequenceNumber = Number(repliedSeq ?? missedSeq ?? 0);
       // A reply that arrives after the next ping was sent is too late: the ping still counts as lost.
-      if (n > 0 && !this.#pings.has(n))
-        this.#pings.set(n, {
+      const isPingLine = sequenceNumber > 0;
+      if (isPingLine && !this.#pings.has(sequenceNumber))
+        this.#pings.set(sequenceNumber, {
           at: Math.round(this.now() - Number(roundTripMs ?? pingIntervalMs)),
           ok: repliedSeq !== undefined,
         });

@@ -17,8 +17,9 @@ import type { Operator } from '../../../core/steps/step.ts';
  * Protects the user's data during a drill on a primary. It compares the replicas twice: before the fault, and before
  * the old primary is made to follow the promoted node. It refuses a step that would lose writes, unless the user forces
  * it.
- * The candidate is the node that the drill promotes. `canary.byHand` holds the recipe's commands for such a manual
- * promotion.
+ * The *candidate* is the node that the drill promotes. After the promotion it is the *survivor*, whose data replaces
+ * that of the old primary. A *digest* is a hash of the user's data, without the test rows. `canary.byHand` holds the
+ * recipe's commands for a manual promotion, and `recipe.copies` creates its comparer of replicas.
  */
 export class DrillGuard {
   readonly #candidate: string | null;
@@ -51,9 +52,9 @@ export class DrillGuard {
    */
   async beforeFault(operator: Operator): Promise<string> {
     const { recipe, canary, drill, parameters: asked } = this;
-    const digest = this.#candidate === null ? undefined : canary.byHand?.digest;
-    const digestBeforeFault = digest === undefined ? null : await tryReadDigest(digest, operator, drill.target);
-    const command = [
+    const digestSpec = this.#candidate === null ? undefined : canary.byHand?.digest;
+    const digestBeforeFault = digestSpec === undefined ? null : await tryReadDigest(digestSpec, operator, drill.target);
+    const forcedDrillArgv = [
       'quorate',
       'drill',
       drill.request.name,
@@ -64,10 +65,10 @@ export class DrillGuard {
       ...(asked.restore ? ['--restore'] : []),
       '--force',
     ];
-    const consent = { force: asked.force === true, howToForce: `\`${formatShellLine(command)}\` in a shell` };
+    const consent = { force: asked.force === true, howToForce: `\`${formatShellLine(forcedDrillArgv)}\` in a shell` };
     let acceptedLoss = await runGuard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
     const willRejoinAfterPromotion = asked.restore && this.#candidate !== null && canary.byHand !== undefined;
-    if (willRejoinAfterPromotion && digest === undefined) {
+    if (willRejoinAfterPromotion && digestSpec === undefined) {
       const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
       acceptedLoss ??= acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
     }
@@ -104,14 +105,13 @@ export class DrillGuard {
     if (database === undefined || comparer === undefined) return notComparedText;
     // This action is not run here. A refusal names it as the way to force the change.
     const followAction = byHand.follow(drill.target, survivor, true);
+    const canBlockWrites = byHand.holdWrites !== undefined;
     const canForce = recipe.info.actions.some((one) => one.id === followAction.action && hasForceParameter(one));
     const settings = { ...followAction.settings, ...(canForce ? { force: true } : {}) };
     await runGuard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, survivor }],
       copies:
-        byHand.digest === undefined
-          ? comparer
-          : ignoringTestRows(comparer, byHand.digest, this.digest, byHand.holdWrites !== undefined),
+        byHand.digest === undefined ? comparer : ignoringTestRows(comparer, byHand.digest, this.digest, canBlockWrites),
       consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...followAction, settings }) },
       instead: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
@@ -128,7 +128,7 @@ function listPlannedChanges(
   { view, target, fault }: DrillRequest,
   candidate: string | null,
 ): readonly GuardedChange[] {
-  const isReplaced = candidate !== null || canWrite(view, [target]).can;
+  const hasSuccessor = candidate !== null || canWrite(view, [target]).can;
   return view.databases
     .filter((database) => !hasVotes(database) && getTally(database).leader === target)
     .flatMap((database): readonly GuardedChange[] => {
@@ -136,7 +136,7 @@ function listPlannedChanges(
       // Killing one server leaves the node's other databases alone, unless a failover manager moves them all together.
       if (fault === 'process' && database.id !== canary.database && !hasFailoverManager) return [];
       // The target comes back as the primary if no other node takes its place.
-      const returnsAsItWas = !isReplaced || (fault === 'process' && candidate === null);
+      const returnsAsItWas = !hasSuccessor || (fault === 'process' && candidate === null);
       return [
         ...(hasFailoverManager ? [{ does: 'promote', database } as const] : []),
         ...(candidate === null ? [] : [{ does: 'promote', database, candidate } as const]),

@@ -41,9 +41,10 @@ export interface DrillInstruments {
 
 /**
  * Measures a drill: what the test clients and the lab's observers see around one fault. `DrillRun` calls the methods in
- * the order in which they appear here.
- * The writer is the test client that follows the leader. A lap is an event on the drill's timeline, such as a new
- * leader.
+ * this order: `establishBaseline`, `injectFault`, `measure`, `readBack`, `close`.
+ * The *writer* (or canary) is the test client that follows the leader. A *lap* is an event on the drill's timeline,
+ * such as a new leader. The outcome is `recovered` if writes failed and work again, `uninterrupted` if none failed, and
+ * `limit` if the lab did not settle in time.
  */
 export class DrillMeasurement {
   /** The reason why the clients' rows could not be removed, or null. */
@@ -73,6 +74,11 @@ export class DrillMeasurement {
     return this.#faultAt !== null;
   }
 
+  /**
+   * Returns the drill as measured so far. `way` is how clients reach the servers, `led` whether the target was the
+   * leader, `path` the pings between workloads, `left` a failed cleanup, and `restored` whether the node was brought
+   * back.
+   */
   view(): DrillView {
     const { lab, recipe, way, database, target, led, from, asked, remedy } = this.subject;
     const { history, reads } = this.#writer;
@@ -136,13 +142,13 @@ export class DrillMeasurement {
    * Injects the fault right after an acknowledged write, so that the last good write is close to it.
    * @throws LabError
    */
-  async injectFault(task: StepTaskContext, fault: () => Promise<unknown>): Promise<void> {
+  async injectFault(task: StepTaskContext, inject: () => Promise<unknown>): Promise<void> {
     const requestedAt = Date.now();
     await this.#waitForWrites(task, () => this.#writer.history.acknowledged(requestedAt).length > 0);
     const faultAt = Date.now();
     this.#faultAt = faultAt;
     const laps = this.#failover.begin(faultAt, this.#writer.receivesLeaderEvents);
-    const injecting = fault();
+    const injecting = inject();
     task.changed();
     await injecting;
     laps.add('broken', this.subject.done, Date.now());
@@ -162,7 +168,9 @@ export class DrillMeasurement {
    * again.
    */
   commandEnded(): void {
-    if (this.#writer.history.acknowledged((this.#faultAt ?? 0) + 1).length === 0) this.#writer.writeNow();
+    const justAfterFaultAt = (this.#faultAt ?? 0) + 1;
+    const hasWrittenSinceFault = this.#writer.history.acknowledged(justAfterFaultAt).length > 0;
+    if (!hasWrittenSinceFault) this.#writer.writeNow();
   }
 
   /**
@@ -199,9 +207,9 @@ export class DrillMeasurement {
    * unchecked, which is not an error.
    */
   async readBack(task: StepTaskContext): Promise<void> {
-    const read = await this.instruments.rows.read(task);
-    if ('why' in read) return task.note(`Writes not checked: ${read.why}`);
-    this.#writes.check(read.found, this.#faultAt ?? Date.now());
+    const readResult = await this.instruments.rows.read(task);
+    if ('why' in readResult) return task.note(`Writes not checked: ${readResult.why}`);
+    this.#writes.check(readResult.found, this.#faultAt ?? Date.now());
     const counts = this.#writes.view(this.#faultAt);
     task.note(`${countAcknowledgedWrites(counts)} acknowledged, ${counts.writes.lost?.length} lost`);
   }

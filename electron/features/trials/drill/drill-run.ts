@@ -45,7 +45,10 @@ export interface DrillRunDependencies {
 
 /**
  * Runs the steps of a drill, a trial with a single fault: start writing, inject the fault, promote a server if needed,
- * measure the downtime, and check for lost writes. The node stays broken unless the user asks for a repair.
+ * measure the downtime, and check for lost writes.
+ * The node stays broken unless the user has asked for a repair (`asked.restore`), or the drill fails or is cancelled. A
+ * repair ends the fault. After a manual promotion, it also has the guard compare the replicas, and then makes the old
+ * primary follow. A fault whose `remedy` is null needs no repair, because a supervisor restarts the server.
  */
 export class DrillRun implements TrialConductor {
   /**
@@ -127,6 +130,7 @@ export class DrillRun implements TrialConductor {
     await stage.work('read-again', 'Check the writes again', (task) => this.#readBack(task));
   }
 
+  /** Builds the step that injects the fault, after recording what `quorate finish` would need to roll it back. */
   #buildFaultStep(): Step {
     const { trial } = this;
     const { subject, measurement, fault, guard, promotion } = this.parts;
@@ -185,6 +189,9 @@ export class DrillRun implements TrialConductor {
     });
   }
 
+  /**
+   * Brings the node back if the drill did not complete. Returns false if a failed repair has left the fault in place.
+   */
   async #undo(stage: TrialStage, attempt: RollbackAttempt, isComplete: boolean): Promise<boolean> {
     if (!isComplete && this.isBroken && this.#repairState === 'untried')
       await attempt('The node was not brought back', () => this.#bringBackAndWait(stage));
@@ -218,6 +225,7 @@ export class DrillRun implements TrialConductor {
         return '';
       });
     const title = `Bring ${target} back`;
+    // `fault.start` restarts a killed server process. Any other fault is ended through the engine.
     const endFaultStep =
       fault.start === undefined
         ? workStep('wake', title, async (_task, onCommand) => {
@@ -234,15 +242,16 @@ export class DrillRun implements TrialConductor {
       );
     // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
     const guardedEndFaultSteps = [
-      ...(asked.fault === 'cut' ? [buildCompareStep('guard-apart', false)] : []),
+      ...(asked.fault === 'cut' ? [buildCompareStep('guard-apart', /* isFinalCheck */ false)] : []),
       endFaultStep,
-      buildCompareStep('guard-rejoin', true),
+      buildCompareStep('guard-rejoin', /* isFinalCheck */ true),
     ];
     const steps =
       rejoinCommands.length === 0
         ? [endFaultStep]
         : [...guardedEndFaultSteps, buildCommandsStep('follow', `Let ${target} follow`, rejoinCommands)];
     try {
+      // With `whole`, a cancellation waits until all these steps have finished.
       await stage.run(steps, { whole: true });
     } catch (error) {
       const isRefusedByGuard = toWireError(error).code === 'input/invalid';

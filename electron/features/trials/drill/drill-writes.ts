@@ -53,7 +53,11 @@ export class DrillWrites {
     this.#checkedAt = Date.now();
   }
 
-  /** Returns the counts for the writer and for each node's client. @param faultAt null before the fault */
+  /**
+   * Returns the counts for the writer (the client that follows the leader) and for each node's client. `unacknowledged`
+   * counts the failed writes whose rows exist nonetheless. That count and `lost` are null until `check` has run.
+   * @param faultAt null before the fault
+   */
   view(faultAt: Millis | null): Required<Pick<DrillView, 'writes' | 'clients'>> {
     const { history, series } = this.writer;
     const counts = countWrites(history.writes, this.#rows && (this.#rows.get(series) ?? new Set()));

@@ -48,7 +48,7 @@ export class FailoverTracker {
       if (node === null || node === target) this.laps?.add('closed', `Connection to ${node ?? address} closed`, at);
     } else if (event === 'wrote') {
       // A server that accepts a write is active, even if no observer has seen that yet.
-      if (node !== null && node !== target) this.laps?.recordLeader(node, at, false);
+      if (node !== null && node !== target) this.laps?.recordLeader(node, at, /* mayBeOldLeader */ false);
     } else if (node !== null) {
       // A server whose process was killed restarts, and can be elected again.
       const mayBeOldLeader = asked.fault === 'process';
@@ -87,10 +87,11 @@ export class FailoverTracker {
   #describePendingMove(path: PathView | null): string | null {
     const { moves, target } = this.subject;
     const view = this.#latestView;
-    if (moves[0] === undefined || view === null) return null;
+    const [firstMove] = moves;
+    if (firstMove === undefined || view === null) return null;
     const pendingMove = moves.find(({ findHost }) => findHost(view) === null || findHost(view) === target);
     if (pendingMove !== undefined) return `The ${pendingMove.kind} ${pendingMove.name} has not moved yet.`;
-    return isDataPathInterrupted(path) ? `Pings through the ${moves[0].kind} fail.` : null;
+    return isDataPathInterrupted(path) ? `Pings through the ${firstMove.kind} fail.` : null;
   }
 
   /** Returns the broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */

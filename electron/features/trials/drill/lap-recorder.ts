@@ -43,6 +43,7 @@ export class LapRecorder {
     return this.#laps.toSorted((a, b) => a.ms - b.ms);
   }
 
+  /** Adds an event, unless one with this id was already recorded. */
   add(id: string, title: string, at: Millis): void {
     if (findDrillEvent({ laps: this.#laps }, id) === undefined)
       this.#laps.push({ id, title, ms: Math.round(at - this.faultAt) });
@@ -83,6 +84,9 @@ export class LapRecorder {
     if (this.#hasLeaders && (node !== this.#initialLeader || mayBeOldLeader)) this.add('leader', `${node} leads`, at);
   }
 
+  /**
+   * Records what a view shows: role changes, virtual addresses on other nodes, and resources that left the broken node.
+   */
   observe(view: LabView): void {
     const database = view.databases.find(({ id }) => id === this.database);
     if (database !== undefined) this.#recordRoleChanges(database, view.at);
@@ -95,6 +99,9 @@ export class LapRecorder {
     }
   }
 
+  /**
+   * Records the start of an election, and a new leader. After a time without a leader, the initial one counts as new.
+   */
   #recordRoleChanges(database: DatabaseView, at: Millis): void {
     const candidate = database.replicas.find(
       ({ node, role, answers }) => node !== this.ignored && answers && role === 'candidate',

@@ -27,6 +27,7 @@ export class NetlinkAddressParser {
     const events: AddressEvent[] = [];
     let offset = 0;
     while (buffer.length - offset >= headerBytes) {
+      // A message header begins with the message's length (4 bytes) and type (2 bytes). `true` selects little-endian.
       const length = view.getUint32(offset, true);
       if (length < headerBytes || buffer.length - offset < length) break;
       const type = view.getUint16(offset + 4, true);

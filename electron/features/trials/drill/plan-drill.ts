@@ -46,7 +46,10 @@ export async function planDrill(
 }
 
 /**
- * Builds the plan of a drill for a lab that has already been read. It does not check for other trials.
+ * Builds the plan of a drill for a lab that has already been read. It does not check for other trials. It chooses the
+ * node to break and the node to write from, and plans the fault and any manual promotion. It then assembles the
+ * `DrillRun`, with a measurement and a guard for the user's data. `canary` is the recipe's definition of its test
+ * client and its failover commands.
  * @throws LabError 'input/*'
  */
 export function buildDrillPlan(
@@ -78,6 +81,7 @@ export function buildDrillPlan(
     led: target === leader,
     from: writerNode,
     done: fault.done,
+    // A function, because the commands to rejoin depend on how far the promotion has got.
     remedy: remedy && (() => [...remedy, ...formatNodeCommands(promotion.rejoin())]),
     // Without a remedy, a supervisor restarts the killed server, so nothing has to move off the node.
     moves: remedy === null ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
@@ -104,6 +108,9 @@ export function buildDrillPlan(
   return buildPlan('conduct');
 }
 
+/**
+ * Collects what a drill measures with: the test clients, the lab's views, and if available a virtual address and pings.
+ */
 function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillInstruments {
   const { deps, name, lab, clients, rows, sockets } = trial;
   const pingEndpoints = lab.canary.workloads?.ping(lab.view, target, from) ?? null;

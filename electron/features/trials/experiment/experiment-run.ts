@@ -41,6 +41,7 @@ export interface ExperimentRunDependencies {
  * is executed. At the end it undoes the faults, checks for lost writes and stores a report.
  */
 export class ExperimentRun implements TrialConductor {
+  /** `at` and `stoppedAt`: when the clients started and the schedule stopped. `read`: the final read of the rows. */
   readonly #progress: ExperimentProgress = { at: null, stoppedAt: null, complete: false, read: null };
   #cachedView: { readonly value: ExperimentView; readonly until: number } | null = null;
 
@@ -83,7 +84,10 @@ export class ExperimentRun implements TrialConductor {
     try {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage, stepRunner),
-        undo: async (attempt) => (await attempt('A node cannot come back', waitUntilSafe)) && failover.undo(attempt),
+        undo: async (attempt) => {
+          const isSafeToEndFaults = await attempt('A node cannot come back', waitUntilSafe);
+          return isSafeToEndFaults && failover.undo(attempt);
+        },
         check: () => this.#check(stage),
       });
     } finally {
@@ -92,6 +96,9 @@ export class ExperimentRun implements TrialConductor {
     if (!trial.isRolledBack) throw new LabError('engine/refused', trial.left.map(describeRollbackFailure).join(' '));
   }
 
+  /**
+   * Builds the steps that check in advance whether the schedule's promotions and crashes could lose the user's data.
+   */
   #buildGuardSteps(): readonly Step[] {
     const { steps } = this.experiment;
     const hasStepKind = (...kinds: readonly ScheduleStep['kind'][]) => steps.some(({ kind }) => kinds.includes(kind));
@@ -125,6 +132,7 @@ export class ExperimentRun implements TrialConductor {
     }
   }
 
+  /** If the schedule has link faults, prepares their image, and records the existing link faults for the rollback. */
   async #prepareLinks(stage: TrialStage): Promise<void> {
     const { deps, name, faults } = this.trial;
     if (!this.experiment.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
@@ -134,7 +142,8 @@ export class ExperimentRun implements TrialConductor {
       await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
     // Record the existing link faults through an edit that changes nothing, because its result includes the links of
     // nodes that are down.
-    await faults.prepareLinkFaults((await editLinks(deps, name, (currentLinks) => currentLinks)).links);
+    const { links: existingLinks } = await editLinks(deps, name, (currentLinks) => currentLinks);
+    await faults.prepareLinkFaults(existingLinks);
   }
 
   /**
@@ -179,12 +188,15 @@ export class ExperimentRun implements TrialConductor {
     return trial.rows.read(task, servers, durationsMs.read);
   }
 
+  /** Stores the report. A failure to do so is added to `trial.left`, the list of what the rollback could not do. */
   async #storeReport(): Promise<void> {
-    const { trial, experiment: fitted, parts } = this;
+    const { trial, experiment, parts } = this;
     const { at, read } = this.#progress;
-    this.#updateProgress({ read: read ?? (at === null ? null : { why: 'The rows could not be read.' }) });
+    const haveClientsStarted = at !== null;
+    const missingRead = haveClientsStarted ? { why: 'The rows could not be read.' } : null;
+    this.#updateProgress({ read: read ?? missingRead });
     await parts.results
-      .storeExperiment(buildExperimentReport(trial, fitted, this.#progress))
+      .storeExperiment(buildExperimentReport(trial, experiment, this.#progress))
       .catch((error: unknown) => {
         trial.left.push({ what: 'The report was not stored', error: toWireError(error) });
       });
