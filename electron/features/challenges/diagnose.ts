@@ -152,8 +152,10 @@ export function buildSymptomReport(
     : 'Writes work, but the cluster has lost some of its redundancy.';
 }
 
-/** Translates a fault step of a trouble's manual repair into the commands that a user would type. */
-// A step is one of: a script (`run`), a change of a node's state (`act`), or an action of the recipe (`do`).
+/**
+ * Translates a fault step of a trouble's manual repair into the commands that a user would type. A step is a script
+ * (`run`), a change of a node's state (`act`), or an action of the recipe (`do`).
+ */
 function toUserCommands(
   { name: lab, nodes }: LabView,
   step: FaultStep,

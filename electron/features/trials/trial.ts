@@ -106,7 +106,7 @@ export class Trial {
    */
   isClientPinned(node: string): boolean {
     if (!this.record.clients.includes(node)) return false;
-    // `local` is an optional special endpoint for the node's client. Its `node` is null if it leads to no fixed server.
+    // `local` is the endpoint that the client uses on its own node. If its `node` is null, it leads to no fixed server.
     const discoversServer = this.clients.parts.createClient(node).local?.node === null;
     return !discoversServer;
   }
