@@ -42,9 +42,10 @@ const scriptMarker = "# Added by Quorate's AppImage";
 
 /**
  * Builds the script that runs the CLI inside the AppImage, with Electron acting as Node.
+ *
  * Where user namespaces are missing, the AppImage's launcher (AppRun) adds `--no-sandbox`, which Node would reject. The
- * launcher adds nothing if the option is already present. The script therefore always passes the option after `--`, and
- * drops it from `process.argv`.
+ * launcher adds nothing if the option is already present. So the script always passes the option after `--`, where Node
+ * ignores it. `bootstrapCode` then replaces the option in `process.argv` with the program's name, and loads the CLI.
  */
 function appImageScript(file: string): string {
   const bootstrapCode =
@@ -63,6 +64,7 @@ async function canOverwrite(path: string): Promise<boolean> {
 
 /** Creates a symbolic link in a folder owned by root. macOS prompts the user for permission. */
 async function linkAsRoot(target: string, path: string): Promise<void> {
+  // AppleScript for `mkdir -p FOLDER && ln -sf TARGET PATH`, with the three values taken from the arguments.
   const command =
     '"mkdir -p " & quoted form of item 1 of argv & " && ln -sf " & quoted form of item 2 of argv & " " & quoted form of item 3 of argv';
   const script = ['on run argv', `do shell script ${command} with administrator privileges`, 'end run'];

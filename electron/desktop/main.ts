@@ -30,6 +30,7 @@ function showWindow(route: string): void {
   window.focus();
 }
 
+/** Shows the window, at the screen of a `quorate://` link if the link is valid. */
 function openLink(link: string | undefined): void {
   const route = link === undefined ? null : parseDeepLink(link);
   showWindow(route ?? '');
@@ -45,6 +46,10 @@ async function addCommand(appPackage: DesktopPackage): Promise<void> {
   }
 }
 
+/**
+ * Sets up the app once Electron is ready: permissions, the page's files, the connection to the backend, the menu and
+ * the window.
+ */
 function start(): void {
   denyPermissions(session.defaultSession);
   protocol.handle(appScheme, (request) => serveAppFile(join(dist, 'renderer'), request));
@@ -55,7 +60,8 @@ function start(): void {
     if (frame !== null && frame.parent === null && frame.origin === appOrigin) backend.connect(event.sender);
   });
   const appPackage = findPackageWithoutCommand(homedir());
-  installMenu(process.platform, () => app.showAboutPanel(), appPackage && (() => void addCommand(appPackage)));
+  const onInstallCommand = appPackage === null ? null : () => void addCommand(appPackage);
+  installMenu(process.platform, () => app.showAboutPanel(), onInstallCommand);
   // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
   // be opened.
   app.on('activate', () => showWindow(''));
@@ -84,6 +90,7 @@ else {
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin') app.quit();
   });
+  // Defer the first attempt to quit until the backend has exited, then quit again.
   let isBackendStopped = false;
   app.on('before-quit', (event) => {
     if (isBackendStopped) return;

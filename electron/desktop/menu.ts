@@ -8,23 +8,21 @@ export function installMenu(platform: NodeJS.Platform, showAbout: () => void, ad
   const about: MenuItemConstructorOptions = { label: 'About Quorate', click: showAbout };
   const installCommandItems: MenuItemConstructorOptions[] =
     addCommand === null ? [] : [{ label: 'Install the quorate Command…', click: addCommand }, { type: 'separator' }];
+  const macAppMenu: MenuItemConstructorOptions = {
+    label: 'Quorate',
+    submenu: [
+      about,
+      { type: 'separator' },
+      ...installCommandItems,
+      { role: 'hide' },
+      { role: 'hideOthers' },
+      { type: 'separator' },
+      { role: 'quit' },
+    ],
+  };
+  const fileMenu: MenuItemConstructorOptions = { label: '&File', submenu: [...installCommandItems, { role: 'quit' }] };
   const template: MenuItemConstructorOptions[] = [
-    ...(platform === 'darwin'
-      ? [
-          {
-            label: 'Quorate',
-            submenu: [
-              about,
-              { type: 'separator' },
-              ...installCommandItems,
-              { role: 'hide' },
-              { role: 'hideOthers' },
-              { type: 'separator' },
-              { role: 'quit' },
-            ],
-          } satisfies MenuItemConstructorOptions,
-        ]
-      : [{ label: '&File', submenu: [...installCommandItems, { role: 'quit' }] } satisfies MenuItemConstructorOptions]),
+    platform === 'darwin' ? macAppMenu : fileMenu,
     { role: 'editMenu' },
     {
       label: '&View',

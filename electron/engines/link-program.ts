@@ -69,13 +69,14 @@ export function buildLinkProgram(
   });
   return {
     command: ['quorate-links', ...faultArguments],
+    // Only faults at the sender need a tun device.
     needs: ['net-admin', 'net-raw', ...(links.some(isAtSender) ? (['tun'] as const) : [])],
   };
 }
 
 /**
- * Waits until `quorate-links` prints `ready`, which means that its faults are in effect, and then sends it the current
- * time.
+ * Waits until `quorate-links` prints `ready`, which means that its faults are in effect. Then sends the program the
+ * current time in epoch milliseconds, the unit of each fault's expiry (`until`).
  * @throws LabError 'engine/refused' with the program's output
  */
 export function waitForLinkProgram(program: AttachedProcess, node: string, links: readonly LabLink[]): Promise<void> {

@@ -7,11 +7,12 @@ import type { NodeSpec } from './specs.ts';
  * last byte of the address of `node-K` is 10 + K.
  */
 export function buildStaticHosts({ node, networks, hosts }: NodeSpec): Readonly<Record<string, string>> {
-  const subnet = networks[0]?.address.replace(/\d+$/, '');
-  if (subnet === undefined) return hosts ?? {};
+  // E.g. `172.28.0.` for the address `172.28.0.11`.
+  const addressPrefix = networks[0]?.address.replace(/\d+$/, '');
+  if (addressPrefix === undefined) return hosts ?? {};
   const possibleNodes = Array.from(
     { length: nodeLimits.max },
-    (_, index) => [`node-${index + 1}`, `${subnet}${11 + index}`] as const,
+    (_, index) => [`node-${index + 1}`, `${addressPrefix}${11 + index}`] as const,
   );
   return { ...hosts, ...Object.fromEntries(possibleNodes.filter(([name]) => name !== node)) };
 }

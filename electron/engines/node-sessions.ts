@@ -6,14 +6,19 @@ export const execMarkerVariable = 'QUORATE_EXEC';
 
 /**
  * A shell script that terminates the process session of a command in a node. The engine API cannot kill an exec
- * (moby/moby#35703), and the command's process id inside the node is unknown. The arguments are the command's marker
- * and the first signal.
- * 1. It searches for processes with the marker in their environment, and collects their sessions. A process counts if
- *    its parent is outside the node (ppid 0) or is Quorate's agent, or if its session leader has exited. A daemon that
- *    the command started has its own session and keeps running, as it would when a terminal is closed.
- * 2. It sends the signal to all processes of those sessions, waits up to 1 s, then sends KILL.
- * After `set -- $stat`, `$1` is a process's state (`Z` for a zombie), `$2` its parent and `$4` its session. The script
- * exits with 0 when no process is left, with 3 if it found none, and with 1 if some survive for 3 s.
+ * (moby/moby#35703), and the command's process id inside the node is unknown. So the command is found by its mark, the
+ * value of `QUORATE_EXEC` in its environment. The script's arguments are that mark and the first signal.
+ *
+ * 1. The script collects the sessions of the processes with the mark. A process counts if its parent is outside the
+ *    node (ppid 0) or is Quorate's agent, or if its session leader has exited. A daemon that the command started has
+ *    its own session and keeps running, as it would when a terminal is closed.
+ * 2. The script sends the signal to all processes of those sessions, and checks them every 50 ms. After 1 s (20 tries)
+ *    it sends KILL.
+ *
+ * `stat_of` reads the fields of `/proc/PID/stat` that follow the program's name. After `set -- $stat`, `$1` is the
+ * process's state (`Z` for a zombie), `$2` its parent and `$4` its session.
+ *
+ * The exit code is 0 when no process is left, 3 if none was found, and 1 if some survive for 3 s (60 tries).
  */
 const killSessionScript = `
 mark=$1 signal=$2
@@ -81,7 +86,10 @@ export interface NodeSessions {
   inspectNode(id: string): Promise<FoundNode | null>;
 }
 
-/** Signals the processes of a command until `limit.ended` returns true or the deadline `limit.until` passes. */
+/**
+ * Signals the processes of the command with this mark, until `limit.ended` returns true or the deadline `limit.until`
+ * (epoch milliseconds) passes.
+ */
 export async function killSession(
   sessions: NodeSessions,
   id: string,
@@ -93,6 +101,7 @@ export async function killSession(
   while (!limit.ended() && Date.now() < limit.until) {
     const command = ['sh', '-c', killSessionScript, 'sh', mark, signal];
     const killer = await sessions.start(id, command, { tty: false, stdin: false });
+    // Discard the output, so that the stream can close.
     killer.stream.resume();
     await new Promise<void>((resolve) => killer.stream.once('close', resolve));
   }

@@ -86,10 +86,10 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
 /** Lists the members that the recovery gives up: all other nodes that vote or have a replica. */
 function listLostMembers(request: NodeActionRequest): readonly string[] {
   if (request.gaveUp !== undefined) return request.gaveUp;
+  const listReplicaNodes = ({ replicas }: DatabaseView) =>
+    replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
   const members = requireView(request).databases.flatMap((database) =>
-    hasVotes(database)
-      ? getQuorum(database).members
-      : database.replicas.flatMap(({ node, kind }) => (kind === 'none' ? [] : node)),
+    hasVotes(database) ? getQuorum(database).members : listReplicaNodes(database),
   );
   return [...new Set(members)].filter((node) => node !== request.node).toSorted(compareNames);
 }
@@ -131,28 +131,34 @@ function deleteSteps(nodes: readonly string[]): readonly Step[] {
   return [{ kind: 'remove-nodes', id: 'lost', title, timeout: 60_000, nodes }];
 }
 
-/** @throws LabError 'input/invalid' if there is still a majority, or this node cannot recover the quorum */
+/**
+ * Checks that a recovery is needed, and that this node can be the survivor.
+ * @throws LabError 'input/invalid' if the node is not running, if a database still has a majority or may have one, or
+ *   if the node has no replica of this cluster's database
+ */
 export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
   if (found.nodes.find((one) => one.node === node)?.state !== 'running')
     throw refusal(`${node} is not running.`, 'Choose a running node.');
-  const running = found.nodes.filter(({ state }) => state === 'running').length;
+  const runningCount = found.nodes.filter(({ state }) => state === 'running').length;
   const quorumDatabases = view?.databases.filter(hasVotes) ?? [];
   for (const database of quorumDatabases) {
     // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts here.
-    const repaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
-    const { state, answering, voters, needed } = getQuorum(repaired);
+    const databaseIfRepaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
+    const { state, answering, voters, needed } = getQuorum(databaseIfRepaired);
     const hasMajority = state === 'quorum' || state === 'no-leader';
     if (!hasMajority) continue;
-    const count = `${answering} of ${voters} voters respond, ${needed} are needed`;
-    const practice = 'To practise this, kill voters until there is none.';
-    const [impairment] = getQuorum(database).state === 'lost' ? getQuorum(database).impaired : [];
+    const voterSummary = `${answering} of ${voters} voters respond, ${needed} are needed`;
+    const practiceAdvice = 'To practise this, kill voters until there is none.';
+    // If the quorum is only lost because of an impairment, advise repairing that impairment.
+    const actualQuorum = getQuorum(database);
+    const [impairment] = actualQuorum.state === 'lost' ? actualQuorum.impaired : [];
     throw refusal(
-      `There is still a majority (${count}).`,
-      impairment === undefined ? practice : `Repair that first: ${impairment}.`,
+      `There is still a majority (${voterSummary}).`,
+      impairment === undefined ? practiceAdvice : `Repair that first: ${impairment}.`,
     );
   }
   const isAnyQuorumLost = quorumDatabases.some((database) => getQuorum(database).state === 'lost');
-  const areMostNodesRunning = running * 2 > found.nodes.length;
+  const areMostNodesRunning = runningCount * 2 > found.nodes.length;
   if (!isAnyQuorumLost && areMostNodesRunning)
     throw refusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
   for (const database of view?.databases ?? []) {

@@ -288,12 +288,14 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     // `foreign` output comes from a recipe's script and has no known format, so it is also masked if it looks like a
     // secret.
     const isForeign = capture?.foreign === true;
-    const isSecretCaptured =
-      capture !== undefined && result.exitCode === 0 && (capture.secret || (isForeign && isSecret('', printed)));
-    if (isSecretCaptured) secrets.add(printed, isForeign);
+    const isCaptured = capture !== undefined && result.exitCode === 0;
+    const valueName = ''; // Judge only the value, and not its name.
+    if (isCaptured && (capture.secret || (isForeign && isSecret(valueName, printed)))) secrets.add(printed, isForeign);
     // The record holds only the end of a long output. That end does not match the whole secret, so register it as a
     // secret too.
-    if (capture?.secret === true && command.output.length < printed.length) secrets.add(command.output.trim(), true);
+    const isSecretTruncated = capture?.secret === true && command.output.length < printed.length;
+    const hideFully = true;
+    if (isSecretTruncated) secrets.add(command.output.trim(), hideFully);
     if (isSingleCommand && !result.timedOut) command.exitCode = result.exitCode;
     const isExpectedToFail = nodeCommand.refused === true;
     const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;

@@ -19,8 +19,11 @@ import type { EngineCallRecorder, StepOf } from './step.ts';
 import { trackCommand } from './track.ts';
 
 /**
- * Runs one step by dispatching on its kind, with its timeout scaled by the engine's timeout factor. None of its work is
- * still running when this returns or throws.
+ * Runs one step by dispatching on its kind, with its timeout scaled by the engine's timeout factor. None of the step's
+ * work is still running when this returns or throws.
+ *
+ * `record` is the step's state as the user sees it. Each kind of step updates the record's `commands` and its `note`,
+ * the text beside the title.
  * @throws LabError
  */
 export async function runStep(record: StepRecord, execution: ExecutionContext): Promise<void> {
@@ -56,6 +59,7 @@ export async function runStep(record: StepRecord, execution: ExecutionContext): 
   }
 }
 
+/** Builds the node image if it is missing, and shows the latest line of the build as the note. */
 async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
   await trackCommand(record.commands[0], execution, async (command) => {
     await prepareImage(
@@ -72,6 +76,7 @@ async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution:
   });
 }
 
+/** Reads the step's files from one node, then writes them to all target nodes in parallel. */
 async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
   const files = await Promise.all(
     step.paths.map(async (path) => {
@@ -97,6 +102,7 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
   );
 }
 
+/** Waits until the lab's view meets the step's condition. Meanwhile, the note shows what is still missing. */
 async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
   let result = '';
   const unmet: typeof step.unmet = (view) => {
@@ -129,6 +135,10 @@ async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, executio
   );
 }
 
+/**
+ * Runs the step's own function in the backend. The function can set the note, and add engine calls to the record
+ * through `onCommand`.
+ */
 async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
   const { signal, changed } = execution;
   const note = (text: string) => {
@@ -143,26 +153,28 @@ async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: 
     trackCommand(command, execution, () => done).catch(() => undefined);
   };
   // The commands that the step has declared start and end with it. Those that `onCommand` adds are tracked separately.
-  const planned = [...record.commands];
-  planned.forEach(markStarted);
+  const declaredCommands = [...record.commands];
+  declaredCommands.forEach(markStarted);
   try {
     await step.run({ signal, note, changed }, onCommand);
-    for (const command of planned) {
+    for (const command of declaredCommands) {
       command.exitCode = 0;
       markEnded(command);
     }
   } catch (error) {
-    planned.forEach((command) => markEnded(command, error));
+    declaredCommands.forEach((command) => markEnded(command, error));
     throw error;
   }
 }
 
+/** Removes the step's nodes, networks or volumes in parallel. Each removal is one command of the record. */
 async function removeAll(
   step: StepOf<'remove-nodes' | 'remove-networks' | 'remove-volumes'>,
   record: StepRecord,
   execution: ExecutionContext,
 ): Promise<void> {
   const { engine } = execution;
+  // A node whose volumes are kept gets a new container later, so its link faults stay.
   if (step.kind === 'remove-nodes' && step.keepVolumes !== true) await removeLinkFaults(step.nodes, execution);
   let removals: readonly (() => Promise<unknown>)[];
   if (step.kind === 'remove-nodes')
@@ -182,6 +194,6 @@ async function removeAll(
  * address would inherit them.
  */
 async function removeLinkFaults(nodes: readonly string[], { engine, lab, signal }: ExecutionContext): Promise<void> {
-  const stays = ({ from, to }: LabLink) => !nodes.includes(from) && !nodes.includes(to);
-  await engine.links.change(lab, (links) => links.filter(stays), { signal });
+  const isBetweenRemainingNodes = ({ from, to }: LabLink) => !nodes.includes(from) && !nodes.includes(to);
+  await engine.links.change(lab, (links) => links.filter(isBetweenRemainingNodes), { signal });
 }

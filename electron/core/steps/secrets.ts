@@ -18,6 +18,7 @@ export class SecretMasker {
   /** Returns the text with each secret masked, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
   mask(text: string): string {
     let masked = text;
+    // The replacement is a function, so that a `$` in a mask has no special meaning.
     for (const [value, mask] of this.#masks) masked = masked.replaceAll(value, () => mask);
     return masked;
   }

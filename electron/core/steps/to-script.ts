@@ -38,6 +38,10 @@ function formatNote({ note }: Step): readonly string[] {
   return note === undefined ? [] : note.split('\n').map((line) => `# ${line}`);
 }
 
+/**
+ * Formats the shell lines of one step. `lines` builds the engine's commands.
+ * @throws LabError for a `procedure` step
+ */
 function formatStep(step: Step, options: ScriptOptions): readonly string[] {
   const { lines, lab } = options;
   switch (step.kind) {
@@ -74,13 +78,17 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
 }
 
 /**
- * Formats one command, with its here-document. A failure ends the script (`set -e`), and so does the success of a
- * command that is expected to fail. The last line of captured output is extracted in a separate command, because a pipe
- * would hide the exit code.
+ * Formats one command in a node, with its here-document. A failure ends the script (`set -e`). There are two special
+ * cases:
+ * - A command that is expected to fail (`refused`) ends the script if it succeeds.
+ * - Captured output is assigned to a variable. If only its last line is wanted, a separate command extracts that line,
+ *   because a pipe would hide the exit code.
  */
 function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string {
   const { open, body } = formatCommandParts(command);
-  const line = `${lines.exec(`${lab}-${command.node}`, body !== null)} ${open}`;
+  const readsStdin = body !== null;
+  const execPrefix = lines.exec(`${lab}-${command.node}`, readsStdin);
+  const line = `${execPrefix} ${open}`;
   const hereDocument = body === null ? '' : `\n${body}`;
   if (command.refused === true) {
     const message = formatShellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);

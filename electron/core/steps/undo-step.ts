@@ -12,8 +12,13 @@ const commandTimeoutMs = 30_000;
 const creationTimeoutMs = 60_000;
 
 /**
- * Undoes one step. It is idempotent, and removes only what the step itself created, and only if that has this lab's
- * label.
+ * Undoes one step, according to its kind:
+ * - `commands`, `node`, `work`: runs the step's own `undo`, if it has one.
+ * - `power-cut`: starts the killed nodes.
+ * - `remove-nodes`: recreates the containers that the step lists in `again`.
+ * - `nodes`, `networks`: removes what the step itself created, and only if that has this lab's label.
+ *
+ * The undo is idempotent.
  * @returns whether there was anything to undo
  * @throws LabError
  */
@@ -44,6 +49,7 @@ export async function undoStep(record: StepRecord, execution: ExecutionContext):
     await Promise.all(nodesToRemove.map(({ id }) => execution.engine.nodes.remove(id)));
     if (step.afterUndo !== undefined) {
       record.made = []; // The containers are gone, even if the commands below throw.
+      // `afterUndo` tells the other nodes that these nodes are gone. None of its failures may be ignored.
       const isHarmlessFailure = () => false;
       await runUndoCommands(step.afterUndo, isHarmlessFailure, record, execution);
     }
@@ -56,6 +62,10 @@ export async function undoStep(record: StepRecord, execution: ExecutionContext):
   return true;
 }
 
+/**
+ * Waits until the step's `undoGuard`, if it has one, finds that the undo would do no harm.
+ * @throws LabError on a timeout
+ */
 async function waitForUndoGuard({ step: { undoGuard } }: StepRecord, execution: ExecutionContext): Promise<void> {
   const { labs, lab, signal } = execution;
   if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeout: getUndoTimeoutMs(execution), signal });
@@ -72,10 +82,9 @@ export async function doesCommandSucceed(
   if (command === undefined) return false;
   try {
     const argv = resolveArguments(command.words, execution.record.captured);
-    return (
-      (await execution.engine.exec(getNodeId(execution, command.node), argv, { timeout: getUndoTimeoutMs(execution) }))
-        .exitCode === 0
-    );
+    const id = getNodeId(execution, command.node);
+    const { exitCode } = await execution.engine.exec(id, argv, { timeout: getUndoTimeoutMs(execution) });
+    return exitCode === 0;
   } catch (error) {
     if (error instanceof LabError) return false;
     throw error;
@@ -90,10 +99,13 @@ async function startNodes(nodes: readonly string[], execution: ExecutionContext)
   return true;
 }
 
+/**
+ * Creates and starts those of these containers that are missing, on their old volumes. Returns whether any was missing.
+ */
 async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionContext): Promise<boolean> {
   const { nodes } = await execution.engine.list(execution.lab);
-  const gone = specs.filter(({ node }) => !nodes.some((one) => one.node === node));
-  for (const spec of gone) {
+  const missingSpecs = specs.filter(({ node }) => !nodes.some((one) => one.node === node));
+  for (const spec of missingSpecs) {
     const id = await execution.engine.nodes.create(
       { ...spec, takesOver: true },
       AbortSignal.timeout(creationTimeoutMs),
@@ -101,14 +113,15 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionCon
     execution.ids.set(spec.node, id);
     await execution.engine.nodes.start(id);
   }
-  return gone.length > 0;
+  return missingSpecs.length > 0;
 }
 
 /**
- * Runs all undo commands, even if some fail, and shows their errors as the note of the step. The first real failure is
- * thrown at the end.
+ * Runs all undo commands, even if some fail, and shows their errors as the note of the step. Commands for nodes that do
+ * not exist are skipped. The first real failure is thrown at the end.
  * @param nothingToUndo whether an error only means that there was nothing to undo, and so is no real failure. Without
  *   this function, no exit code counts as a real failure
+ * @returns always true, which tells the caller that there was something to undo
  */
 export async function runUndoCommands(
   commands: readonly NodeCommand[],
@@ -135,6 +148,7 @@ export async function runUndoCommands(
     });
     if (result === null) continue;
     if (result.exitCode === 0) {
+      // An undo command can store its output for later commands (`capture`). A secret output is masked.
       const { capture } = command;
       if (capture?.secret === true) execution.record.secrets.add(result.stdout.trim(), capture.foreign);
       if (capture !== undefined) execution.record.captured.set(capture.name, result.stdout.trim());

@@ -15,15 +15,18 @@ export function createUnrecordedOperator(
   signal?: AbortSignal,
   timeoutMs = 60_000,
 ): Operator {
+  // The outputs of earlier commands by the name of their `capture`, for later commands to use.
   const captured = new Map<string, string>();
   const getNode = (node: string) => {
     const found = nodes.find((one) => one.node === node);
     if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
     return found;
   };
+  /** Runs a command, and throws on a timeout. A non-zero exit code is returned. */
   const attempt = async (command: NodeCommand, options: Pick<ExecOptions, 'outputLimit' | 'onOutput'> = {}) => {
     const { id, timeoutFactor = 1 } = getNode(command.node);
-    const [argv, scaledTimeoutMs] = [resolveArguments(command.words, captured), timeoutMs * timeoutFactor];
+    const argv = resolveArguments(command.words, captured);
+    const scaledTimeoutMs = timeoutMs * timeoutFactor;
     const result = await engine.exec(id, argv, {
       timeout: scaledTimeoutMs,
       ...options,
@@ -41,6 +44,7 @@ export function createUnrecordedOperator(
     if (command.capture !== undefined) captured.set(command.capture.name, result.stdout.trim());
     return result;
   };
+  /** Runs a command that must succeed, and returns its whole stdout. */
   const read = async (command: NodeCommand) => {
     const { exitCode, stdout, stderr, outOfMemory } = await attempt(command, { outputLimit: maxReadOutputChars });
     if (exitCode === 0) return stdout;
