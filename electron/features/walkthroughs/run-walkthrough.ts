@@ -72,11 +72,13 @@ export async function runWalkthrough(
   }
 }
 
+/** Runs the tasks of one step in order, until one has a defect, and returns the step's report. */
 async function playStep(step: WalkthroughStep, shell: LabShell, options: PlayWalkthroughOptions): Promise<StepReport> {
   const { client, signal, onProgress } = options;
   const startedAt = performance.now();
   const tasks = groupIntoTasks(step.blocks);
   const faults: WalkthroughFault[] = [];
+  // `fill` inserts the walkthrough's variables into the command, and `mask` hides secrets.
   const run = (command: CommandBlock) => {
     onProgress(`${command.node ?? ''}$ ${shell.mask(shell.fill(command))}`);
     return shell.run(command, signal);
@@ -95,6 +97,10 @@ async function playStep(step: WalkthroughStep, shell: LabShell, options: PlayWal
   };
 }
 
+/**
+ * Lists the defects that a task revealed: commands that did not end as the walkthrough expects (`failed`), and checks
+ * that were met too early or never (`faults`).
+ */
 function describeFaults({ failed, faults }: TaskResult): readonly WalkthroughFault[] {
   return [
     ...failed.map(({ command, result }) => ({

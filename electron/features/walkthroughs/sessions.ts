@@ -50,9 +50,10 @@ export class WalkthroughSessions {
    */
   watch(lab: string, onView: (view: WalkthroughView | null) => void): () => void {
     let unwatch = () => {};
-    let isOpen = true;
+    let isSubscribed = true;
+    // Switches the subscription to the lab's new session, or to none.
     const follow = (session: WalkthroughSession | null) => {
-      if (!isOpen) return;
+      if (!isSubscribed) return;
       unwatch();
       unwatch = session?.watch(onView) ?? (() => undefined);
       if (session === null) onView(null);
@@ -61,7 +62,7 @@ export class WalkthroughSessions {
     this.#listeners.add(listener);
     void this.#restore(lab).then(follow, () => follow(null));
     return () => {
-      isOpen = false;
+      isSubscribed = false;
       this.#listeners.delete(listener);
       unwatch();
     };
@@ -69,7 +70,8 @@ export class WalkthroughSessions {
 
   /**
    * Opens a session in a lab, replacing any other there. Returns null if the file has errors.
-   * @param confirmed the conditions whose commands the user has confirmed, for a file that is not shipped with Quorate
+   * @param confirmed what the user has consented to, for a file that is not shipped with Quorate: the conditions of its
+   *   checks, which can run commands, and possibly a mark for privileges on this machine
    */
   open(
     name: string,
@@ -142,7 +144,9 @@ export class WalkthroughSessions {
     const request = await this.deps.findLabRequest(lab);
     const isSuitable = request !== null && file.walkthrough !== null && isLabSuitable(file.walkthrough, request);
     // A concurrent call may have restored the session in the meantime.
-    return this.#byLab.get(lab) ?? (isSuitable ? this.open(name, lab, file, progress, progress.confirmed ?? []) : null);
+    const restored = this.#byLab.get(lab);
+    if (restored !== undefined) return restored;
+    return isSuitable ? this.open(name, lab, file, progress, progress.confirmed ?? []) : null;
   }
 
   close(lab: string): void {

@@ -37,6 +37,8 @@ export async function startWalkthrough(
       field: 'confirmed',
       fix: 'Look at the commands that it runs, then confirm.',
     });
+  // Choose the lab. The lab of the stored progress may be any of the labs that the walkthrough uses.
+  // Any other lab must suit the first step (`needs`).
   const storedProgress = (await deps.progress.all())[name] ?? null;
   const candidateLab = lab ?? storedProgress?.lab ?? null;
   const request = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
@@ -48,21 +50,22 @@ export async function startWalkthrough(
     throw new LabError('input/invalid', `${lab} cannot be used for this walkthrough: ${unfitReason}.`, {
       field: 'lab',
     });
-  if (hostRights !== true) refuseHostRights(file, lab === undefined ? null : request);
+  const requestOfChosenLab = lab === undefined ? null : request;
+  if (hostRights !== true) refuseHostRights(file, requestOfChosenLab);
   const { client } = deps;
   // Null if an existing lab is used.
   const deployment = unfitReason === null ? null : await client.call('lab.deploy', walkthrough.needs);
   const targetLab = deployment?.lab ?? candidateLab ?? '';
   const resumedProgress = deployment === null && storedProgress?.lab === targetLab ? storedProgress : null;
   const openSession = sessions.get(targetLab);
-  // Keep a session that is already open, because a new one would lose its saved values and its work in progress. Only
-  // an idle session of a user's file is reopened, since that file can have new commands to confirm.
+  // Keep a session that is already open, because a new one would lose its saved values and its work in progress. The
+  // exception is an idle session of a user's file. That session is reopened, since the file can have new commands to
+  // confirm.
   if (resumedProgress !== null && openSession?.name === name && (file.shipped || openSession.isWorking))
     return { lab: targetLab, runId: null };
-  const session = sessions.open(name, targetLab, file, resumedProgress, [
-    ...listConditions(walkthrough),
-    ...(hostRights === true ? [hostRightsMark] : []),
-  ]);
+  // What the user has consented to: the conditions of all checks, and a mark that stands for the privileges.
+  const consents = [...listConditions(walkthrough), ...(hostRights === true ? [hostRightsMark] : [])];
+  const session = sessions.open(name, targetLab, file, resumedProgress, consents);
   if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
   if (resumedProgress === null) {
     session.show(0);
@@ -86,7 +89,9 @@ async function prepareFirstStep(
     });
   } catch {
     // The session shows the error itself. If the failed deployment removed the lab, close the session.
-    if ((await deps.findLabRequest(session.lab).catch(() => undefined)) === null) sessions.close(session.lab);
+    const request = await deps.findLabRequest(session.lab).catch(() => undefined);
+    const isLabKnownToBeGone = request === null;
+    if (isLabKnownToBeGone) sessions.close(session.lab);
   }
 }
 

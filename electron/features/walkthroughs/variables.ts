@@ -12,9 +12,10 @@ export function listShellVariables(text: string): ReadonlySet<string> {
 }
 
 /**
- * Substitutes the saved values of a walkthrough into a shell command, if they are plain words. Any other value stays a
- * variable, so that the shell expands it and never interprets it as a command. Unknown variables are left to the shell
- * too.
+ * Substitutes the saved values of a walkthrough into a shell command.
+ * - A plain word is inserted as it is.
+ * - Any other value stays a variable, so that the shell expands it and never interprets it as a command.
+ * - An unknown variable is left to the shell.
  */
 export function substituteVariables(text: string, values: ReadonlyMap<string, string>): string {
   return replaceVariables(text, (name, reference, before) => {
@@ -22,8 +23,8 @@ export function substituteVariables(text: string, values: ReadonlyMap<string, st
     if (value === undefined) return reference;
     if (plainWord.test(value)) return value;
     const quoting = getQuotingAtEnd(before);
-    // The shell expands nothing in a quoted here-document, so insert the value there, unless it contains the delimiter
-    // and could end the document.
+    // The shell expands nothing in a quoted here-document, so the value has to be inserted there. A value that contains
+    // the delimiter is not inserted, because it could end the document.
     if (quoting.kind === 'document') return value.includes(quoting.end) ? reference : value;
     return asVariable(reference, quoting);
   });
@@ -45,6 +46,10 @@ export function makeVariablesExpandable(text: string, names: readonly string[]):
 const asVariable = (reference: string, { kind }: Quoting) =>
   kind === 'single-quotes' ? `'"${reference}"'` : reference;
 
+/**
+ * Replaces each variable by the result of `replacer`, which gets its name, its text (`$name`), and the command before
+ * it.
+ */
 function replaceVariables(text: string, replacer: (name: string, reference: string, before: string) => string): string {
   return text.replaceAll(
     variablePattern,
@@ -57,8 +62,9 @@ function replaceVariables(text: string, replacer: (name: string, reference: stri
 type Quoting = { readonly kind: 'expanded' | 'single-quotes' } | { readonly kind: 'document'; readonly end: string };
 
 /**
- * Matches the tokens that affect quoting: escaped characters, quoted strings, comments, `<<<`, the start of a
- * here-document, and line ends. See bash(1), QUOTING.
+ * Matches the tokens that affect quoting. Its alternatives are, in order: an escaped character (`\x`), a single-quoted
+ * string, a double-quoted string (both possibly unclosed), a comment, `<<<`, the start of a here-document (`<<'EOF'`),
+ * and a line end. See bash(1), QUOTING.
  */
 const quotingToken = /\\[^]|'[^']*'?|"(?:\\[^]|[^"\\])*"?|(?<!\S)#.*|<<<|<<-?[ \t]*(['"\\]?)([\w-]+)['"]?|\n/g;
 

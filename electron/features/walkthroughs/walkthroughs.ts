@@ -29,6 +29,7 @@ export class Walkthroughs {
     return startWalkthrough(input, { deps: this.deps, sessions: this.#sessions, signal: this.#closing.signal });
   }
 
+  /** Shows another step, without changing the lab. */
   async show({ lab, step }: CallInput<'walkthrough.show'>): Promise<void> {
     (await this.#sessions.require(lab)).show(step);
   }
@@ -41,6 +42,7 @@ export class Walkthroughs {
     await jumpToStep(await this.#sessions.require(lab), step, this.deps.client, this.#closing.signal);
   }
 
+  /** Runs the remaining commands of the current step for the user. {@link stop} interrupts that. */
   async solve(lab: string): Promise<void> {
     await solveStep(await this.#sessions.require(lab), this.deps.client);
   }
@@ -92,6 +94,7 @@ export class Walkthroughs {
     (await this.#sessions.require(lab)).finish();
   }
 
+  /** Records the user's choice for a question in the walkthrough. */
   async answer({ lab, question, choice }: CallInput<'walkthrough.answer'>): Promise<void> {
     (await this.#sessions.require(lab)).answer(question, choice);
   }
@@ -114,6 +117,7 @@ export class Walkthroughs {
     }
   }
 
+  /** Closes the lab's walkthrough. Its progress stays stored, but is detached from the lab. */
   async leave(lab: string): Promise<void> {
     const session = await this.#sessions.require(lab);
     const { [session.name]: progress } = await this.deps.progress.all();

@@ -20,21 +20,24 @@ export function watchWalkthroughCards(
   let allProgress: AllProgress = {};
   /** The existing labs, or null while the engine has not responded. */
   let labs: readonly LabSummary[] | null = null;
+  /** Each card without its progress, and the IDs of its steps. Null until the files have been read. */
   let loadedCards:
     | readonly { readonly card: Omit<WalkthroughCard, 'progress'>; readonly ids: readonly string[] }[]
     | null = null;
   let lastSentJson = '';
-  let isOpen = true;
+  let isSubscribed = true;
+  // Combines the loaded cards with the progress, and sends them if they have changed.
   const publish = () => {
-    if (loadedCards === null || !isOpen) return;
+    if (loadedCards === null || !isSubscribed) return;
     const cards = loadedCards.map(({ card, ids }) => ({
       ...card,
       progress: summariseProgress(card.name, ids, allProgress, labs),
     }));
-    const text = JSON.stringify(cards);
-    if (text !== lastSentJson) onCards(cards);
-    lastSentJson = text;
+    const cardsJson = JSON.stringify(cards);
+    if (cardsJson !== lastSentJson) onCards(cards);
+    lastSentJson = cardsJson;
   };
+  // Reads the progress and the walkthrough files. A user's walkthrough is named by the path of its file.
   const load = async () => {
     allProgress = await progress.all();
     const names = [...(await files.names()), ...Object.keys(allProgress).filter(isUserWalkthroughPath)];
@@ -69,7 +72,7 @@ export function watchWalkthroughCards(
     publish();
   });
   return () => {
-    isOpen = false;
+    isSubscribed = false;
     unwatch();
     unsubscribe();
   };

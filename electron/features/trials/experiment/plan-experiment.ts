@@ -12,8 +12,9 @@ import type { NamedExperiment } from './file/sources.ts';
 import { resolveExperiment } from './preview.ts';
 
 /**
- * Validates an experiment against a lab, and plans its run.
- * @throws LabError 'input/*' with all validation errors | 'lab/busy', before anything is changed
+ * Validates an experiment against a lab, creates the trial's record, and plans the run.
+ * @param dependencies `open` tracks the trials that have not been cleaned up yet
+ * @throws LabError 'input/*' with all validation errors (`mistakes`) | 'lab/busy', before anything is changed
  */
 export async function planExperiment(
   deps: RunsDeps,

@@ -29,7 +29,7 @@ export interface ResolvedExperiment extends NamedExperiment {
 export function resolveExperiment(
   deps: RunsDeps,
   lab: TrialLab,
-  named: NamedExperiment,
+  namedExperiment: NamedExperiment,
   force: boolean,
 ): ResolvedExperiment {
   const { engine } = deps;
@@ -37,19 +37,20 @@ export function resolveExperiment(
     pause: findUnsupportedFeature(engine, ['pause'])?.message ?? null,
   };
   const nodes = listUsableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
-  const { schedule } = named.experiment;
+  const { schedule } = namedExperiment.experiment;
   const faultTargets = { nodes, canPause: unsupported.pause === null };
   const steps =
     'steps' in schedule ? schedule.steps : generateRandomSteps(schedule.seed, schedule.faults, faultTargets);
   return {
-    ...named,
+    ...namedExperiment,
     steps,
-    mistakes: [...named.mistakes, ...checkStepsAgainstLab(steps, { ...lab, lacks: unsupported, force })],
+    mistakes: [...namedExperiment.mistakes, ...checkStepsAgainstLab(steps, { ...lab, lacks: unsupported, force })],
   };
 }
 
 /**
- * Whether the steps can overwrite one node's data with another's, through a destructive action or a manual failover.
+ * Whether the steps can overwrite one node's data with another's. An action can do so if it has a `force` parameter, or
+ * declares what it `loses`. A `failover` step can do so if the recipe fails over manually (`canary.byHand`).
  */
 export function canEraseData({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
   const canActionErase = (id: string) =>
@@ -69,12 +70,12 @@ export async function previewExperiment(
   name: string,
   source: ExperimentSource,
 ): Promise<ExperimentPreview> {
-  const named = await readExperimentSource(source);
+  const namedExperiment = await readExperimentSource(source);
   const lab = await readTrialLab(deps, name);
   const force = true;
-  const { steps, mistakes } = resolveExperiment(deps, lab, named, force);
+  const { steps, mistakes } = resolveExperiment(deps, lab, namedExperiment, force);
   return {
-    ...toExperimentCard(named),
+    ...toExperimentCard(namedExperiment),
     steps: steps.map(
       (step) => `${describeScheduleStep(step, lab.recipe.info.actions)}${step.as === undefined ? '' : ` (${step.as})`}`,
     ),
@@ -92,6 +93,6 @@ export async function previewExperiment(
 export async function listRunnableExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
   const lab = await readTrialLab(deps, name);
   return (await readBuiltInExperiments())
-    .filter((named) => resolveExperiment(deps, lab, named, false).mistakes.length === 0)
+    .filter((namedExperiment) => resolveExperiment(deps, lab, namedExperiment, /* force */ false).mistakes.length === 0)
     .map(toExperimentCard);
 }

@@ -20,7 +20,10 @@ export interface ExperimentProgress {
   stoppedAt: Millis | null;
   /** Whether the schedule has run to its end. */
   complete: boolean;
-  /** The final read of the clients' rows. Null until then. */
+  /**
+   * The final read of the clients' rows. It has either `found`, the write numbers of each series in the database, or
+   * `why`, the reason why the read failed. Null until the read.
+   */
   read: RowReadResult | null;
 }
 
@@ -37,8 +40,10 @@ export function buildExperimentReport(
 }
 
 /**
- * Builds the view of a running or finished experiment, by checking the clients' history so far. The verdict is null
- * until the rows have been read, and the plot's points are downsampled.
+ * Builds the view of a running or finished experiment. Each client node writes numbered rows, and its history lists
+ * those writes and its reads. `checkHistory` compares the histories with the rows of the final read, to find lost
+ * writes, stale reads and gaps without writes. The verdict is null until the final read. All times in the view are
+ * relative to the start of the clients.
  */
 export function buildExperimentView(
   trial: Trial,
@@ -57,6 +62,7 @@ export function buildExperimentView(
     );
   const checked = checkHistory(history, rowsByNode, durationMs);
   const unknownReason = read !== null && 'why' in read ? read.why : 'No write was acknowledged.';
+  // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
   return {
     id: trial.record.id,
@@ -84,10 +90,12 @@ export function buildExperimentView(
     readFrom: finalRead === null ? [] : [finalRead.node],
     points: keepLargestPerKey(checked.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
     stale: keepLargestPerKey(checked.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
+    // What the rollback could not undo.
     left: trial.left.map(describeRollbackFailure),
   };
 }
 
+/** Returns the writes and reads of each client, with times relative to `originAt`. */
 const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
   clients.nodeClients.map((client) => client.report(originAt));
 
@@ -96,11 +104,11 @@ function listNonDefaultSettings(trial: Trial): readonly string[] {
   const { request, recipe, view, canary } = trial.lab;
   const database = findWrittenDatabase(trial.lab, view);
   const settings = { ...request.settings, ...(database && canary.getObservedSettings?.(database)) };
-  const changed = recipe.info.parameters.flatMap(({ key, type, default: defaultValue }) =>
+  const changedSettings = recipe.info.parameters.flatMap(({ key, type, default: defaultValue }) =>
     // Text parameters are left out, because their value can be a whole file or a secret.
     (settings[key] ?? defaultValue) === defaultValue || type === 'text' ? [] : [`${key}=${settings[key]}`],
   );
-  return [...changed, ...(listLabLinks(view).length === 0 ? [] : ['bad links'])];
+  return [...changedSettings, ...(listLabLinks(view).length === 0 ? [] : ['bad links'])];
 }
 
 /** Returns one item for each key: the item with the largest number in `field`. */

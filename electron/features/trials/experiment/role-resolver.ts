@@ -24,8 +24,9 @@ export class RoleResolver {
   ) {}
 
   /**
-   * Returns the names of a step's nodes according to the current roles, and records the step's alias.
-   * @throws LabError 'step/timeout' if no node gets a role
+   * Returns the names of a step's nodes according to the current roles, and records the step's alias. If no node has a
+   * role yet, for example during an election, it waits.
+   * @throws LabError 'step/timeout' if no node gets the role in time
    */
   async resolveStepNodes(step: ScheduleStep, task: StepTaskContext): Promise<readonly string[]> {
     const { stage, trial } = this;
@@ -49,8 +50,8 @@ export class RoleResolver {
     };
     if (selectors.some((selector) => findRole(selector, trial.lab.recipe.info.databases) !== undefined)) {
       // Inspect the lab first, because the cached view could be from before the previous fault.
-      const unmetReason =
-        tryResolve(await stage.inspectLab()) && (await stage.waitFor(task, roleTimeoutMs, tryResolve));
+      let unmetReason = tryResolve(await stage.inspectLab());
+      if (unmetReason) unmetReason = await stage.waitFor(task, roleTimeoutMs, tryResolve);
       if (unmetReason !== null) throw new LabError('step/timeout', `After ${roleTimeoutMs / 1000} s: ${unmetReason}`);
     }
     if (step.as !== undefined && nodes[0] !== undefined) this.#aliases.set(step.as, nodes[0]);

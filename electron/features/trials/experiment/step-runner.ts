@@ -22,15 +22,20 @@ interface StepRunnerDependencies {
   readonly disks: TrialDisks;
   /** Whether the user accepts that their data may be erased. */
   readonly force: boolean;
-  /** Waits until faults can be ended without losing the user's data. Called before each step that ends faults. */
+  /**
+   * Waits until faults can be ended without losing the user's data. Called before each step that ends faults.
+   * @param ending the nodes that are about to return, and the link faults that will remain. Without it, all faults are
+   *   about to end
+   */
   readonly waitUntilSafe: (ending?: EndingFaults) => Promise<void>;
   /** Whether the experiment's cached view has expired, so that a wait should refresh it to show the latest writes. */
   readonly isViewOld: () => boolean;
 }
 
 /**
- * Executes the steps of an experiment's schedule (wait, node, link and disk faults, actions, failover, recovery), each
- * as a visible step of the run.
+ * Executes the steps of an experiment's schedule (wait, node, link and disk faults, actions, failover, recovery).
+ * `stage.work(id, title, body)` shows each one as a step of the run, and gives the body a `task` for progress notes and
+ * `onCommand` for the ledger.
  */
 export class ScheduleStepRunner {
   readonly #roles: RoleResolver;
@@ -38,18 +43,19 @@ export class ScheduleStepRunner {
   constructor(
     private readonly stage: TrialStage,
     private readonly trial: Trial,
-    private readonly parts: StepRunnerDependencies,
+    private readonly dependencies: StepRunnerDependencies,
   ) {
     this.#roles = new RoleResolver(stage, trial);
   }
 
   /** Executes one step. @throws LabError */
   async run(step: ScheduleStep): Promise<void> {
-    const { stage, trial, parts } = this;
+    const { stage, trial, dependencies: parts } = this;
     const title = describeScheduleStep(step, trial.lab.recipe.info.actions);
     const withResolvedNodes = async <S extends ScheduleStep>(unresolved: S, task: StepTaskContext): Promise<S> => {
       const nodes = await this.#roles.resolveStepNodes(unresolved, task);
-      if (nodes.join() !== unresolved.nodes.join()) task.note(formatList(nodes));
+      const hasRoleOrAlias = nodes.join() !== unresolved.nodes.join();
+      if (hasRoleOrAlias) task.note(formatList(nodes));
       return { ...unresolved, nodes };
     };
     switch (step.kind) {
@@ -92,35 +98,39 @@ export class ScheduleStepRunner {
   }
 
   /**
-   * Ends all faults and repairs a split brain. As an administrator would, it pauses the clients of each old primary
-   * until the old primary follows the new one.
+   * Ends all faults and repairs a split brain: heals the disks, starts stopped servers, ends node and link faults,
+   * replaces wiped nodes, waits for the servers, and makes them follow one leader. Meanwhile, the clients of the old
+   * primaries are paused, as an administrator would do.
    */
   async #recover(title: string): Promise<void> {
     const { stage, trial } = this;
-    const { failoverDriver } = this.parts;
+    const { failoverDriver } = this.dependencies;
+    // Every node that has been the leader in this trial. The last one leads now.
     const { leaders } = trial.record;
     const oldPrimaryClients = trial.clients.nodeClients.filter(
       ({ node }) => leaders.includes(node) && node !== leaders.at(-1),
     );
     for (const client of oldPrimaryClients) client.areWritesPaused = true;
-    await this.parts.disks.heal();
+    await this.dependencies.disks.heal();
     await failoverDriver.startServers();
     await stage.work('recover', title, async (_task, onCommand) => {
-      await this.parts.waitUntilSafe();
+      await this.dependencies.waitUntilSafe();
       await trial.faults.end(onCommand);
     });
-    await this.parts.disks.replaceWiped();
+    await this.dependencies.disks.replaceWiped();
     await failoverDriver.settle();
     await failoverDriver.reunite();
     for (const client of oldPrimaryClients) client.areWritesPaused = false;
   }
 
+  /** Lets the clients write for `durationMs`, and keeps the experiment's view up to date meanwhile. */
   async #wait(task: StepTaskContext, durationMs: number): Promise<void> {
     const { changes } = this.trial.clients;
     const wakeTimer = setTimeout(() => changes.notify(), durationMs);
-    // This condition is never met, so the wait takes its full duration.
+    // `within` calls this condition after each change in the clients. It is never met, so the wait takes its full
+    // duration.
     const refreshView = () => {
-      if (this.parts.isViewOld()) task.changed();
+      if (this.dependencies.isViewOld()) task.changed();
       return false;
     };
     await changes.within(task, durationMs, refreshView).finally(() => clearTimeout(wakeTimer));
@@ -140,9 +150,15 @@ export class ScheduleStepRunner {
     });
   }
 
+  /**
+   * Changes the links. The `check` hook waits until that is safe, because replacing an earlier cut reconnects nodes.
+   */
   #applyLinkStep(step: LinkStep, onCommand: EngineCallRecorder): Promise<LinksChanged> {
     const { deps, name: lab, record } = this.trial;
-    const options: LinkChangeHooks = { onCommand, check: (links) => this.parts.waitUntilSafe({ nodes: [], links }) };
+    const options: LinkChangeHooks = {
+      onCommand,
+      check: (links) => this.dependencies.waitUntilSafe({ nodes: [], links }),
+    };
     if (step.kind === 'partition')
       return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, options);
     return setLinks(deps, { lab, links: listStepLinks(step, record.clients) }, options);

@@ -8,8 +8,9 @@ import type { BreakableLab } from './trial-faults.ts';
 import type { FaultTimeline } from './fault-timeline.ts';
 
 /**
- * Returns the adapter through which a trial injects node and link faults with the lab's engine. It records each change
- * in the timeline. A cancellation never stops a fault halfway.
+ * Returns the adapter through which a trial injects faults with the lab's engine. `putLinks` replaces all link faults.
+ * `node` returns a node's state, and `act` for an action such as `kill`, or null if the node does not exist. Each
+ * change is recorded in the timeline. A cancellation never stops a fault halfway.
  */
 export const createEngineFaultTarget = (deps: RunsDeps, lab: string, timeline: FaultTimeline): BreakableLab => ({
   putLinks: async (links, onCommand) =>
@@ -28,13 +29,14 @@ export const createEngineFaultTarget = (deps: RunsDeps, lab: string, timeline: F
       act: async (action, onCommand) => {
         const startedAt = Date.now();
         const acting = actOnFound(deps, container, action);
-        for (const line of fillNodeCommandTemplates(
+        // The ledger shows the engine's commands that are equivalent to the action.
+        const commandLines = fillNodeCommandTemplates(
           deps.engine.traits.lines.actions,
           action,
           container.name,
           addresses,
-        ))
-          onCommand(line, acting);
+        );
+        for (const line of commandLines) onCommand(line, acting);
         await acting;
         timeline.recordNodeAction(node, action, `${nodeVerbs[action]} ${node}`, startedAt);
       },

@@ -32,7 +32,11 @@ export function listPartitionSides({ record }: Trial, view: LabView): readonly (
  * follow when it returns, and restores the lab at the end. For products with automatic failover, it only waits.
  *
  * `canary.byHand` holds the recipe's actions for a manual failover, and is absent if failover is automatic. In a split
- * brain, the survivor is the leader whose data stays, and the other leaders are its rivals.
+ * brain, the *survivor* is the leader whose data stays, and the other leaders are its *rivals*. *Test rows* are the
+ * rows that the trial's clients write.
+ *
+ * In `trial.record`, `clients` are the nodes with a test client, `leaders` are the initial leader and each node
+ * promoted since, and `broken` are the nodes that had a node fault or a disk fault.
  */
 export class FailoverDriver {
   constructor(
@@ -45,6 +49,8 @@ export class FailoverDriver {
   /**
    * Ends all faults, and makes all servers follow one leader. It implements `TrialPlan.undo`, and needs nothing but the
    * trial's stored record.
+   * @param attempt runs one part of the rollback. If the part fails, it records the given message and returns false
+   * @returns whether all faults were ended
    */
   async undo(attempt: RollbackAttempt): Promise<boolean> {
     const { stage, trial } = this;
@@ -77,8 +83,9 @@ export class FailoverDriver {
     if (byHand === undefined) return stage.work('failover', title, (task) => this.#awaitWrites(task));
     const rankedNodes = await stage.work('failover', title, (task) => this.#rankCandidates(task));
     const view = await stage.inspectLab();
-    // A disconnected leader has test rows that the candidate lacks, because its own client has continued to write. The
-    // promotion's guard would refuse because of them. `actions.run` forces the promotion if only test rows are at risk.
+    // A disconnected leader has test rows that the candidate lacks, because the leader's own client has continued to
+    // write. The guard would refuse the promotion because of those rows. `actions.run` therefore forces the promotion
+    // if only test rows are at risk, whereas `runUnchecked` never adds force.
     const isLeaderCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
     for (const node of rankedNodes) {
       try {
@@ -87,7 +94,9 @@ export class FailoverDriver {
       } catch (error) {
         // A standby can have received more data than it shows, in which case the guard refuses to promote another one.
         // Try the next candidate.
-        if (node === rankedNodes.at(-1) || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
+        const isRefusal = error instanceof LabError && error.code === 'input/invalid';
+        const isLastCandidate = node === rankedNodes.at(-1);
+        if (isLastCandidate || !isRefusal) throw error;
       }
     }
   }
@@ -132,19 +141,21 @@ export class FailoverDriver {
   }
 
   /**
-   * Makes every server follow the one that was promoted last.
+   * Makes every server follow the one that was promoted last, one node at a time and rivals first. Does nothing if
+   * failover is automatic.
    * @throws LabError of an action, including its refusal if the user's data is at risk
    */
   async reunite(): Promise<void> {
     const { stage, trial } = this;
     const { byHand } = trial.lab.canary;
     const handledNodes = new Set<string>();
-    while (byHand !== undefined) {
+    if (byHand === undefined) return;
+    for (;;) {
       const view = await stage.inspectLab();
       const survivor = trial.findLeader(view);
       if (survivor === null) return;
       const rivals = trial.listLeaders(view).filter((node) => node !== survivor);
-      // After a promotion, these followers still replicate from another node than the survivor.
+      // Stray followers are those that still replicate (`sync`) from another node than the survivor after a promotion.
       const hasPromoted = trial.record.leaders.length > 1;
       const strayFollowers = (findWrittenDatabase(trial.lab, view)?.replicas ?? []).flatMap(
         ({ node, answers, leads, sync }) =>
@@ -164,8 +175,8 @@ export class FailoverDriver {
   }
 
   /**
-   * Removes the test rows from the losing leaders of a split brain, because the repair can save their data to a file,
-   * which should not contain them. Rows that remain are removed later.
+   * Removes the test rows from the rivals in a split brain. The repair can save a rival's data to a file, and that file
+   * should not contain test rows. Rows that remain are removed later.
    */
   async #removeRowsFromRivals(): Promise<void> {
     const { stage, trial } = this;
@@ -182,6 +193,7 @@ export class FailoverDriver {
   async #rankCandidates(task: StepTaskContext): Promise<readonly string[]> {
     const { stage, trial } = this;
     const view = await stage.inspectLab();
+    // Without a leader, the empty name is on no side, so `leaderSide` is empty.
     const leader = trial.findLeader(view) ?? '';
     const sides = listPartitionSides(trial, view);
     const leaderSide = sides.find((side) => side.includes(leader)) ?? [];
@@ -207,6 +219,7 @@ export class FailoverDriver {
     return rankedNodes;
   }
 
+  /** Waits until a client on the largest side can write again, and notes the result or the timeout in the step. */
   async #awaitWrites(task: StepTaskContext): Promise<void> {
     const { stage, trial } = this;
     const startedAt = Date.now();

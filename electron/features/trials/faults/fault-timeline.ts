@@ -22,7 +22,10 @@ const faultsEndedBy: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
  * three times: `from` when its injection began, `inPlace` when it had taken effect, and `to` when it ended.
  */
 export class FaultTimeline {
-  /** `cause` is what was done to a node, or the link faults that were added, or null for an action of the recipe. */
+  /**
+   * Each span with its `cause`. For a node fault, the cause is what was done to the node. For a link fault, it is the
+   * faulty links that were added. For an action of the recipe, it is null.
+   */
   readonly #entries: { readonly span: FaultSpan; readonly cause: Cause | readonly LabLink[] | null }[] = [];
 
   /** Returns the recorded spans. @param originAt the time to which their times are relative */
@@ -46,10 +49,14 @@ export class FaultTimeline {
     const ongoing = this.#entries.filter(
       ({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node,
     );
-    for (const { span, cause } of ongoing) if (faultsEndedBy[action]?.some((ended) => ended === cause)) span.to = now;
+    for (const { span, cause } of ongoing) {
+      const isEndedByAction = faultsEndedBy[action]?.some((fault) => fault === cause);
+      if (isEndedByAction) span.to = now;
+    }
     const isRepair = ['start', 'resume', 'reconnect'].includes(action);
     const isAlreadyInPlace = ongoing.some(({ cause }) => cause === action);
     if (isRepair || isAlreadyInPlace) return;
+    // A restart is over as soon as it completes. Every other fault lasts until an action ends it.
     const to = action === 'restart' ? now : null;
     this.#entries.push({ span: { kind: 'node', title, nodes: [node], from, inPlace: now, to }, cause: action });
   }
@@ -60,9 +67,9 @@ export class FaultTimeline {
   }
 
   /**
-   * Records a change of the link faults. A span stays open as long as one of its links is unchanged, since a later
-   * fault can replace some of them.
-   * @param added the new fault; absent if links were only repaired
+   * Records a change of the link faults: ends the spans whose links are all gone or replaced, and starts a span for the
+   * new fault.
+   * @param added the new fault's title, and the faulty links before the change; absent if links were only repaired
    */
   recordLinkChange(
     { links, startedAt, endedAt }: LinksChanged,
@@ -74,11 +81,11 @@ export class FaultTimeline {
       const isLinkSpan = typeof addedLinks === 'object' && addedLinks !== null;
       if (isLinkSpan && !addedLinks.some(isAmong(links))) span.to ??= endedAt;
     }
-    const cause = added === undefined ? [] : links.filter((link) => !isAmong(added.before)(link));
-    if (added === undefined || cause.length === 0) return;
-    const nodes = [...new Set(cause.flatMap(({ from, to }) => [from, to]))].toSorted();
+    const newLinks = added === undefined ? [] : links.filter((link) => !isAmong(added.before)(link));
+    if (added === undefined || newLinks.length === 0) return;
+    const nodes = [...new Set(newLinks.flatMap(({ from, to }) => [from, to]))].toSorted();
     const span = { kind: 'links', title: added.title, nodes, from: startedAt, inPlace: endedAt, to: null } as const;
-    this.#entries.push({ span: { ...span }, cause });
+    this.#entries.push({ span: { ...span }, cause: newLinks });
   }
 
   /** Runs an action of the recipe, and records its span. */

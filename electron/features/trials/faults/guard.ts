@@ -17,7 +17,8 @@ export interface FaultImpact {
   /** Whether another replica of a database without elections can become its primary. */
   readonly promotes: (database: DatabaseView) => boolean;
   /**
-   * Set if several faults can be in place at the promotion, so that a failover manager may not see the newest replica.
+   * Set if several faults can be in place at the promotion. A failover manager may then be unable to see the newest
+   * replica.
    */
   readonly afterFaults?: true;
   /** Whether servers are killed, stopped or restarted. */
@@ -25,8 +26,10 @@ export interface FaultImpact {
 }
 
 /**
- * Lists the promotions, rejoins and crashes that such faults can cause in each database, for the data-loss guard to
- * check.
+ * Lists the changes that a trial's faults can cause in each database, for the data-loss guard to check.
+ * - `promote`: another replica becomes the primary.
+ * - `reunite`: the old primary returns, and follows one of the nodes in `after`.
+ * - `crash`: a server that accepts writes crashes, and comes back with its own disk.
  */
 export function listFaultChanges(
   { view }: Pick<TrialLab, 'view'>,
@@ -42,13 +45,12 @@ export function listFaultChanges(
     const hasFailoverManager = database.promotedBy !== undefined;
     const returningPrimaries = canPromote && promoteOptions.afterFaults === true && hasFailoverManager ? leaders : [];
     const candidates = listFailoverReadyNodes(database);
-    return [
-      ...(canPromote ? [{ does: 'promote', database, ...promoteOptions } as const] : []),
-      ...returningPrimaries.map((node) => ({ does: 'reunite', database, node, after: candidates }) as const),
-      ...(crashes
-        ? writableNodes.map((node) => ({ does: 'crash', database, node, returnsAsItWas: true }) as const)
-        : []),
-    ];
+    const changes: GuardedChange[] = [];
+    if (canPromote) changes.push({ does: 'promote', database, ...promoteOptions });
+    for (const node of returningPrimaries) changes.push({ does: 'reunite', database, node, after: candidates });
+    if (crashes)
+      for (const node of writableNodes) changes.push({ does: 'crash', database, node, returnsAsItWas: true });
+    return changes;
   });
 }
 
@@ -68,16 +70,18 @@ const failoverTimeoutMs = 60_000;
 
 /** The faults that are about to be ended. */
 export interface EndingFaults {
+  /** The nodes that will be started, resumed or reconnected. */
   readonly nodes: readonly string[];
   /** The link faults that will remain. `heal` means those from before the trial. */
   readonly links?: LinkEdit | 'heal';
 }
 
 /**
- * Waits until faults can be ended without a replica with less data becoming the source of the others, which may require
- * a failover first. This is checked again here because the user can have changed anything since
- * {@link buildFaultGuardSteps}.
- * @param ending by default, all faults of the trial
+ * Waits until the faults can be ended safely. It is unsafe if a returning replica with less data would become the
+ * source of the others. A failover can remove that risk, hence the wait. {@link buildFaultGuardSteps} checks this
+ * before the trial, but the user can have changed anything since.
+ * @param ending by default, all faults of the trial: its broken nodes return, and the links go back to `record.links`,
+ *   their state before the trial
  * @throws LabError 'step/timeout' with the guard's refusal
  */
 export async function waitUntilSafeToEndFaults(

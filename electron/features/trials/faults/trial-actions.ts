@@ -22,8 +22,13 @@ export interface ReplacedReplicas {
 
 /**
  * Runs a recipe's actions (promote, follow and so on) during a trial. An action may erase the test clients' rows, but
- * other data only with the user's consent (docs/headline.md). If only test rows are at risk, the action is run with
- * `force`, since its own guard cannot tell them from the user's data.
+ * may erase other data only with the user's consent (`this.force`).
+ *
+ * Some actions have their own guard, which the setting `force` overrides. That guard cannot tell test rows from the
+ * user's data. So this class compares the user's data itself, and sets `force` if only test rows are at risk.
+ *
+ * `canary.byHand` holds the recipe's means for a manual failover. Steps that run with `whole: true` are not interrupted
+ * by a cancellation.
  */
 export class TrialActions {
   constructor(
@@ -49,8 +54,8 @@ export class TrialActions {
     try {
       await this.#runChecked(input, hasOwnGuard, replaced);
     } catch (error) {
-      // Unblocking writes fails if the action has left the server stopped. The failed step shows that, and the first
-      // error is the one to report.
+      // Unblocking writes fails if the action has left the server stopped. That failure is only shown in its step, so
+      // that the action's error is the one thrown.
       await catchFailureMessage(this.stage.run(unblockSteps, { whole: true }));
       throw error;
     }
@@ -75,7 +80,10 @@ export class TrialActions {
   }
 
   /**
-   * Runs an action if the user's data is safe. Otherwise refuses, or leaves the decision to the action's own guard.
+   * Compares the user's data, and then runs the action.
+   * - Nothing is at risk: the action runs, with `force` if it has its own guard.
+   * - Data is at risk, and the action has its own guard: it runs without `force`, so that guard decides.
+   * - Data is at risk otherwise: the action is refused.
    * @param hasOwnGuard whether the action has the setting `force`
    */
   async #runChecked(input: ActionInput, hasOwnGuard: boolean, replaced: ReplacedReplicas | undefined): Promise<void> {
@@ -86,8 +94,8 @@ export class TrialActions {
       const command = quoteRemedy(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
       throw new LabError('input/invalid', `Data could be lost. ${risk}`, { fix: `To give them up: ${command}` });
     }
-    const forced = risk === null && hasOwnGuard ? { [forceParameter.key]: true } : {};
-    await this.runUnchecked({ ...input, settings: { ...forced, ...input.settings } });
+    const forceSetting = risk === null && hasOwnGuard ? { [forceParameter.key]: true } : {};
+    await this.runUnchecked({ ...input, settings: { ...forceSetting, ...input.settings } });
   }
 
   /**
@@ -106,6 +114,7 @@ export class TrialActions {
     if (hasCreatedContainers) await trial.trackReplacedContainers();
   }
 
+  /** Returns why the action may erase the user's data, or null if only test rows are at risk. */
   async #describeDataAtRisk(input: ActionInput, replaced: ReplacedReplicas | undefined): Promise<string | null> {
     const { stage, trial } = this;
     const digest = trial.lab.canary.byHand?.digest;
@@ -114,6 +123,10 @@ export class TrialActions {
     return new UserDataChecker(stage, trial, digest).describeRisk(nodes, survivor);
   }
 
+  /**
+   * Works out which replicas an action may overwrite. The repair of an old primary overwrites only that node's replica.
+   * A promotion may overwrite all other running nodes' replicas, and any other action those of all running nodes.
+   */
   async #inferReplacedReplicas({ action, node }: ActionInput): Promise<ReplacedReplicas> {
     const { stage, trial } = this;
     const view = await stage.inspectLab();

@@ -21,7 +21,9 @@ export class TrialDisks {
   ) {}
 
   /**
-   * Injects a disk fault on the nodes, after running its guards.
+   * Injects a disk fault on the nodes: runs its guards, adds the nodes to the trial's record, applies the fault, and
+   * records it in the timeline. `fault.is` is `bad` (slow, full or failing until healed), `wipe` (the data is erased)
+   * or `power` (a power failure).
    * @param force whether a wipe may erase the user's data
    * @throws LabError
    */
@@ -37,10 +39,9 @@ export class TrialDisks {
     if (fault.is === 'bad') await trial.updateRecord({ disks: [...disks, ...nodes] });
     if (fault.is === 'wipe') await trial.updateRecord({ wiped: [...wiped, ...nodes] });
     const startedAt = Date.now();
-    await stage.run(
-      steps.filter((step) => !guards.includes(step)),
-      { whole: true },
-    );
+    const faultSteps = steps.filter((step) => !guards.includes(step));
+    // With `whole`, a cancellation does not interrupt the steps.
+    await stage.run(faultSteps, { whole: true });
     for (const node of nodes)
       trial.timeline.recordNodeAction(
         node,
@@ -66,7 +67,8 @@ export class TrialDisks {
   async replaceWiped(): Promise<void> {
     const { stage, trial } = this;
     for (const node of new Set(trial.record.wiped)) {
-      // A replacement can consist of several plans: `becomes` returns the next one.
+      // A replacement can consist of several plans. `becomes` returns the next plan, and `nodesMade` tells a plan that
+      // its new containers exist.
       let plan: RunPlan | undefined = await this.planReplace(node);
       for (; plan !== undefined; plan = await plan.becomes?.()) {
         await stage.run(plan.steps, { whole: true });

@@ -20,6 +20,10 @@ export interface BreakableLab {
   putLinks(links: readonly LabLink[], onCommand: EngineCallRecorder): Promise<void>;
 }
 
+/**
+ * `broken`: the nodes that the trial has broken. `links`: the link faults from before the trial, or null until the
+ * trial prepares a link fault.
+ */
 type RecordedFaults = Pick<TrialRecord, 'broken' | 'links'>;
 
 /** The stored record to which each fault is added before it is injected. */
@@ -103,6 +107,7 @@ export class TrialFaults {
     for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
   }
 
+  /** Resumes, reconnects or starts a node, as its current state requires. */
   async #bringBack(name: string, onCommand: EngineCallRecorder): Promise<void> {
     const node = await this.lab.node(name);
     if (node === null) return;

@@ -25,6 +25,7 @@ export class UserDataChecker {
   async read(): Promise<string | null> {
     const [leader = ''] = this.trial.record.leaders;
     let digest: string | null = null;
+    // The text that this function returns is the step's note.
     const read = async (operator: Operator) => {
       digest = await tryReadDigest(this.digester, operator, leader);
       return digest === null ? `${leader} cannot be read.` : '';
@@ -34,7 +35,8 @@ export class UserDataChecker {
   }
 
   /**
-   * Checks whether overwriting the replicas on `nodes` may lose data of the user.
+   * Checks whether overwriting the replicas on `nodes` may lose data of the user. It compares each replica's digest,
+   * and then checks whether a leader among the nodes could still receive writes.
    * @param survivor the node whose data replaces theirs, if that is known
    * @returns the reason in a sentence, or null if nothing is at risk
    */
@@ -46,6 +48,8 @@ export class UserDataChecker {
       : this.trial.listLeaders(await this.stage.inspectLab()).filter((one) => nodes.includes(one));
     let reason: string | null = null;
     const compare = async (operator: Operator) => {
+      // For each node: true if its user data is unchanged, false if it differs, and null if that is unknown.
+      // Without an initial digest, a difference proves nothing, so it counts as unknown too.
       const onlyTestRows = await Promise.all(
         nodes.map((source) => hasOnlyTestRows(this.digester, operator, { source, survivor }, initialDigest)),
       );

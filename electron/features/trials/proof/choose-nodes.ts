@@ -12,10 +12,12 @@ export function rankWriterNodes(view: LabView, database: string, killed: readonl
   const writtenDatabase = view.databases.find(({ id }) => id === database);
   const replicas = writtenDatabase?.replicas ?? [];
   const leader = writtenDatabase === undefined ? null : findDatabaseLeader(writtenDatabase);
+  // The nodes whose clients can reach the leader. Undefined if no cut link keeps any client away.
   const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
   const rank = (name: string) => {
     const isCutOffFromLeader = name !== leader && reachedBy?.includes(name) === false;
     if (isCutOffFromLeader) return 3;
+    // The kind `none` means that the node has no server of this database.
     const respondingReplica = replicas.find(({ node, kind, answers }) => node === name && kind !== 'none' && answers);
     if (respondingReplica === undefined) return 2;
     return respondingReplica.leads === true ? 1 : 0;
@@ -54,15 +56,17 @@ export function chooseNodesToKill(
     troubled.includes(name) ||
     view.warnings.some(({ node }) => node === name) ||
     replicas.some(({ node, kind, answers }) => node === name && kind !== 'none' && !answers);
-  const rank = (name: string) => 2 * Number(hasProblem(name)) + Number(name === leader);
+  // Lower ranks are killed first: followers (0), the leader (1), then nodes with a problem (2 or 3).
+  const rank = (name: string) => (hasProblem(name) ? 2 : 0) + (name === leader ? 1 : 0);
   const nodes = requestedNodes.map(({ name }) => name).filter((name) => !skipped.some(({ node }) => node === name));
   return { nodes: nodes.toSorted((a, b) => rank(a) - rank(b)), skipped };
 }
 
+/** Returns why a proof does not kill a node, or null if it does. @param writers the nodes that could write meanwhile */
 function findSkipReason({ state, outside, auxiliary, entry }: NodeView, writers: readonly string[]): string | null {
   if (state !== 'running') return state === 'paused' ? 'it is paused' : 'it is not running';
-  // The headline makes no claim about nodes outside the cluster, nor about auxiliary nodes that clients do not connect
-  // through.
+  // The headline makes no claim about nodes outside the cluster. It only covers an auxiliary node if clients connect
+  // through that node (`entry`).
   if (outside === true || (auxiliary !== undefined && entry !== true)) return 'it is not a member';
   return writers.length === 0 ? 'no other member is left to write from' : null;
 }

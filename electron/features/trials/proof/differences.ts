@@ -47,7 +47,10 @@ export function describePersistentChange(before: LabView, after: LabView): strin
   return null;
 }
 
-/** Describes something that worked before the kill and does not work yet. Null if there is nothing. */
+/**
+ * Describes something that worked before the kill and does not work yet, or returns null. It checks that the lab has
+ * settled, that as many replicas are ready for a failover as before, and that the headline is no worse.
+ */
 export function describeRemainingOutage(before: LabView, after: LabView): string | null {
   const unsettled = describeUnsettledState(captureSettledState(before), after);
   if (unsettled !== null) return unsettled;
@@ -55,9 +58,9 @@ export function describeRemainingOutage(before: LabView, after: LabView): string
     if (listFailoverReadyNodes(database).length < listFailoverReadyNodes(old).length)
       return `not all copies of ${database.title} are in sync`;
   const [oldHeadline, newHeadline] = [getIdleHeadline(before), getIdleHeadline(after)];
-  const isWorse =
-    newHeadline.expendable.length < oldHeadline.expendable.length ||
-    (predictWrites(before, null).predicted && !predictWrites(after, null).predicted);
+  const canLoseFewerNodes = newHeadline.expendable.length < oldHeadline.expendable.length;
+  const promisesWrites = (view: LabView) => predictWrites(view, /* killed node */ null).predicted;
+  const isWorse = canLoseFewerNodes || (promisesWrites(before) && !promisesWrites(after));
   return isWorse ? `the headline is "${newHeadline.text}"` : null;
 }
 
@@ -88,6 +91,7 @@ export function listLabDifferences(before: ObservedLabState, after: ObservedLabS
     ...pairDatabases(before.view, after.view).flatMap(([old, database]) => listDatabaseChanges(old, database)),
     ...listEntities(before.view).flatMap((old) => listEntityChanges(old, after.view)),
     ...Object.entries(before.view.config ?? {}).flatMap(([key, value]) => {
+      // A key that the later view lacks counts as unchanged.
       const { [key]: newValue = value } = after.view.config ?? {};
       return newValue === value ? [] : [`${key} is ${newValue}. It was ${value}.`];
     }),
@@ -111,6 +115,7 @@ function listLinkChanges(before: LabView, after: LabView): readonly string[] {
   return gone.map((description) => `This fault of a link has ended: ${description}.`);
 }
 
+/** Lists a change of the leader, and each server that has started or stopped responding. */
 function listDatabaseChanges(old: DatabaseView, database: DatabaseView): readonly string[] {
   const [oldLeader, newLeader] = [findDatabaseLeader(old), findDatabaseLeader(database)];
   const { title, replicas } = database;
@@ -127,15 +132,18 @@ function listDatabaseChanges(old: DatabaseView, database: DatabaseView): readonl
   ];
 }
 
+/** Reports an entity that is gone, or whose state or nodes have changed. */
 function listEntityChanges(old: EntityView, view: LabView): readonly string[] {
   // If the entities could not be listed, nothing is known about this one.
   if (view.entities?.answers !== true) return [];
   const entity = listEntities(view).find((one) => isSameEntity(old, one));
   const name = `The ${old.kind} ${old.name}`;
   if (entity === undefined) return [`${name} is gone.`];
-  const describeState = ({ state, on }: EntityView) =>
-    [state ?? '', on.length === 0 ? '' : `on ${formatList(on.map(({ node }) => node).toSorted())}`].join(' ').trim() ||
-    'on no node';
+  // For example `running on node-1`.
+  const describeState = ({ state, on }: EntityView) => {
+    const location = on.length === 0 ? '' : `on ${formatList(on.map(({ node }) => node).toSorted())}`;
+    return [state ?? '', location].join(' ').trim() || 'on no node';
+  };
   return describeState(old) === describeState(entity)
     ? []
     : [`${name} is ${describeState(entity)}. It was ${describeState(old)}.`];

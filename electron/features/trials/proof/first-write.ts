@@ -36,11 +36,12 @@ export async function awaitFirstWrite(
   const { history, series } = writer;
   const startedAt = Date.now();
   const mark = () => writer.query((connection) => connection.mark(series));
-  const markFailure =
-    history.writes.length > 0
-      ? null
-      : await catchFailureMessage(changes.retry(task, clients.scaleTimeout(timeoutMs), mark));
+  const hasWrittenBefore = history.writes.length > 0;
+  const markFailure = hasWrittenBefore
+    ? null
+    : await catchFailureMessage(changes.retry(task, clients.scaleTimeout(timeoutMs), mark));
   if (markFailure !== null) return markFailure;
+  // Start the periodic writes, and send one at once.
   writer.write();
   writer.writeNow();
   const isWritten = await changes.within(

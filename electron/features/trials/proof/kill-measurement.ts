@@ -40,8 +40,12 @@ const maxWriterNodes = 3;
 type TaskProgress = Pick<StepTaskContext, 'signal' | 'note'>;
 
 /**
- * Measures one kill in a proof: a client on another node writes while the node is killed, and the outcome is compared
- * with what the headline predicted. Call {@link prepare}, {@link injectKill} and {@link watch} in this order.
+ * Measures one kill in a proof. A *writer* (a test client on another node) writes while the node is killed, and the
+ * outcome is compared with the *prediction*: whether the headline promised that writes continue without the node. Call
+ * these methods in order:
+ * 1. {@link prepare} finds a node that can write, and writes the rows that must survive.
+ * 2. {@link injectKill} kills the node.
+ * 3. {@link watch} waits for writes to work, counts lost rows, and judges the prediction.
  */
 export class KillMeasurement {
   #writer: SeriesWriter | undefined;
@@ -94,14 +98,16 @@ export class KillMeasurement {
   }
 
   /**
-   * Writes the rows that must survive the kill, and takes the view from which the prediction is made. If no node can
-   * write even before the kill, that may become the result.
+   * Tries up to `maxWriterNodes` nodes until one can write. That writer writes the rows that must survive the kill,
+   * pauses until the headline is stable (the view for the prediction), and then resumes. If no node can write even
+   * before the kill, that failure may become the result.
    * @returns whether the node can be killed
    * @throws LabError 'cancelled'
    */
   async prepare(task: TaskProgress): Promise<boolean> {
     const { writing } = this;
     const { view, canary, request } = this.lab;
+    // `null`: the prediction for the lab as it is, with no node killed.
     const prediction = predictWrites(view, null);
     const isPromised = prediction.predicted;
     const timeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
@@ -125,23 +131,23 @@ export class KillMeasurement {
       }
       failedAttempts.push({ writer, why });
     }
-    // No node could write, and one failure (the witness) becomes the result. If the headline promises writes, only a
-    // follower's failure refutes it. Other clients can fail for reasons of their own: a client can depend on the server
-    // of its node, and a leader need not accept clients from its own address.
+    // No node could write, so one failed attempt becomes the result. If the headline promises writes, only a follower's
+    // failure refutes the promise. Clients on other nodes can fail for reasons of their own: a client can depend on the
+    // server of its node, and a leader need not accept clients from its own address.
     const replicas = findWrittenDatabase(this.lab, view)?.replicas ?? [];
     const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
-    const witness =
+    const decisiveAttempt =
       failedAttempts.find(({ writer }) => followers.includes(writer.node)) ??
       (isPromised ? undefined : failedAttempts[0]);
-    if (witness === undefined) return false;
+    if (decisiveAttempt === undefined) return false;
     this.#result = {
       node: this.node,
       ...prediction,
       happened: 'no-first-write',
       judgement: judgePrediction(prediction, 'no-first-write'),
       secondsWithoutWrites: secondsSince(startedAt),
-      from: witness.writer.node,
-      why: witness.why,
+      from: decisiveAttempt.writer.node,
+      why: decisiveAttempt.why,
     };
     return false;
   }
@@ -168,25 +174,28 @@ export class KillMeasurement {
     const { hold: holdMs, failover: failoverMs } = getObservationTimes(this.#before);
     const waitForWritesMs = predicted ? recoverySeconds * 1000 : Math.min(failoverMs, recoverySeconds * 1000);
     const timeoutMs = clients.scaleTimeout(Math.max(holdMs, waitForWritesMs));
-    let workedAt = 0;
+    // 1. Wait until writes work, the hold time has passed, and no other outage remains.
+    let lastWorkedAt = 0;
     const isRecovered = () => {
       const now = Date.now();
       const areWorking = areWritesWorking(writer.history, killedAt, now);
-      if (areWorking) workedAt = now;
+      if (areWorking) lastWorkedAt = now;
       task.note(`${areWorking ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
       return areWorking && now - killedAt >= clients.scaleTimeout(holdMs) && this.#describeOtherOutage() === null;
     };
     const hasRecovered = await clients.changes.within(task, timeoutMs, isRecovered);
     const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
     const outage = hasRecovered ? null : this.#describeOtherOutage();
-    const workedUntilEnd = Date.now() - workedAt < steadyWritesMs;
+    const workedUntilEnd = Date.now() - lastWorkedAt < steadyWritesMs;
     writer.stop();
+    // 2. If writes worked at the end, confirm them from a follower, and count the lost rows.
     const firstWriteTimeoutMs = predicted ? durationsMs.promised : durationsMs.unpromised;
     const failure = workedUntilEnd
       ? await this.#confirmWritesFromFollower(writer, task, firstWriteTimeoutMs)
       : describeWriteFailure(writer);
     const read =
       failure === null ? await countLostWritesUntil(writing, writer, this.#writtenAt, task) : { why: failure };
+    // 3. Compare the outcome with the prediction.
     const [happened, why] = classifyOutcome(read, outage);
     if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
     this.#result = {
@@ -244,12 +253,13 @@ export class KillMeasurement {
   #describeOtherOutage(): string | null {
     const { ground, text, detail } = getIdleHeadline(this.#latestView);
     const writtenDatabase = findWrittenDatabase(this.lab, this.#latestView);
-    if (ground !== 'danger' || writtenDatabase === undefined || getQuorum(writtenDatabase).state !== 'quorum')
-      return null;
+    const isRed = ground === 'danger';
+    if (!isRed || writtenDatabase === undefined || getQuorum(writtenDatabase).state !== 'quorum') return null;
     return detail === '' ? `${text}.` : `${text}: ${detail}.`;
   }
 }
 
+/** Returns the seconds since a time, rounded to one decimal. */
 const secondsSince = (since: Millis) => Math.round((Date.now() - since) / 100) / 10;
 
 /**
@@ -280,6 +290,7 @@ function getObservationTimes({ databases }: LabView): { readonly hold: number; r
   const hasFailoverManager = databases.some(({ promotedBy }) => promotedBy !== undefined);
   if (hasFailoverManager) return { hold: 15_000, failover: 40_000 };
   if (!databases.some(hasVotes)) return { hold: 4000, failover: 6000 };
+  // Allow three election timeouts, or 20 s if a database's timeout is unknown.
   const electionWaitsMs = databases.map(({ electionTimer }) => (electionTimer === null ? 20_000 : 3 * electionTimer));
   return { hold: 4000, failover: Math.max(10_000, ...electionWaitsMs) };
 }

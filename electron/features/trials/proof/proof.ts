@@ -73,15 +73,17 @@ export async function planProof(
 }
 
 /**
- * Runs a proof: takes a snapshot, runs one kill trial for each node, and removes the snapshot.
+ * Runs a proof: reads the headline, runs the guard, takes a snapshot, runs one *kill trial* for each node, and finally
+ * removes the snapshot and compares the lab with its initial state. A kill trial writes from another node, kills the
+ * node, checks the writes against the headline, and brings the lab back.
  *
  * Restoring the snapshot restarts all nodes, and so undoes whatever the user has stopped or paused in them. A killed
- * node is therefore only restarted, and the snapshot is only restored if that does not bring the lab back.
+ * node is therefore only restarted, and the snapshot is only restored if the restart does not bring the lab back.
  */
 class ProofRun implements TrialConductor {
   view: ProofView;
   readonly #snapshot: SnapshotId;
-  /** The lab before the first kill. `afresh` is its view from newly started observers. */
+  /** The lab before the first kill. `view` comes from the running observers, and `afresh` from newly started ones. */
   #initialState: (ObservedLabState & { readonly afresh: LabView }) | null = null;
   /** Whether the lab is in its initial state, apart from the snapshot that is still to be removed. */
   #isRolledBack = true;
@@ -114,6 +116,7 @@ class ProofRun implements TrialConductor {
     });
     const lab = await readLabWithWarnings(deps, stage.lab);
     await stage.run(this.#buildGuardSteps(lab));
+    // The snapshot is marked with this process as its owner. `at` is the proof's start time.
     const { at, ...owner } = thisProcess();
     this.#updateView({ at });
     try {
@@ -147,6 +150,10 @@ class ProofRun implements TrialConductor {
     );
   }
 
+  /**
+   * Runs the kill trial of one node, and brings the lab back. It restores the snapshot if the kill has changed the lab
+   * persistently, if restarting the node does not help, or if the test rows cannot be removed.
+   */
   async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
     const { deps } = stage;
     this.#updateView({ current: node });
@@ -159,23 +166,25 @@ class ProofRun implements TrialConductor {
     // The record lists clients on the nodes only so that `quorate finish` can remove the rows through them.
     const record = { ...createTrialRecord('proof', lab.found, { clients: listServingNodes(lab) }), hasBegun: true };
     const trial = new Trial(deps, lab, record, this.stores.open);
-    const kill = new KillMeasurement(deps, lab, node, trial);
+    const measurement = new KillMeasurement(deps, lab, node, trial);
     /** The reason why only restoring the snapshot brings the lab back, or null. */
     let restoreReason: string | null = null;
     this.#isRolledBack = false;
     try {
       await runTrial(stage, trial, {
-        schedule: () => this.#schedule(stage, trial, kill),
+        schedule: () => this.#killAndMeasure(stage, trial, measurement),
         undo: async () => {
-          restoreReason = kill.persistentChange;
-          if (restoreReason === null && kill.isKilled) restoreReason = await this.#restartNode(stage, trial, kill);
+          restoreReason = measurement.persistentChange;
+          if (restoreReason === null && measurement.isKilled)
+            restoreReason = await this.#restartNode(stage, trial, measurement);
           return restoreReason === null;
         },
         hasRows: () => restoreReason === null && trial.clients.writers.length > 0,
       });
     } finally {
-      kill.close();
-      if (trial.left.length > 0 || hasWrittenToSeveral(trial))
+      measurement.close();
+      const hasRollbackFailures = trial.left.length > 0;
+      if (hasRollbackFailures || hasWrittenToSeveralServers(trial))
         restoreReason ??= "the test client's rows could not be removed";
       const reason: string | null = restoreReason;
       if (reason !== null) await stage.runUncancellable(() => this.#restore(stage, node, reason));
@@ -184,10 +193,11 @@ class ProofRun implements TrialConductor {
     }
   }
 
-  async #schedule(stage: TrialStage, trial: Trial, kill: KillMeasurement): Promise<void> {
-    const { node } = kill;
+  /** Writes, kills the node and watches the writes. Then adds the result to the view, or lists the node as skipped. */
+  async #killAndMeasure(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<void> {
+    const { node } = measurement;
     const canKill = await stage.work(`write:${node}`, `Write to ${this.view.database}`, async (task) => {
-      const hasWritten = await kill.prepare(task);
+      const hasWritten = await measurement.prepare(task);
       if (!hasWritten) task.note('no write was acknowledged');
       return hasWritten;
     });
@@ -195,14 +205,14 @@ class ProofRun implements TrialConductor {
       await stage.run([
         workStep(`kill:${node}`, `Kill ${node}`, async (_task, onCommand) => {
           const target = await trial.faults.prepareNodeFault(node);
-          await kill.injectKill(() => target.act('kill', onCommand));
+          await measurement.injectKill(() => target.act('kill', onCommand));
         }),
         workStep(`watch:${node}`, `Write without ${node}, and read back`, async (task) =>
-          task.note(formatTrialCells(await kill.watch(task, this.parameters.limit)).happened),
+          task.note(formatTrialCells(await measurement.watch(task, this.parameters.limit)).happened),
         ),
       ]);
-    if (kill.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
-    else this.#updateView({ trials: [...this.view.trials, kill.result] });
+    if (measurement.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
+    else this.#updateView({ trials: [...this.view.trials, measurement.result] });
   }
 
   /**
@@ -210,8 +220,8 @@ class ProofRun implements TrialConductor {
    * disconnected it.
    * @returns why the lab is not back to its earlier state, or null
    */
-  #restartNode(stage: TrialStage, trial: Trial, kill: KillMeasurement): Promise<string | null> {
-    const { node } = kill;
+  #restartNode(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<string | null> {
+    const { node } = measurement;
     return stage.work(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
       try {
         await trial.faults.actOnNodes([node], 'start', onCommand);
@@ -223,23 +233,25 @@ class ProofRun implements TrialConductor {
       this.#updateView({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
       // A persistent change ends the wait at once, because the snapshot has to be restored anyway.
       const unmet = (view: LabView) =>
-        kill.persistentChange === null ? describeIncompleteRecovery(kill.before, view) : null;
+        measurement.persistentChange === null ? describeIncompleteRecovery(measurement.before, view) : null;
       const missing = await stage.waitFor(task, durationsMs.started, unmet);
-      if (missing === null) return kill.persistentChange;
+      if (missing === null) return measurement.persistentChange;
       return `the lab was not as before within ${stage.scaleTimeout(durationsMs.started) / 1000} s (${missing})`;
     });
   }
 
+  /** Restores the snapshot after the trial of `node`, and waits until the lab works as it did at the start. */
   async #restore(stage: TrialStage, node: string, reason: string): Promise<void> {
     const steps = await planRestoreSteps(stage.deps, this.#snapshot);
     const restoreNote = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
     this.#updateView({ restores: [...this.view.restores, restoreNote] });
-    // A timeout is no failure: something that only worked until the next restart never comes back, and the result lists
-    // it.
-    const settle = async (task: StepTaskContext) =>
-      void (await stage.waitFor(task, durationsMs.restored, (view) =>
+    // A timeout is no failure. Something that only worked until the next restart never comes back, and the proof's
+    // result lists it as a change.
+    const settle = async (task: StepTaskContext) => {
+      await stage.waitFor(task, durationsMs.restored, (view) =>
         describeRemainingOutage(this.#initialState?.view ?? view, view),
-      ));
+      );
+    };
     const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
     try {
       await stage.run([...steps, workStep(`settled:${node}`, 'Wait until everything works as before', settle)]);
@@ -248,6 +260,7 @@ class ProofRun implements TrialConductor {
     }
   }
 
+  /** Removes the snapshot, lists how the lab differs from its initial state, and stores the proof's result. */
   async #finish(stage: TrialStage, metadata: Parameters<Results['storeProof']>[1]): Promise<void> {
     const { restarted, restores } = this.view;
     this.#isRolledBack = false;
@@ -276,6 +289,7 @@ class ProofRun implements TrialConductor {
   }
 }
 
+/** Returns the lab's view once its headline is stable, and the daemons that are stopped or paused (`held`). */
 async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext): Promise<ObservedLabState> {
   const view = await waitForStableHeadline(deps, lab, { signal, steady: durationsMs.steady });
   return { view, held: await findHeldDaemons(deps.engine, await deps.labs.find(lab)) };
@@ -302,10 +316,10 @@ async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, in
 }
 
 /**
- * Whether a client wrote to several servers of a database without elections. Two active replicas do not replicate the
- * removal of rows to each other, so some rows would remain.
+ * Whether a client wrote to several servers (`marked`) of a database without elections. Two active replicas do not
+ * replicate the removal of rows to each other, so some rows would remain.
  */
-function hasWrittenToSeveral({ lab, clients }: Trial): boolean {
+function hasWrittenToSeveralServers({ lab, clients }: Trial): boolean {
   const database = findWrittenDatabase(lab, lab.view);
   return (database === undefined || !hasVotes(database)) && clients.writers.some(({ marked }) => marked.size > 1);
 }

@@ -49,6 +49,7 @@ export const listPlanCases = ({ basics, series }: Omit<TestPlan, 'scope'>): read
 
 /** Plans the test of a recipe folder. @throws LabError 'input/unknown' if `only` names no case */
 export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper, selection: CaseSelection): TestPlan {
+  // A folder's cases need the parsed `recipe.yaml` as the recipe in their context.
   const bindToRecipe = (cases: readonly FolderCase[]) =>
     cases.map((one): RecipeTestCase => ({ ...one, run: (context) => one.run({ ...context, recipe: file }) }));
   const labStateCases = [...stateCases(file), ...declaredTestCases(file), ...variantCases(file)];
@@ -84,12 +85,17 @@ export const planBuiltInTest = (
 const asSeparateSeries = (cases: readonly RecipeTestCase[]): readonly CaseSeries[] =>
   cases.map((one) => ({ cases: [one] }));
 
+/**
+ * Filters the cases by the user's selection, and sets the scope: `part` if `only` leaves cases out, otherwise `quick`
+ * or `full`.
+ */
 function selectCases(
   recipe: RecipeUnderTest,
   { only, quick }: CaseSelection,
   { basics, series }: Omit<TestPlan, 'scope'>,
 ): TestPlan {
   const allCases = listPlanCases({ basics, series });
+  // A name is a case's id (`data/hold`), its group (`data`), or a trouble's id without the prefix `troubles/`.
   const isNamed = ({ id }: RecipeTestCase, name: string) =>
     id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
   const unknownName = only.find((name) => !allCases.some((one) => isNamed(one, name)));

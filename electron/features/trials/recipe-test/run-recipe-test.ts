@@ -35,6 +35,7 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
   await removeAbandonedLabs(options.backend, (text) => options.onProgress(null, text));
   const names = await reserveTestLabNames();
   const test = new RecipeTest(options, () => names.next());
+  // `{ error }` if the test was interrupted, and otherwise empty.
   const errorField = await test.run(plan).then(
     () => ({}),
     (error: unknown) => ({ error }),
@@ -50,9 +51,15 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
   };
 }
 
+/**
+ * Executes a plan. The basic cases run first, in one lab, and a failure among them ends the test. The series (lists of
+ * cases that share a lab) are then spread over the parallel jobs.
+ */
 class RecipeTest {
   readonly results = new Map<string, CaseResult>();
+  /** The labs that were left in place after a failure, because of the option `keep`. */
   readonly kept: string[] = [];
+  /** The kills that have been tried, each with the id of its case, so that no other case repeats them. */
   readonly #triedKills = new Map<string, string>();
   /** Cancels the cases that are running in the other labs. */
   readonly #stopController = new AbortController();
@@ -85,7 +92,10 @@ class RecipeTest {
       throw error;
     };
     try {
-      for (const one of basics) if ((await this.#runCase(firstFixture, one)) === 'failed') return;
+      for (const basicCase of basics) {
+        const result = await this.#runCase(firstFixture, basicCase);
+        if (result === 'failed') return;
+      }
       await waitForAll(fixtures.map((labFixture) => runPendingSeries(labFixture).catch(stopOthers)));
     } catch (error) {
       // A cancellation that did not come from the user is the test stopping itself to keep a failed lab.
@@ -100,6 +110,7 @@ class RecipeTest {
     if (usesUpLab) await labFixture.discard();
   }
 
+  /** Runs a case and records its result. After a failure, it discards the lab, or with `keep` stops the test. */
   async #runCase(labFixture: LabFixture, testCase: RecipeTestCase): Promise<CaseResult['result']> {
     const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
     if (signal.aborted || this.#stopController.signal.aborted) throw new LabError('cancelled', 'Cancelled.');

@@ -18,12 +18,13 @@ const scriptTimeoutMs = 10_000;
 /** The delay between two attempts at a script that has failed. */
 const retryDelayMs = 500;
 
-/** Roughly the duration of a few writes. A wait is extended by this for each step of `slowdown`. */
+/** Roughly the duration of a few writes. A `slowdown` of n extends the failover time by n - 1 times this. */
 const slowdownGraceMs = 3000;
 
 type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'probeFollower' | 'works';
 
-type Values = { readonly n?: number; readonly server?: string };
+/** The variables of one script call: `n` is the number of a write, and `server` the address that a probe queries. */
+type ScriptVariables = { readonly n?: number; readonly server?: string };
 
 /** Formats how a script ended, and the end of its output, for the recipe's author. */
 export function formatScriptOutput(
@@ -86,7 +87,7 @@ export class CanaryClient {
    * Runs a script once. A script that the recipe does not define succeeds, and one on a node that has just stopped
    * fails.
    */
-  async run(name: ScriptName, node: string, values: Values = {}, signal?: AbortSignal) {
+  async run(name: ScriptName, node: string, values: ScriptVariables = {}, signal?: AbortSignal) {
     const text = this.canary[name] ?? null;
     if (text === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
     const variables = {
@@ -103,7 +104,7 @@ export class CanaryClient {
   /** Runs a script on one node after another, until it succeeds. @returns its output; null on timeout */
   async runUntilSuccess(
     name: ScriptName,
-    getValues = (): Values => ({}),
+    getValues = (): ScriptVariables => ({}),
     nodes?: readonly string[],
   ): Promise<string | null> {
     let output: string | null = null;
@@ -180,6 +181,7 @@ export class CanaryClient {
       : `it has lost ${lostNumbers.length} of ${acknowledged.length} acknowledged writes`;
   }
 
+  /** Returns those of `numbers` that the `list` script does not print. Null if no node can list the writes. */
   async #findUnlisted(numbers: readonly number[], nodes?: readonly string[]): Promise<readonly number[] | null> {
     let lost: readonly number[] | null = null;
     // Retry, because a client may read from a replica that is still catching up.
@@ -191,17 +193,19 @@ export class CanaryClient {
     return lost;
   }
 
+  /** Repeats `attempt`, with a delay in between, until it returns true. Returns false on timeout. */
   #retry(attempt: () => Promise<boolean>): Promise<boolean> {
-    let nextAt = 0;
+    let nextAttemptAt = 0;
     return this.lab.waitUntil(this.timeoutMs, async () => {
-      if (Date.now() < nextAt) return false;
+      if (Date.now() < nextAttemptAt) return false;
       const isDone = await attempt();
-      nextAt = Date.now() + retryDelayMs;
+      nextAttemptAt = Date.now() + retryDelayMs;
       return isDone;
     });
   }
 }
 
+/** Turns the error for a node that is not running into the result of a failed script. Rethrows any other error. */
 function asFailure(error: unknown): ExecResult {
   if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
   return { exitCode: 1, stdout: '', stderr: error.message, timedOut: false };

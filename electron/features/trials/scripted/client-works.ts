@@ -3,7 +3,7 @@ import { areWritesWorking } from '../checks/writes-work.ts';
 import type { CanaryClient } from './canary-client.ts';
 import { ConcurrentWrites } from './concurrent-writes.ts';
 
-const paceMs = 500;
+const writeIntervalMs = 500;
 
 /**
  * Writes until writes are acknowledged steadily, by the definition that all trials share (`areWritesWorking`).
@@ -13,7 +13,7 @@ export async function waitUntilWritesWork(client: CanaryClient): Promise<boolean
   const startedAt = Date.now();
   const writes = new ConcurrentWrites(client);
   const writeAndCheck = () => {
-    writes.sendIfDue(paceMs);
+    writes.sendIfDue(writeIntervalMs);
     return areWritesWorking(writes.history, startedAt, Date.now());
   };
   return client.lab.waitUntil(client.timeoutMs, writeAndCheck).finally(() => writes.stop());

@@ -34,15 +34,17 @@ export async function writeDuringChange(
     });
   };
   // The writes continue until the change has ended, whether it succeeds or fails.
-  await waitForAll([changeAfterFirstWrite().finally(() => (hasChangeEnded = true)), writeLoop.then(() => {})]).finally(
-    () => writes.stop(),
-  );
+  const changing = changeAfterFirstWrite().finally(() => {
+    hasChangeEnded = true;
+  });
+  await waitForAll([changing, writeLoop.then(() => {})]).finally(() => writes.stop());
   return writes.history.acknowledged().map(({ n }) => n);
 }
 
 /**
- * Returns the nodes to write from. If the view says that clients cannot reach the leader, the leader's node is left
- * out: a client there does not use the network, so its success would refute nothing.
+ * Returns the nodes to write from, which are normally all members. If the view says that clients cannot reach the
+ * leader, the leader's node is left out. A client on that node does not use the network, so its success would refute
+ * nothing.
  */
 function listWritingNodes({ lab: { members }, roles }: CanaryClient): readonly string[] {
   const { refusesClients, reachedBy } = roles.database.replicas.find(({ node }) => node === roles.leader) ?? {};
@@ -81,8 +83,10 @@ export class ConcurrentWrites {
     const usable = listWritingNodes(this.client).filter((node) => node !== this.excludedNode);
     const { history } = this;
     const node = usable[history.writes.length % usable.length];
+    // The history needs the interval to tell a pause from the normal gap between two writes.
     history.pace = intervalMs;
-    if (node === undefined || Date.now() - (history.writes.at(-1)?.sentAt ?? 0) < intervalMs) return;
+    const lastSentAt = history.writes.at(-1)?.sentAt ?? 0;
+    if (node === undefined || Date.now() - lastSentAt < intervalMs) return;
     const n = this.client.nextWriteNumber();
     const recordResult = history.send(n, Date.now());
     const writing: Promise<void> = this.client
@@ -98,6 +102,7 @@ export class ConcurrentWrites {
     this.#pending.add(writing);
   }
 
+  /** Cancels the pending writes, and waits for them to end. */
   async stop(): Promise<void> {
     this.#stop.abort();
     await Promise.all(this.#pending);

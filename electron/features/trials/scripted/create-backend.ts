@@ -38,6 +38,10 @@ export function createRecipeTestBackend(
   };
 }
 
+/**
+ * Returns the variables that a script gets in addition to its node's environment. For a recipe folder, they depend on
+ * the script's `kind`: none for `node`, the members for `client`, and also the leader for `step`.
+ */
 function getScriptVariables(
   file: RecipeFile | null,
   view: LabView,
@@ -80,8 +84,9 @@ async function leave(
     force: false,
   });
   const record = new ExecutionRecord(steps, engine.traits.lines, view.name);
-  const unused = () => Promise.reject(new LabError('internal', 'The steps of leave need no image and no wait.'));
-  const deps = { engine, images: { ensure: unused }, labs: { waitFor: unused } };
+  const rejectAsUnneeded = () =>
+    Promise.reject(new LabError('internal', 'The steps of leave need no image and no wait.'));
+  const deps = { engine, images: { ensure: rejectAsUnneeded }, labs: { waitFor: rejectAsUnneeded } };
   try {
     await executeSteps(record, deps, { signal, found, changed: () => undefined });
   } catch (error) {

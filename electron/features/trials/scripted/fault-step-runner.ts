@@ -41,8 +41,12 @@ export class FaultStepRunner {
     return true;
   }
 
+  /**
+   * Runs a step that is not a script. Its key says what it does: `act`, `do`, `remedy`, `partition`, `linkTo`, or else
+   * `leave`.
+   */
   async #runBuiltInStep(step: Exclude<FaultStep, { run: string }>, nodes: readonly string[]): Promise<void> {
-    const { user, roles: cast, note } = this;
+    const { user, roles, note } = this;
     const { lab } = user;
     if ('act' in step) {
       note(`${step.act} ${formatList(nodes)}`);
@@ -50,7 +54,7 @@ export class FaultStepRunner {
     } else if ('do' in step) {
       note(`do ${step.do}`);
       const isOnNode = user.recipe.actions.some(({ id, on }) => id === step.do && on === 'node');
-      const settings = cast.substituteVariables(step.with ?? {});
+      const settings = roles.substituteVariables(step.with ?? {});
       // An action on the whole lab runs once, without a node.
       for (const node of isOnNode ? nodes : [undefined])
         await user.follow({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
@@ -64,7 +68,8 @@ export class FaultStepRunner {
       await lab.setLinks({ partition: { shape: step.partition } });
     } else if ('linkTo' in step) {
       note(`making the links of ${formatList(nodes)} bad`);
-      const peers = cast.nodes(step.linkTo);
+      // The fault applies from the step's nodes to their peers, and unless `oneWay` is set, also in reverse.
+      const peers = roles.nodes(step.linkTo);
       const isFaultyDirection = (from: string, to: string) => from !== to && nodes.includes(from) && peers.includes(to);
       const endpoints = [...new Set([...nodes, ...peers])];
       const links = endpoints.flatMap((from) =>
@@ -79,6 +84,10 @@ export class FaultStepRunner {
     }
   }
 
+  /**
+   * Runs a script on all nodes at once. With `save`, its output becomes the variable of that name.
+   * @returns false if the script's exit code says that the trouble cannot be staged in this lab
+   */
   async #runScriptStep(
     { run: text, user = null, save }: Extract<FaultStep, { run: string }>,
     nodes: readonly string[],
@@ -100,6 +109,7 @@ export class FaultStepRunner {
   }
 }
 
+/** Throws unless `text` contains the pattern. @param what names the text in the error */
 function requireText(what: string, text: string | null, pattern: string): void {
   if (!containsPattern(text ?? '', pattern))
     throw new LabError(

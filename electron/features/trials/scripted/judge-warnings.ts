@@ -38,7 +38,7 @@ export function findMatchingWarnings(
   return warnings.filter(
     (warning) =>
       (affectedNodes.length === 0 || affectedNodes.some((node) => mentionsNode(warning, node))) &&
-      warning.code === (code ?? warning.code) &&
+      (code === undefined || warning.code === code) &&
       texts.every((text) => containsPattern(`${warning.message}\n${warning.fix ?? ''}`, text)) &&
       (quote === undefined || containsPattern(warning.quote?.text ?? '', quote)),
   );
@@ -55,8 +55,9 @@ export function hasExpectedWarning(
 }
 
 /**
- * Finds a warning that quotes a misleading log line: one that only contains addresses of nodes that the warning is not
- * about. Returns a sentence about it, or null.
+ * Finds a warning that quotes a misleading log line, and returns a sentence about it, or null. A line is misleading if
+ * it has addresses of nodes, but only of nodes that the warning does not mention. The node whose log is quoted
+ * (`quote.node`) counts as related, and a warning that mentions no other node is never reported.
  */
 export function describeWrongQuote({ warnings, nodes }: LabView): string | null {
   for (const warning of warnings) {

@@ -53,6 +53,9 @@ export class RoleAssignment {
     );
   }
 
+  /**
+   * Returns the nodes with a role, with `undefined` for one that the lab lacks. Any other selector is a node's name.
+   */
   #find(selector: NodeSelector): readonly (string | undefined)[] {
     const listNames = (matches: (node: LabView['nodes'][number]) => boolean) =>
       this.view.nodes.filter(matches).map(({ name }) => name);

@@ -43,7 +43,11 @@ export class LabRoles {
     this.followers = [...new Set([...listRankedFollowers(view, database), ...others])];
   }
 
-  /** Returns a key that is equal for lists of nodes with the same roles, whatever their names. */
+  /**
+   * Returns a key that is equal for lists of nodes with the same roles, whatever their names. Each node becomes a
+   * string of bits: whether it leads, whether it can succeed the leader, and whether each database works on it. For
+   * example, `111,011` could stand for a leader and one follower.
+   */
   getRoleKey(nodes: readonly string[]): string {
     const encodeRole = (node: string) =>
       [

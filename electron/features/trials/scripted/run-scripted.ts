@@ -18,7 +18,8 @@ export interface ScriptedPlan<T> {
 const directSteps: TrialSteps = { runUncancellable: (work) => work(), work: (_id, _title, run) => run(neverCancelled) };
 
 /**
- * Runs a trial whose test client consists of the recipe's scripts, and returns the result of its schedule. Rows that
+ * Runs a trial whose test client consists of the recipe's scripts, and returns the result of its schedule. It adapts
+ * the plan to `runTrial`, which runs the schedule, undoes the faults, checks the rows and removes them. Rows that
  * cannot be removed are no failure, since each client has its own series.
  * @throws LabError of the plan
  */
@@ -38,8 +39,8 @@ export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPl
     schedule: async () => {
       result = await plan.schedule();
     },
-    undo: async (attempt, isComplete) => {
-      if (!isComplete) return false;
+    undo: async (attempt, didScheduleComplete) => {
+      if (!didScheduleComplete) return false;
       return attempt('The faults were not ended', async () => {
         isRecovered = await plan.undo(result);
       });
@@ -47,7 +48,7 @@ export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPl
     check: async () => (isRecovered ? plan.check?.(result) : undefined),
     hasRows: () => isRecovered,
   });
-  // `left` holds the parts of the rollback that failed.
+  // `left` holds the parts of the rollback that failed. `isRows` marks the removal of the rows.
   const failure = subject.left.find(({ isRows }) => isRows !== true);
   if (failure !== undefined) throw fromWireError(failure.error);
   return result;

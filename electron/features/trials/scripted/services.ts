@@ -44,8 +44,9 @@ const startScript = 'for service in $services; do systemctl start "$service"; do
  * ones. The lab's `repair` starts them again.
  */
 export function stopServices(lab: TestedLab, nodes: readonly string[], services: readonly string[]): Promise<void> {
-  // This reverses the names. The stop script prints them in that order, so the start gets the original order again.
-  const script = (text: string, names: readonly string[]): ScriptCall => ({
+  // Builds a script call with the service names in reverse order. The stop script prints the services as it stops them,
+  // so reversing that output gives the start script the original order.
+  const buildScriptCall = (text: string, names: readonly string[]): ScriptCall => ({
     text,
     user: null,
     kind: 'node',
@@ -53,11 +54,11 @@ export function stopServices(lab: TestedLab, nodes: readonly string[], services:
   });
   const stopped = new Map<string, readonly string[]>();
   const stopOn = async (node: string) => {
-    const output = await runScriptOrThrow(lab, node, 'systemctl stop', script(stopActiveScript, services));
+    const output = await runScriptOrThrow(lab, node, 'systemctl stop', buildScriptCall(stopActiveScript, services));
     stopped.set(node, output.trim().split('\n'));
   };
   const startOn = async (node: string) => {
-    await runScriptOrThrow(lab, node, 'systemctl start', script(startScript, stopped.get(node) ?? []));
+    await runScriptOrThrow(lab, node, 'systemctl start', buildScriptCall(startScript, stopped.get(node) ?? []));
   };
   return lab.change(
     () => waitForAll(nodes.map(stopOn)),

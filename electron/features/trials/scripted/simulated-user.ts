@@ -57,6 +57,7 @@ export class SimulatedUser {
     }
   }
 
+  /** Makes the RPC calls for a remedy. `perform` is for calls that start a run, and waits for that run to end. */
   #apply(remedy: Remedy, { force }: { readonly force: boolean }): Promise<unknown> {
     const testedLab = this.lab;
     const { client, name: lab } = testedLab;

@@ -45,6 +45,7 @@ export class TestedLab {
       'lab',
       { lab: initialView.name, usage: false },
       (view) => this.#onView(view),
+      // When the subscription ends, all waits fail. Unless the engine has failed, the lab is taken to be gone.
       (error) => this.#changes.end(error?.code.startsWith('engine/') === true ? fromWireError(error) : destroyedError),
     );
   }
@@ -84,8 +85,8 @@ export class TestedLab {
   }
 
   /**
-   * The {@link usableNodes} nodes on which a client of this cluster can run. That excludes auxiliary nodes such as a
-   * load balancer, and nodes whose server belongs to another cluster.
+   * The {@link usableNodes} on which a client of this cluster can run. That excludes auxiliary nodes such as a load
+   * balancer, and nodes whose server belongs to another cluster (`foreign`).
    */
   get members(): readonly string[] {
     const { nodes, databases } = this.#view;
@@ -131,7 +132,7 @@ export class TestedLab {
       await ('links' in faults
         ? client.call('links.set', { lab, ...faults })
         : client.call('links.partition', { lab, ...faults }));
-      // Record that the links need healing, back to no faults. Do that only after the fault has succeeded, since an
+      // Record that healing must restore "no link faults". Record it only after the fault has succeeded, because an
       // engine without link faults cannot heal them either.
       await this.#faults.prepareLinkFaults([]);
     });
@@ -208,6 +209,7 @@ function createRpcFaults({ client, engine }: RecipeTestBackend, lab: string): Tr
     },
   };
   const breakable: BreakableLab = {
+    // A test lab begins without link faults, so restoring its links always means healing all of them.
     putLinks: async () => void (await client.call('links.heal', { lab, force: true })),
     node: async (node) => {
       const container = (await engine.list(lab)).nodes.find((one) => one.node === node);

@@ -11,15 +11,15 @@ import { WritingSession } from './writing-session.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 
 /**
- * `push`: the interval between two views.
- * `cleanup`: the interval between two attempts to remove leftover rows.
- * `store`: the interval at which the counts are stored.
- * `lateWrites`: how long a write can still arrive after the end, which is TCP's longest retransmission timeout.
+ * `push`: the interval between two views sent to subscribers. `cleanup`: the interval between two attempts to remove
+ * leftover rows. `store`: the interval at which the counts are stored. `lateWrites`: how long a write can still arrive
+ * after the end, which is TCP's longest retransmission timeout.
  */
 const durationsMs = { push: 450, cleanup: 10_000, store: 15_000, lateWrites: 120_000 } as const;
 
 type Listener = (view: WritingView | null) => void;
 
+/** The service's state for one lab. */
 interface LabEntry {
   readonly listeners: Set<Listener>;
   view: WritingView | null;
@@ -31,8 +31,12 @@ interface LabEntry {
 
 /**
  * The service behind Keep writing, the switch that makes clients write continuously in a lab and counts failed and lost
- * writes. It starts and stops one session for each lab, stores its counts, and cleans up leftover rows. A session
- * continues without an open window.
+ * writes. A *session* lasts from switching it on until it ends, even without an open window. The service runs at most
+ * one session for each lab, and stores its counts.
+ *
+ * A session removes its own test rows at its end. Two background tasks remove what it misses. The *cleanup* removes
+ * rows that a session failed to remove, and `coordinator.open` holds the records of such sessions. The *late removal*
+ * removes writes that are committed after the session has ended.
  */
 export class KeepWritingService {
   readonly #labs = new Map<string, LabEntry>();
@@ -64,7 +68,7 @@ export class KeepWritingService {
       const onTick = () => {
         if (Date.now() - pushedAt < durationsMs.push) return;
         pushedAt = Date.now();
-        this.#push(entry, session.view());
+        this.#publishView(entry, session.view());
       };
       const isChanging = () => this.runs.isChanging(name, deps.engine);
       const session: WritingSession = new WritingSession({
@@ -87,7 +91,7 @@ export class KeepWritingService {
       if (entry.running === null) return;
       const { session, ended } = entry.running;
       session.stop();
-      this.#push(entry, session.view());
+      this.#publishView(entry, session.view());
       await ended;
     });
   }
@@ -107,7 +111,7 @@ export class KeepWritingService {
   /** Forgets the counts of an earlier lab with this name. */
   discard(name: string): void {
     const entry = this.#labs.get(name);
-    if (entry?.running === null) this.#push(entry, null);
+    if (entry?.running === null) this.#publishView(entry, null);
   }
 
   async close(): Promise<void> {
@@ -117,6 +121,10 @@ export class KeepWritingService {
     await Promise.all([...this.#labs.keys()].map((name) => this.stop(name)));
   }
 
+  /**
+   * Runs a session to its end, and stores its counts meanwhile and afterwards. Then schedules the removal of remaining
+   * rows.
+   */
   async #run(entry: LabEntry, session: WritingSession, lab: string): Promise<void> {
     const storeCounts = (view: WritingView) => this.results.storeWriting(toStoredWriting(lab, view, Date.now()));
     let pendingStore = Promise.resolve();
@@ -136,7 +144,7 @@ export class KeepWritingService {
       view = { ...view, problem: view.problem ?? `The result was not stored: ${toWireError(error).message}` };
     });
     entry.running = null;
-    this.#push(entry, view);
+    this.#publishView(entry, view);
     this.#scheduleCleanup(durationsMs.cleanup, lab, entry);
     if (view.failed > 0 && session.id !== null)
       this.#scheduleLateRemoval(lab, entry, session.id, Date.now() + durationsMs.lateWrites);
@@ -163,6 +171,7 @@ export class KeepWritingService {
     this.#lateRemovalCancellers.add(cancel);
   }
 
+  /** Schedules a cleanup, replacing any pending one. It is repeated while rows remain and the lab has subscribers. */
   #scheduleCleanup(delayMs: number, name: string, entry: LabEntry): void {
     entry.cancelCleanup();
     if (this.#isClosed) return;
@@ -171,7 +180,9 @@ export class KeepWritingService {
         if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.cleanup, name, entry);
       };
       // After a failure the record stays, for the next attempt and for `quorate finish`, which reports it.
-      this.#enqueue(entry, () => this.#cleanUp(name, entry)).then((isClean) => isClean || retry(), retry);
+      this.#enqueue(entry, () => this.#cleanUp(name, entry)).then((isClean) => {
+        if (!isClean) retry();
+      }, retry);
     });
   }
 
@@ -182,24 +193,25 @@ export class KeepWritingService {
     if (!(await hasLeftoverRows(deps, this.coordinator.open, name))) return true;
     if (await this.runs.isChanging(name, deps.engine)) return false;
     const problem = await removeLeftoverRows(deps, this.coordinator.open, name);
-    if (entry.view !== null) this.#push(entry, { ...entry.view, problem });
+    if (entry.view !== null) this.#publishView(entry, { ...entry.view, problem });
     return problem === null;
   }
 
+  /** Runs `work` after the lab's earlier operations, whether those have succeeded or failed. */
   #enqueue<T>(entry: LabEntry, work: () => Promise<T>): Promise<T> {
     const done = entry.queue.then(work, work);
     entry.queue = done;
     return done;
   }
 
-  #push(entry: LabEntry, view: WritingView | null): void {
+  #publishView(entry: LabEntry, view: WritingView | null): void {
     entry.view = view;
     for (const listener of [...entry.listeners]) listener(view);
   }
 
   #getEntry(name: string): LabEntry {
-    const fresh = { view: null, running: null, queue: Promise.resolve(), cancelCleanup: () => undefined };
-    const entry = this.#labs.get(name) ?? { ...fresh, listeners: new Set() };
+    const defaults = { view: null, running: null, queue: Promise.resolve(), cancelCleanup: () => undefined };
+    const entry = this.#labs.get(name) ?? { ...defaults, listeners: new Set() };
     this.#labs.set(name, entry);
     return entry;
   }

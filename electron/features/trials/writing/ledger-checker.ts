@@ -17,7 +17,10 @@ const replicationGraceMs = 1000;
 /** The maximum number of series that one round removes, since some products need a request for each row. */
 const maxSeriesRemovedPerRound = 2;
 
-/** The state of the lab for one round of checks, with one writing client for each side of a partition. */
+/**
+ * The state of the lab for one round of checks. `sides` has the writing client of each side of a partition, or a single
+ * client without a partition. A client's `last.writes` is the result of its latest write.
+ */
 export interface CheckRound {
   readonly clients: TrialClients;
   readonly database: DatabaseView;
@@ -27,6 +30,7 @@ export interface CheckRound {
 }
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
+/** Whether a replica is a primary, or could be one because its role is unknown. */
 const mayAcceptWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind === 'unknown');
 const hasRow = (rows: RowsBySeries, { series, n }: TrackedWrite) => rows.get(series)?.has(n) === true;
 /**
@@ -36,8 +40,8 @@ const getReaderNode = ({ node, placement }: SideClient) =>
   placement.serving.includes(node) ? node : (placement.serving[0] ?? node);
 
 /**
- * Returns the sides whose rows are worth listing. In a consensus database, a side that can write has all writes, and
- * waiting for the others would only make its list stale.
+ * Returns the sides whose rows are worth listing. In a consensus database, a side that can write has all writes, so
+ * only such sides are listed if there are any. Waiting for the other sides would only delay the round.
  */
 function selectSidesToList({ database, sides }: CheckRound): readonly SideClient[] {
   const writing = sides.filter(({ last }) => last.writes === 'acknowledged');
@@ -58,7 +62,12 @@ export class LedgerChecker {
    * risk.
    */
   readonly checkedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
+  /**
+   * By node: the connection that polls its replica. A reader's `why` is null after a successful poll, and otherwise the
+   * error.
+   */
   #readers = new Map<string, ReplicaReader>();
+  /** The rows that each side listed in the last round. */
   #lastLists = new Map<SideClient, RowsBySeries>();
 
   constructor(private readonly ledger: WriteLedger) {}
@@ -66,12 +75,19 @@ export class LedgerChecker {
   /** Returns whether reads on a client's side are current, stale or failing. */
   getReadStatus(side: SideClient): Pick<WritingClient, 'reads' | 'staleSince' | 'readError'> {
     const { why, staleSince = null } = this.#readers.get(getReaderNode(side)) ?? {};
-    if (why === undefined) return { reads: null, staleSince: null, readError: null };
+    const hasNotBeenPolled = why === undefined;
+    if (hasNotBeenPolled) return { reads: null, staleSince: null, readError: null };
     if (why !== null) return { reads: 'failed', staleSince: null, readError: why };
     return { reads: staleSince === null ? 'current' : 'stale', staleSince, readError: null };
   }
 
-  /** Runs one round: lists the rows, confirms missing ones, polls each replica, and updates the ledger. */
+  /**
+   * Runs one round, and updates the ledger.
+   * 1. It lists the rows through the clients, and sets each write's `isListed`.
+   * 2. It confirms that unlisted writes are really missing.
+   * 3. It polls each replica, which updates each write's `on`, the nodes that have the write.
+   * 4. It decides which writes are lost, which are at risk, and which need no more tracking.
+   */
   async check(round: CheckRound): Promise<void> {
     const { ledger, checkedAt } = this;
     const { database } = round;
@@ -120,24 +136,25 @@ export class LedgerChecker {
    */
   async sweep({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
     const busySeriesOfAllSides = sides.flatMap(({ busySeries }) => busySeries);
-    const needed = new Set([...busySeriesOfAllSides, ...this.ledger.tracked.map(({ series }) => series)]);
+    const neededSeries = new Set([...busySeriesOfAllSides, ...this.ledger.tracked.map(({ series }) => series)]);
     for (const side of sides.filter(({ last }) => last.writes === 'acknowledged')) {
       const ownSeries = [...(this.#lastLists.get(side)?.keys() ?? [])].filter(
         (series) => getSeriesOwner(series) === id,
       );
-      const obsoleteSeries = ownSeries.filter((series) => !needed.has(series)).slice(0, maxSeriesRemovedPerRound);
+      const obsoleteSeries = ownSeries.filter((series) => !neededSeries.has(series)).slice(0, maxSeriesRemovedPerRound);
       if (obsoleteSeries.length > 0)
         await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
-      side.writer.client.cleanUpIfKilled?.([...new Set([...ownSeries, ...needed, side.batches.next])]);
+      // Tell the client which series to remove if Quorate is killed before it can do so itself.
+      side.writer.client.cleanUpIfKilled?.([...new Set([...ownSeries, ...neededSeries, side.batches.next])]);
     }
   }
 
   /** Removes all rows that the ledger does not need. Call it only while no client writes. */
   async clear({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
-    const needed = new Set(this.ledger.tracked.map(({ series }) => series));
+    const neededSeries = new Set(this.ledger.tracked.map(({ series }) => series));
     for (const side of sides) {
       const listed = [...(this.#lastLists.get(side)?.keys() ?? [])];
-      const obsoleteSeries = listed.filter((series) => getSeriesOwner(series) === id && !needed.has(series));
+      const obsoleteSeries = listed.filter((series) => getSeriesOwner(series) === id && !neededSeries.has(series));
       if (obsoleteSeries.length > 0)
         await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
     }
@@ -150,8 +167,8 @@ export class LedgerChecker {
   }
 
   /**
-   * Returns those of the writes that are also missing on the servers that currently accept writes, which a new mark
-   * proves. Returns none if no server accepts writes.
+   * Returns those of the writes that are also missing on the servers that currently accept writes. It writes a mark
+   * before it lists the rows, to prove that the server accepts writes. Returns none if no server does.
    */
   async #confirmMissing(
     sides: readonly SideClient[],
@@ -181,6 +198,9 @@ export class LedgerChecker {
     return lists;
   }
 
+  /**
+   * Keeps one reader for each of `nodes`, closes all others, and lets each reader find out which of the writes it has.
+   */
   async #pollReplicas(clients: TrialClients, nodes: readonly string[], writes: readonly TrackedWrite[]): Promise<void> {
     for (const [node, reader] of this.#readers) {
       if (nodes.includes(node)) continue;
@@ -198,8 +218,13 @@ export class LedgerChecker {
 }
 
 /**
- * Whether a write would be lost by promoting another replica, or by keeping another primary of a split brain. The
- * write's `on` has the nodes that are known to have it.
+ * Whether a write would be lost by promoting another replica, or by keeping another primary of a split brain. That is
+ * so if some replica lacks the write, and one of these holds:
+ * - At most one of several replicas has the write.
+ * - No responding primary has it, and a responding replica lacks it.
+ * - A whole side of a partition lacks it.
+ * - A responding primary lacks it.
+ * @param write its `on` has the nodes that are known to have it
  * @param replicas empty for a consensus database, where no acknowledged write is at risk
  */
 export function isWriteAtRisk(

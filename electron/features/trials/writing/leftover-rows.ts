@@ -21,6 +21,7 @@ const removalTimeoutMs = 5000;
 /**
  * Removes the rows of Keep writing: through one server in a consensus database, and otherwise on every responding
  * replica.
+ * @param id the id of the session that wrote the rows
  * @throws LabError if some may remain, e.g. on a former primary that does not respond
  */
 export async function removeWritingRows(
@@ -30,10 +31,12 @@ export async function removeWritingRows(
 ): Promise<void> {
   const database = findWrittenDatabase(lab, lab.view);
   const replicas = database?.replicas.filter(({ node }) => listReplicaNodes(lab).includes(node)) ?? [];
-  const serving = replicas.filter(({ answers }) => answers).map(({ node }) => node);
-  if (database === undefined || serving.length === 0) throw new LabError('source/silent', 'No server responds.');
+  const respondingNodes = replicas.filter(({ answers }) => answers).map(({ node }) => node);
+  if (database === undefined || respondingNodes.length === 0)
+    throw new LabError('source/silent', 'No server responds.');
   const { leader, voting } = getTally(database);
-  const nodes = hasVotes(database) ? [leader ?? voting[0] ?? serving[0] ?? ''] : serving;
+  const preferredNode = leader ?? voting[0] ?? respondingNodes[0] ?? '';
+  const nodes = hasVotes(database) ? [preferredNode] : respondingNodes;
   const clients = createTrialClients(engine, lab, { id, nodes });
   const failure = await new TrialRows(clients)
     .removeFromNodes(neverCancelled, nodes, removalTimeoutMs)
@@ -65,6 +68,7 @@ export async function runBackgroundTrial(
   };
   await runTrial(new TrialStage(deps, name, { run, finish: run }), trial, {
     ...plan,
+    // Keep writing injects no faults, so there is nothing to undo.
     undo: () => Promise.resolve(true),
     removeRows: async () => removeWritingRows(deps, await readTrialLab(deps, name), record.id),
   });
@@ -84,6 +88,7 @@ export async function removeLeftoverRows(deps: RunsDeps, openTrials: OpenTrials,
   const lab = await readTrialLab(deps, name);
   const openTrial = await openTrials.find(name, () => Promise.resolve(lab.found));
   if (openTrial?.isRunning !== false) return null;
+  // Take the ended session over as a trial with an empty schedule, so that only its removal of rows runs.
   const trial = new Trial(deps, lab, { ...openTrial.record, process: thisProcess() }, openTrials);
   return runBackgroundTrial(trial, { schedule: () => Promise.resolve() });
 }

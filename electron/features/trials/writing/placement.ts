@@ -28,17 +28,24 @@ export function planClientPlacements(view: LabView, database: DatabaseView): rea
   const members = view.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
   const usable = listUsableNodes({ nodes: members });
   const findReplica = (node: string) => database.replicas.find((one) => one.node === node);
-  const serves = (node: string) => findReplica(node)?.answers === true && findReplica(node)?.kind !== 'none';
+  const hasRespondingServer = (node: string) =>
+    findReplica(node)?.answers === true && findReplica(node)?.kind !== 'none';
   // Prefer followers: users break the leader most often, and a client that has to move misses writes.
   const rank = (node: string) => {
-    if (!serves(node)) return 2;
+    if (!hasRespondingServer(node)) return 2;
     return findReplica(node)?.leads === true ? 1 : 0;
   };
+  // Without a partition, there is one side, null, which stands for the whole lab.
   const sides = buildLinkOverview(view).sides?.groups ?? [null];
   return sides
     .map((side, lane): ClientPlacement => {
       const nodes = usable.filter((node) => side?.includes(node) ?? true).toReversed();
-      return { lane, side, nodes: nodes.toSorted((a, b) => rank(a) - rank(b)), serving: nodes.filter(serves) };
+      return {
+        lane,
+        side,
+        nodes: nodes.toSorted((a, b) => rank(a) - rank(b)),
+        serving: nodes.filter(hasRespondingServer),
+      };
     })
     .filter(({ nodes }) => nodes.length > 0)
     .toSorted((a, b) => (b.side?.length ?? 0) - (a.side?.length ?? 0))

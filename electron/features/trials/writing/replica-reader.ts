@@ -16,25 +16,26 @@ export class ReplicaReader {
     client: TestClient,
     readonly node: string,
   ) {
-    // A script client's `local` route leads to the primary, wherever that is, so drop it unless it is pinned to this
-    // node.
+    // A client's `local` route goes through its own node. For a script client, that route may lead on to the primary,
+    // so it is only kept if it ends at this node's own replica.
     const { local, ...clientWithoutLocal } = client;
     this.#server = new LocalServerConnection(local?.node === node ? client : clientWithoutLocal, node);
   }
 
   /**
    * Updates each write's `on`, the set of nodes that have it.
-   * @param probe a series to read if there is nothing to check, to test that reads work
+   * @param probeSeries a series to read if there is nothing to check, to test that reads work
    */
-  async poll(writes: readonly TrackedWrite[], probe: string): Promise<void> {
-    this.why = await catchFailureMessage(this.#poll(writes, probe));
+  async poll(writes: readonly TrackedWrite[], probeSeries: string): Promise<void> {
+    this.why = await catchFailureMessage(this.#poll(writes, probeSeries));
   }
 
   close(): void {
     this.#server.close();
   }
 
-  async #poll(writes: readonly TrackedWrite[], probe: string): Promise<void> {
+  /** Groups the writes that need checking into streams, and counts how many of each stream the replica has. */
+  async #poll(writes: readonly TrackedWrite[], probeSeries: string): Promise<void> {
     const { node } = this;
     // A stream is the writes of one client to one server, which replicate in order.
     const streams = new Map<string, TrackedWrite[]>();
@@ -46,7 +47,8 @@ export class ReplicaReader {
       streamWrites.push(write);
       streams.set(key, streamWrites);
     }
-    if (streams.size === 0) await this.#has(writes.at(-1) ?? { series: probe, n: 0 });
+    // With nothing to check, read once anyway, so that a replica that cannot be read is noticed.
+    if (streams.size === 0) await this.#has(writes.at(-1) ?? { series: probeSeries, n: 0 });
     for (const stream of streams.values()) {
       const count = await this.#countReplicated(stream);
       for (const [index, write] of stream.entries()) {
@@ -66,7 +68,7 @@ export class ReplicaReader {
   async #countReplicated(stream: readonly TrackedWrite[]): Promise<number> {
     let [low, high] = [0, stream.length];
     for (let tries = 0; low < high; tries++) {
-      let index = (low + high) >> 1;
+      let index = Math.floor((low + high) / 2);
       if (tries === 0) index = high - 1;
       else if (tries === 1) index = low;
       const write = stream[index];

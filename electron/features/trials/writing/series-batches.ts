@@ -6,18 +6,18 @@ const writesPerSeries = 50;
 
 /**
  * Spreads the writes of one Keep writing client over many series (named groups of rows). A test client can only remove
- * whole series, so this lets old rows be removed while the client continues.
+ * whole series, so this lets old rows be removed while the client continues. Writes are numbered: 0 to 49 go to the
+ * series `NAME.0`, 50 to 99 to `NAME.1`, and so on. A server only accepts a write if it has the series' *mark*, the row
+ * that registers the series.
  */
 export class SeriesBatches {
   /**
-   * The server of each acknowledged write, until {@link takeServer} fetches it. Null if the address moves between
-   * nodes.
+   * By write number: the node whose server acknowledged the write, until {@link takeServer} fetches it. Null if the
+   * client used an address that moves between nodes.
    */
   readonly #servers = new Map<number, string | null>();
   #newestWrite = 0;
-  /**
-   * Whether any mark (the row that registers a series) was written. The first one also lets a script create its table.
-   */
+  /** Whether any mark was written. The first mark also lets a script create its table. */
   #hasMarked = false;
   #isClosed = false;
   readonly #pendingRequests = new Set<Promise<unknown>>();
@@ -35,6 +35,7 @@ export class SeriesBatches {
     return this.getSeries(this.#newestWrite);
   }
 
+  /** The series after the current one. */
   get next(): string {
     return this.getSeries(this.#newestWrite + writesPerSeries);
   }
@@ -59,7 +60,7 @@ export class SeriesBatches {
 
   /** Wraps a client so that each write goes to the series for its number, whichever series the caller names. */
   wrapClient(client: TestClient): TestClient {
-    const batched = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
+    const wrapConnection = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
       mark: (series) => this.#trackRequest(() => this.#mark(connection, series)),
       read: (series, n) => connection.read(series, n),
       list: () => connection.list(),
@@ -70,15 +71,15 @@ export class SeriesBatches {
         try {
           await this.#trackRequest(() => this.#write(connection, n));
         } catch (error) {
-          if (error instanceof LabError && error.code === 'source/unreadable')
-            this.refusal = { n, message: error.message };
+          const isRefusal = error instanceof LabError && error.code === 'source/unreadable';
+          if (isRefusal) this.refusal = { n, message: error.message };
           throw error;
         }
         this.#servers.set(n, remote.node);
         return true;
       },
     });
-    return { ...client, connect: (remote, events) => batched(remote, client.connect(remote, events)) };
+    return { ...client, connect: (remote, events) => wrapConnection(remote, client.connect(remote, events)) };
   }
 
   /**
@@ -90,6 +91,7 @@ export class SeriesBatches {
     await Promise.allSettled(this.#pendingRequests);
   }
 
+  /** Sends a request, and remembers it until it ends, so that {@link close} can wait for it. */
   #trackRequest(request: () => Promise<void>): Promise<void> {
     if (this.#isClosed) return Promise.reject(new LabError('source/silent', 'The client has ended.'));
     const sent = request().finally(() => this.#pendingRequests.delete(sent));

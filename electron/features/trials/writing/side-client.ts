@@ -35,8 +35,11 @@ type LastWriteStatus = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took
 export class SideClient {
   readonly writer: SeriesWriter;
   readonly batches: SeriesBatches;
+  /** This client's counts of acknowledged, failed and lost writes. */
   score: WriteScore = createWriteScore();
+  /** The outcome of the latest write: its result (`writes`), error, server and duration (`took`). */
   last: LastWriteStatus = { writes: null, error: null, server: null, took: null };
+  /** A short, unique name: `k`, the time in base 36, and one digit that tells clients of the same millisecond apart. */
   readonly #name = `k${Date.now().toString(36)}${(clientCount++ % 36).toString(36)}`;
   #lastFlushedWrite = 0;
   #shouldWrite = false;
@@ -91,10 +94,11 @@ export class SideClient {
 
   /**
    * Passes the results so far to the ledger, in the order of their writes.
-   * @param options `isMain`: this client's pauses count as the lab's downtime.
-   * `leader`: the node that accepts writes on this side, used if the client cannot tell.
-   * `end`: only set on the last call. `runs` if the client's node is still up. `away` if it is not, and failures then
-   * do not count
+   * @param options
+   * - `isMain`: whether this client's pauses count as the lab's downtime.
+   * - `leader`: the node that accepts writes on this side, used if the client cannot tell.
+   * - `end`: only set on the last call. It is `runs` if the client's node is still up. It is `away` if the node is
+   *   down, and failures then do not count.
    */
   flushResults(ledger: WriteLedger, options: { isMain: boolean; leader: string | null; end?: 'runs' | 'away' }): void {
     const { history } = this.writer;
@@ -126,6 +130,10 @@ export class SideClient {
     return this.batches.close();
   }
 
+  /**
+   * Adds an acknowledged write to the ledger. Its `stream` identifies the client and server, whose writes replicate in
+   * order, and `on` has the nodes known to have it.
+   */
   #recordAcknowledged(
     ledger: WriteLedger,
     write: ClientWrite & { endedAt: Millis },
@@ -137,7 +145,8 @@ export class SideClient {
     const acceptingNode = batches.takeServer(n);
     // A client that only connects to its own node cannot tell which server committed the write.
     const server = (this.needsOwnServer ? null : acceptingNode) ?? leader;
-    const [series, stream] = [batches.getSeries(n), `${this.#name} ${server}`];
+    const series = batches.getSeries(n);
+    const stream = `${this.#name} ${server}`;
     ledger.recordAcknowledged({
       series,
       n,

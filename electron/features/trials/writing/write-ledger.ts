@@ -74,6 +74,7 @@ export class WriteLedger {
     return [...groups.values()].toSorted((a, b) => b.count - a.count);
   }
 
+  /** The periods of acknowledged, failed, at-risk and lost writes, for the chart. */
   get spans(): readonly WriteSpan[] {
     const atRisk = new WriteSpans();
     for (const { isAtRisk, lane, at } of this.#tracked) if (isAtRisk) atRisk.add(lane, 'at-risk', at);
@@ -101,8 +102,8 @@ export class WriteLedger {
   }
 
   /**
-   * Stops tracking the old writes that all of `replicaNodes` have. Above 90% of the capacity, it also drops other old
-   * writes that are not at risk.
+   * Stops tracking writes that are old, listed and not at risk, if all of `replicaNodes` have them. While more than 90%
+   * of the capacity is used, the oldest such writes are dropped even if a replica lacks them.
    */
   settle(replicaNodes: readonly string[], now: Millis): void {
     const oldSafeWrites = this.#tracked.filter(

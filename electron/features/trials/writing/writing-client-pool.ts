@@ -17,9 +17,11 @@ import { SideClient } from './side-client.ts';
 const maxCheckAgeMs = 10_000;
 
 /**
- * Manages the clients of Keep writing as the lab changes. One client (a side) runs on each side of a partition, always
- * on a node that is up. Without a partition there is one. Their results go to the ledger, which counts the writes and
- * tracks those that can still be lost.
+ * Manages the clients of Keep writing as the lab changes. One writing client (a `SideClient`, or *side* for short) runs
+ * on each side of a partition, always on a node that is up. Without a partition there is one. A *placement* says on
+ * which nodes such a client can run. The sides are built from one shared `TrialClients`, which knows the lab's servers.
+ *
+ * Their results go to the write ledger, which counts the writes and tracks those that can still be lost.
  */
 export class WritingClientPool {
   #clients: TrialClients | null = null;
@@ -36,7 +38,7 @@ export class WritingClientPool {
   constructor(
     private readonly ledger: WriteLedger,
     private readonly createClients: (view: LabView) => Promise<TrialClients>,
-    /** See `CanarySpec.linkWeight`. */
+    /** The recipe's weight for slow links in the clients' timeouts, see `CanarySpec.linkWeight`. */
     private readonly linkWeight?: number,
   ) {
     this.#checker = new LedgerChecker(ledger);
@@ -89,8 +91,9 @@ export class WritingClientPool {
   }
 
   /**
-   * Moves the clients to the nodes that a view calls for, and passes their results to the ledger.
-   * @throws LabError of `open`
+   * Moves the clients to the nodes that a view calls for, and passes their results to the ledger. It plans the
+   * placements, reuses or creates a side for each, closes the other sides, and opens the new ones.
+   * @throws LabError of `createClients`
    */
   async follow(view: LabView, database: DatabaseView, shouldWrite: boolean): Promise<void> {
     this.#latest = { view, database };
@@ -99,7 +102,8 @@ export class WritingClientPool {
     const placements = planClientPlacements(view, database);
     const replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     // If a partition has ended in a split brain, clients avoid the old primary and go to the new one.
-    const oldPrimary = leaders.length > 1 && placements[0]?.side === null ? this.#lastSoleLeader : null;
+    const isSplitWithoutPartition = leaders.length > 1 && placements[0]?.side === null;
+    const oldPrimary = isSplitWithoutPartition ? this.#lastSoleLeader : null;
     const topologyKey = JSON.stringify([
       view.nodes.map(({ id }) => id),
       replicaNodes,
@@ -109,8 +113,8 @@ export class WritingClientPool {
     const hasTopologyChanged = topologyKey !== this.#topologyKey;
     const clients = hasTopologyChanged || this.#clients === null ? await this.createClients(view) : this.#clients;
     const previousSides = this.#sides;
-    // Reuse a client if it can stay on its node. The counts (`score`) stay with the group of nodes, not with the
-    // client.
+    // Reuse a client if it can stay on its node. A new client inherits the counts (`score`) of the previous client for
+    // the same group of nodes.
     const assignments = placements.map((placement) => {
       const reusable = hasTopologyChanged ? undefined : previousSides.find((side) => canStay(side, placement));
       const side = reusable ?? this.#createSide(clients, placement, oldPrimary);
@@ -148,8 +152,8 @@ export class WritingClientPool {
     if (latest === null || clients === null) return;
     const groups = buildLinkOverview(latest.view).sides?.groups ?? [];
     await this.#checker.check({ clients, database: latest.database, sides, groups });
-    if (removesOldRows && sides.every((side) => this.#sides.includes(side)))
-      await this.#checker.sweep(clients, this.#sides);
+    const areSidesStillOpen = sides.every((side) => this.#sides.includes(side));
+    if (removesOldRows && areSidesStillOpen) await this.#checker.sweep(clients, this.#sides);
   }
 
   /**
@@ -157,6 +161,7 @@ export class WritingClientPool {
    * may be in flight.
    */
   async clear(): Promise<void> {
+    // With no replicas to wait for and an infinite time, every listed write that is not at risk is dropped.
     this.ledger.settle([], Infinity);
     if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
   }
@@ -169,6 +174,7 @@ export class WritingClientPool {
     return this.#closingSides;
   }
 
+  /** Creates a client on the placement's best node. It connects to all servers except that of `oldPrimary`. */
   #createSide(clients: TrialClients, placement: ClientPlacement, oldPrimary: string | null): SideClient {
     const [node = ''] = placement.nodes;
     const client = clients.parts.createClient(node);
@@ -176,6 +182,11 @@ export class WritingClientPool {
     return new SideClient(clients, node, placement, { ...client, remotes });
   }
 
+  /**
+   * Passes a side's results to the ledger. The first side is the largest, and its pauses count as the lab's downtime.
+   * @param end set if the side is closing: `runs` if its node is still up, and `away` if not, so that its failures do
+   *   not count
+   */
   #flushSide(side: SideClient, end?: 'runs' | 'away'): void {
     const leaders = this.#latest === null ? [] : getTally(this.#latest.database).leaders;
     // The side's leader is only known if exactly one of its nodes leads.
@@ -186,8 +197,9 @@ export class WritingClientPool {
 
   #closeSide(side: SideClient): void {
     const { view, database } = this.#latest ?? {};
-    const serves = database?.replicas.some(({ node, answers }) => node === side.node && answers) === true;
-    const isUp = view !== undefined && listUsableNodes(view).includes(side.node) && (serves || !side.needsOwnServer);
+    const doesServerRespond = database?.replicas.some(({ node, answers }) => node === side.node && answers) === true;
+    const isUp =
+      view !== undefined && listUsableNodes(view).includes(side.node) && (doesServerRespond || !side.needsOwnServer);
     this.#flushSide(side, isUp ? 'runs' : 'away');
     this.#closingSides = Promise.all([this.#closingSides, side.close()]).then(() => undefined);
   }

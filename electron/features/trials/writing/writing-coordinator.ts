@@ -33,6 +33,7 @@ export class WritingCoordinator {
   /**
    * Announces a run to Keep writing, if that is on, and waits until it is ready or the wait times out. The caller must
    * hold the lab's lock.
+   * @param find returns the lab's nodes, by which a session's record is matched to this lab
    */
   async announce(lab: string, kind: RunKind, find: Parameters<OpenTrials['find']>[1]): Promise<void> {
     const writingTrial = await this.open.find(lab, find);

@@ -45,8 +45,11 @@ export interface WritingSessionDependencies {
 
 /**
  * One session of Keep writing in a lab, from switching it on until it ends. Clients write continuously while the user
- * breaks the lab, and a background check counts lost writes. The session consists of one or more trials, since it steps
- * aside for runs such as drills and restores.
+ * breaks the lab. The write ledger counts their writes, and a background check finds those that are lost or at risk (a
+ * failover could lose them).
+ *
+ * A run announces itself through the coordinator before it changes the lab, and the session then continues, pauses or
+ * ends its current trial. The session therefore consists of one or more trials, which share the counts.
  */
 export class WritingSession {
   readonly #startedAt = Date.now();
@@ -78,6 +81,8 @@ export class WritingSession {
 
   view(): WritingView {
     const { total, pauses, unchecked, spans, risks, tracked } = this.#ledger;
+    // `tracked` holds the writes that can still be lost, and `unchecked` counts those that were dropped without a
+    // check. `known` says which counts a recent check backs.
     const isAllChecked = tracked.length === 0 && total.acknowledged > unchecked;
     const known = this.#writers?.freshCounts ?? { lost: false, atRisk: false };
     const atRisk = risks.reduce((sum, { count }) => sum + count, 0);
@@ -131,10 +136,14 @@ export class WritingSession {
     if (this.#end !== null) return 'ended';
     if (this.#isStopped) return 'stopping';
     if (this.#waitsFor !== null) return 'waiting';
-    return acknowledged + failed === 0 && this.#ledger.pauses.last === null ? 'starting' : 'writing';
+    const hasNoResultYet = acknowledged + failed === 0 && this.#ledger.pauses.last === null;
+    return hasNoResultYet ? 'starting' : 'writing';
   }
 
-  /** Runs one trial, until the session stops or a run needs the lab. @returns why rows remain, or null */
+  /**
+   * Runs one trial, until the session stops or a run needs the lab.
+   * @returns why test rows remain in the database afterwards, or null
+   */
   async #runTrial(lab: TrialLab): Promise<string | null> {
     const { deps, coordinator, isChanging, lab: name } = this.parts;
     const record = createTrialRecord('writing', lab.found);
@@ -154,7 +163,12 @@ export class WritingSession {
     });
   }
 
-  /** Writes and checks until the trial has to end. @returns the kind of the run that ends it, or null */
+  /**
+   * Writes and checks until the trial has to end: the session is stopped, the lab is gone or replaced, or a run needs
+   * the lab. Each tick responds to announced runs, moves the clients according to the latest view, and starts a check
+   * if one is due.
+   * @returns the kind of the run that ends the trial, or null
+   */
   async #write(trial: Trial): Promise<string | null> {
     const { deps, lab, name, record } = trial;
     const latest: { view: LabView | null } = { view: lab.view };
@@ -222,14 +236,16 @@ export class WritingSession {
     const { coordinator, lab, isChanging } = this.parts;
     const kind = await coordinator.readAnnouncement(lab);
     if (kind === null) {
-      this.#isRunInProgress &&= await isChanging();
+      // No new run. Once the previous run has ended, resume the writes, unless the ledger is full.
+      if (this.#isRunInProgress) this.#isRunInProgress = await isChanging();
       if (!this.#isRunInProgress || this.#waitsFor === 'copies') this.#waitsFor = this.#ledger.isFull ? 'copies' : null;
       return null;
     }
     // In a split brain, pause for any run: a replica that keeps accepting writes can never be compared with the other
     // primary.
     const waitInSplit = writers.isSplit ? 'change' : null;
-    this.#waitsFor = runsThatEndTrial[kind] ?? (kind === 'take-snapshot' ? 'snapshot' : waitInSplit);
+    const waitWithinTrial = kind === 'take-snapshot' ? 'snapshot' : waitInSplit;
+    this.#waitsFor = runsThatEndTrial[kind] ?? waitWithinTrial;
     this.#isRunInProgress = true;
     if (this.#waitsFor !== null) await this.#settle(writers);
     if (kind in runsThatEndTrial) return kind;
@@ -244,6 +260,7 @@ export class WritingSession {
     writers.setWriting(false);
     this.parts.onTick();
     await this.#changes.within(neverCancelled, durationsMs.settle, () => !writers.hasPendingWrites);
+    // The second call passes the results of those last writes to the ledger.
     writers.setWriting(false);
     const removesOldRows = false;
     this.#checking = this.#checking.then(() => writers.check(removesOldRows));
@@ -261,6 +278,7 @@ export class WritingSession {
     if (await this.#changes.within(neverCancelled, durationsMs.settle, () => hasEnded)) await work;
   }
 
+  /** Lets the view be published, and waits for one tick or until the session is stopped. */
   async #tick(): Promise<void> {
     this.parts.onTick();
     await this.#changes.within(neverCancelled, durationsMs.tick, () => this.#isStopped);

@@ -38,6 +38,7 @@ export function parseCheckCondition(text: string): CheckCondition | string {
   // A node or a variable, a `$` as the prompt, and a command, e.g. `node-1$ true` or `$leader$ true`.
   const commandMatch = /^([a-z][a-z0-9-]*|\$\w+)\$\s*(\S[\s\S]*)$/.exec(text.trim());
   if (commandMatch !== null) return { kind: 'command', node: commandMatch[1] ?? '', command: commandMatch[2] ?? '' };
+  // Otherwise the form is `[not] PATH [OPERATOR VALUE]`. Read the path first.
   const notPrefix = /^not\s+/i.exec(text.trim());
   const expression = text.trim().slice(notPrefix?.[0].length ?? 0);
   const { path, end } = parsePath(expression);
@@ -50,12 +51,14 @@ export function parseCheckCondition(text: string): CheckCondition | string {
   // Also read operators that do not exist, such as `~` or `≠`, so that the error can name them.
   const operatorText = /^[!=<>~≠≤≥]+/.exec(afterPath)?.[0] ?? '';
   const operator = comparisonOperators.find((one) => one === (operatorText === '==' ? '=' : operatorText));
+  // The pattern needs the space before `and` or `or`, which was trimmed.
   if (multipleConditionsPattern.test(` ${afterPath}`) && operatorText === '') return oneConditionMessage;
-  if (operatorText === '' && !Object.hasOwn(conditionFields, path[0]?.name ?? ''))
-    return `"${expression}" is not a condition. ${syntaxHint}`;
+  const beginsWithKnownField = Object.hasOwn(conditionFields, path[0]?.name ?? '');
+  if (operatorText === '' && !beginsWithKnownField) return `"${expression}" is not a condition. ${syntaxHint}`;
   if (operator === undefined)
     return `"${operatorText || afterPath}" is not an operator. Available: ${comparisonOperators.join(' ')}`;
   if (notPrefix !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
+  // Finally, read the value.
   const valueText = afterPath.slice(operatorText.length).trim();
   const value = unquote(valueText);
   if (valueText === '') return `A value is missing after \`${operator}\`.`;
@@ -67,6 +70,7 @@ export function parseCheckCondition(text: string): CheckCondition | string {
     return `"${valueText}" is not one value. Put a value with quotes or operators in straight quotes.`;
   const needsNumber = /^[<>]/.test(operator);
   if (needsNumber && Number.isNaN(Number(value))) return `\`${operator}\` needs a number, not "${value}".`;
+  // For example, `1.000` can mean one or a thousand.
   if (needsNumber && hasThousandsSeparator(value))
     return `"${value}" can be read in two ways. Write ${value.replace('.', '')} or ${Number(value)}.`;
   return { kind: 'view', path, compare: { operator, value }, not: false };
@@ -83,13 +87,16 @@ const multipleConditionsPattern =
 const oneConditionMessage =
   'A check has one condition, without `and` or `or`. Write a check for each, or use `*` for all items.';
 
+/** Removes the double or single quotes around a value, if it has any. */
 const unquote = (value: string) => /^"([^"]*)"$|^'([^']*)'$/.exec(value)?.slice(1).join('') ?? value;
 
 /**
- * Matches one path segment with its filters. Names can contain letters, digits, `_`, `-` and `/`; other names are
- * quoted, e.g. `nodes."my.node"`.
+ * Matches one path segment, e.g. `members[status=ONLINE].`. Its groups are a quoted name, an unquoted name or `*`, the
+ * filters, and the dot before the next segment. A name is quoted if it has other characters than letters, digits, `_`,
+ * `-` and `/`, e.g. `nodes."my.node"`.
  */
 const segmentPattern = /(?:"([^"]*)"|(\*|\$?[\w/-]+))((?:\[[\w-]+\s*=[^\]]*\])*)(\.?)/y;
+/** Matches one filter, e.g. `[status=ONLINE]`, and captures its key and value. */
 const filterPattern = /\[([\w-]+)\s*==?\s*([^\]]*?)\s*\]/g;
 
 /** Parses the path at the start of the text, and returns it with the offset at which it ends. */

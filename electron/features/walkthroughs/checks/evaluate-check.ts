@@ -19,8 +19,9 @@ export interface CheckResult {
 const done: CheckResult = { state: 'done', message: '' };
 
 /**
- * Evaluates a check's condition against a view of the lab. The result is `done` if the condition is met, `open` if it
- * is not, and `unknown` if the source of the value does not respond.
+ * Evaluates a check's condition, such as `members.node-2.status = ONLINE`, against a view of the lab. The result is
+ * `done` if every value at the condition's path meets it, `open` if one does not, and `unknown` if the source of the
+ * value does not respond.
  */
 export function evaluateViewCondition(condition: ViewCondition, view: LabView): CheckResult {
   const { path, compare, not } = condition;
@@ -54,12 +55,13 @@ export function evaluateCommandResult(node: string, exitCode: number | null, out
   return { state: 'open', message: lastLine === '' ? `Not yet, according to ${node}.` : lastLine };
 }
 
+/** Whether a field counts as present. A list must have an item that passes its filters (`kept`). */
 const exists = ({ value, list }: ViewValue): boolean =>
   list === undefined ? value !== null && value !== false : list.kept.length > 0;
 
 /**
- * Evaluates a comparison. A field without a value only satisfies `= none`, not even `!=`: while there is no leader, it
- * is not true that another node leads.
+ * Evaluates a comparison. A field without a value only satisfies `= none`. It does not satisfy `!=`: for example,
+ * `leader != node-1` must not be met while there is no leader.
  */
 function satisfiesComparison(value: unknown, operator: ComparisonOperator, expected: string): boolean {
   if (value === null) return operator === '=' && expected === 'none';

@@ -52,7 +52,11 @@ export type ViewLookup =
   | MissingViewItem
   | UnresponsiveViewSource;
 
-/** Follows the path of a walkthrough condition through the lab's view. */
+/**
+ * Follows the path of a walkthrough condition, such as `members[status=ONLINE].node-2.status`, through the lab's view.
+ * In an object, a segment names a field. In a list, it names an item, or all items with `*`. A segment's filters
+ * (`where`) narrow the list that it names.
+ */
 export function lookUpViewPath(view: LabFacts, path: readonly PathSegment[]): ViewLookup {
   return followItem(view as unknown as ViewItem, path, { field: '', owners: [] });
 }
@@ -76,6 +80,7 @@ export const matchesFilters = (item: ViewItem, where: PathSegment['where']): boo
 const alwaysCurrentFields: readonly string[] =
   'answers asking source observedAt kind state node name cut cutFrom'.split(' ');
 
+/** Follows the remaining path from an object, whose field the first segment names. */
 function followItem(item: ViewItem, [segment, ...path]: readonly PathSegment[], parent: ViewLocation): ViewLookup {
   if (segment === undefined) return singleValue({ ...parent, value: true, isItem: true });
   const { name, where } = segment;
@@ -98,6 +103,10 @@ function followItem(item: ViewItem, [segment, ...path]: readonly PathSegment[], 
   return singleValue({ ...location, field, value: path.length === 0 ? (child ?? null) : null });
 }
 
+/**
+ * Follows the remaining path from a list, whose items the first segment names. If the path fails for one of several
+ * items, that failure is the result.
+ */
 function followList(
   all: readonly ViewItem[],
   where: PathSegment['where'],

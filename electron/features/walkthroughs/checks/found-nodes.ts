@@ -50,7 +50,7 @@ export function validateFindPath(
 /** Returns the `find` variables that a step uses, in the order of the front matter. */
 export function listFindVariablesUsed({ find = {}, steps }: WalkthroughWithFind, index: number): readonly string[] {
   const used = new Set<string>();
-  // Only visits every string of the step. The copy is not used.
+  // `mapTexts` is used here only to visit every string of the step, so its result is discarded.
   mapTexts(steps[index], (text) => {
     for (const name of listShellVariables(text)) used.add(name);
     return text;
@@ -99,8 +99,9 @@ export async function resolveFindVariables(
 }
 
 /**
- * Resolves a step's `find` variables in a single view of the lab. Returns a message instead if one has no matching
- * node.
+ * Resolves a step's `find` variables in a single view of the lab. It takes them in order, because a variable's path can
+ * use an earlier variable. Returns a message instead if a variable has no matching node.
+ * @param index the step's index
  */
 export function resolveFindVariablesInView(
   view: LabView,
@@ -120,10 +121,8 @@ export function resolveFindVariablesInView(
     const lookup = lookUpViewPath(getLabFacts(view), condition.path);
     const [value] = lookup.kind === 'values' ? lookup.values : [];
     if (state !== 'done' || value === undefined) return describeMissingNode(message);
-    const node = chooseNode(
-      value,
-      names.map((other) => resolved.get(other)),
-    );
+    const takenNodes = names.map((other) => resolved.get(other));
+    const node = chooseNode(value, takenNodes);
     if (node === undefined) return describeMissingNode(toCheckSentence(describeUnmetValue(value, condition)));
     resolved.set(name, node);
   }
@@ -131,18 +130,19 @@ export function resolveFindVariablesInView(
 }
 
 /**
- * Returns the node that a value names, or the first suitable node of a list.
+ * Returns the node that a value names. For a list, returns the node of the first item that passes the path's filters
+ * (`kept`), responds, and is not taken.
  * @param taken the nodes that other variables of the step have resolved to
  */
 function chooseNode({ value, list }: ViewValue, taken: readonly (string | undefined)[]): string | undefined {
   if (list === undefined) return String(value);
   // Skip items that do not respond, because their fields are stale, unless the path filters by `answers`.
-  const usableItems = list.kept.filter(
-    ({ answers }) => answers !== false || list.where.some(({ key }) => key === 'answers'),
-  );
+  const filtersByAnswers = list.where.some(({ key }) => key === 'answers');
+  const usableItems = list.kept.filter(({ answers }) => answers !== false || filtersByAnswers);
   return usableItems.map((item) => String(item['node'] ?? item['name'])).find((node) => !taken.includes(node));
 }
 
+/** Parses a condition that is only a path, without `not` or a comparison. Returns null for anything else. */
 function parsePlainPath(path: string): ViewCondition | null {
   const condition = parseCheckCondition(path);
   const isPath =

@@ -3,10 +3,11 @@ import { parseCheckCondition } from './conditions.ts';
 import { groupIntoTasks } from '../tasks.ts';
 
 /**
- * Returns the checks that can verify a restored snapshot of a step: those of the preceding step that still hold after a
- * restart of all nodes. A preceding step that only has text or questions is skipped in favour of the one before it.
- * @returns `all` such checks, and the `final` ones. These belong to the last task (commands with their checks) of that
- *   step, so no later command can have undone them
+ * Returns the checks that can verify a restored snapshot of a step's start. They are the checks of the preceding step
+ * that still hold after a restart of all nodes. A preceding step that only has text or questions is skipped in favour
+ * of the one before it.
+ * @returns `all` such checks, and the `final` ones. The final checks belong to that step's last task (a group of
+ *   commands with their checks), so no later command can have undone them
  */
 export function listRestartSafeChecks(
   steps: readonly WalkthroughStep[],

@@ -19,6 +19,10 @@ import {
 } from '../../../core/public-json/keys.ts';
 import { entityKeys, labJsonKeys, labLinkKeys, type LabViewWithVerdict } from '../../../core/public-json/lab.ts';
 
+/**
+ * The *facts* of a lab are the data that walkthrough checks can test: its view, plus derived fields such as each
+ * database's quorum. This is their internal form, and `LabFacts` is their public form.
+ */
 interface ViewFacts extends Omit<LabViewWithVerdict, 'entities'> {
   readonly databases: readonly (DatabaseView & { readonly quorum: Quorum })[];
   readonly entities: readonly EntityView[];
@@ -77,6 +81,7 @@ export type ConditionField = JsonLeafType | { readonly items: ConditionFields } 
 /** The schemas of fields by their names. */
 export type ConditionFields = Readonly<Record<string, ConditionField | undefined>>;
 
+/** Converts one entry of a table of public keys: a type's name, a list (`[itemKeys]`), or an object of further keys. */
 function toField(keys: AnyJsonKeys): ConditionField {
   if (typeof keys === 'string') return keys;
   return isListKeys(keys) ? { items: toFields(keys[0]) } : { fields: toFields(keys) };

@@ -40,6 +40,7 @@ export function parseStepBlocks(
       case 'list':
         return hasCheckboxes(node) ? parseCheckboxList(node, context) : [readList(node, context)];
       case 'footnoteDefinition': {
+        // A footnote is shown in place, as a quote that begins with its label.
         const label: WalkthroughBlock = {
           type: 'paragraph',
           content: [{ type: 'text', text: `[${node.label ?? ''}]` }],
@@ -62,10 +63,10 @@ function readParagraph({ children, position }: Paragraph, context: ParseContext)
     // Looks for text that begins with `{{ACTION}}` right after inline code, and removes that mark from it.
     const code = children[index - 1];
     if (node.type !== 'text' || code?.type !== 'inlineCode') return node;
-    const [mark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(node.value) ?? [];
-    if (mark === undefined) return node;
+    const [actionMark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(node.value) ?? [];
+    if (actionMark === undefined) return node;
     commands.push(...parseInlineCommand(code.value, action.trim(), (code.position ?? position)?.start, context));
-    return { ...node, value: node.value.slice(mark.length) };
+    return { ...node, value: node.value.slice(actionMark.length) };
   });
   const content = parseInlineContent(phrases, context);
   const plainText = inlineToPlainText(content).trim();
@@ -82,7 +83,7 @@ function readParagraph({ children, position }: Paragraph, context: ParseContext)
   return plainText === '' ? commands : [{ type: 'paragraph', content }, ...commands];
 }
 
-/** Converts a `<details>` element to a hint, or to a solution if its summary says so. */
+/** Converts a `<details>` element (a *fold*) to a hint, or to a solution if its summary says so. */
 function readFold({ summary, children, at }: DetailsElement, context: ParseContext): WalkthroughBlock {
   const title = inlineToPlainText(parseInlineContent(summary, context)).trim();
   const blocks = parseStepBlocks(children, context);
@@ -94,7 +95,8 @@ function readFold({ summary, children, at }: DetailsElement, context: ParseConte
   // oxlint-disable-next-line quorate/own-words -- the words of the author
   const type = !/^hint/i.test(title) && /solution|answer/i.test(title) ? 'solution' : 'hint';
   // The title is left out if it is only `Hint` or `Solution`.
-  return title.toLowerCase() === type ? { type, blocks } : { type, title: title === '' ? 'Details' : title, blocks };
+  if (title.toLowerCase() === type) return { type, blocks };
+  return { type, title: title === '' ? 'Details' : title, blocks };
 }
 
 function readTable({ children }: Table, context: ParseContext): WalkthroughBlock {

@@ -30,22 +30,27 @@ export function validateConditionPath(
       `Conditions cannot use "${root}".`,
       'Ask for the state of the lab, e.g. `verdict.healthy` or `warnings = 0`.',
     ];
-  // The fields that can follow the previous segment, or null if it was a plain value.
+  // The fields that can follow the previous segment, or null if that segment was a plain value.
   let fields: ConditionFields | null = conditionFields;
-  // The name of the list that the previous segment ended at, so that this segment names one of its items.
-  let list: string | null = null;
+  // If the previous segment named a list, that list's name. The current segment then names one of its items.
+  let parentList: string | null = null;
   for (const { name, where } of path) {
+    // The schema of the field that this segment names, if any. For a list, `itemFields` is the schema of its items.
     const field: ConditionField | undefined =
-      list === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
+      parentList === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
     const itemFields: ConditionFields | null = typeof field === 'object' && 'items' in field ? field.items : null;
-    if (list !== null) {
-      const why = validateItemName(list, name, fields ?? {}, lab);
+    if (parentList !== null) {
+      const why = validateItemName(parentList, name, fields ?? {}, lab);
       if (why !== null) return why;
     } else if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
     else if (field === undefined) return describeUnknownName(name, Object.keys(fields), 'There is no field');
     // A field of the type `any` has no schema, so the rest of the path cannot be checked.
     else if (field === 'any') return null;
-    else fields = itemFields ?? (typeof field === 'object' && 'fields' in field ? field.fields : null);
+    else {
+      const objectFields: ConditionFields | null = typeof field === 'object' && 'fields' in field ? field.fields : null;
+      fields = itemFields ?? objectFields;
+    }
+    // Check the segment's filters, such as `[status=ONLINE]`, against the fields of the list's items.
     if (itemFields === null && where.length > 0)
       return [
         `"${name}" is not a list, so it cannot have a filter.`,
@@ -54,10 +59,13 @@ export function validateConditionPath(
     for (const { key } of where)
       if (!Object.hasOwn(itemFields ?? {}, key))
         return describeUnknownName(key, Object.keys(itemFields ?? {}), `"${name}" has no field`);
-    list = itemFields === null ? null : name;
+    parentList = itemFields === null ? null : name;
   }
-  if (compare !== null && list !== null && !/^\d+$/.test(compare.value))
-    return [`"${list}" is a list, so it can only be compared with a number of items.`, `E.g. \`${list} = 3\`.`];
+  if (compare !== null && parentList !== null && !/^\d+$/.test(compare.value))
+    return [
+      `"${parentList}" is a list, so it can only be compared with a number of items.`,
+      `E.g. \`${parentList} = 3\`.`,
+    ];
   return null;
 }
 
@@ -101,15 +109,16 @@ const distinctiveFields = [
  * not.
  */
 export function looksLikeCondition(text: string): boolean {
+  // A command with a prompt, e.g. `node-1$ true` or `$leader$ true`.
   if (/^(?:node-?\d+|\$\w+)\$ /.test(text)) return true;
-  // A word, followed by more of a path (`members.node-2`) or by a comparison with a number (`warnings = 0`).
+  // Matches a word (`root`) that is followed by more of a path (`members.node-2`) or by a comparison with a number
+  // (`warnings = 0`).
   const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
-  // These two also begin ordinary code, so they only count in a valid comparison.
+  // `config` and `request` also begin ordinary code, so they only count in a valid comparison.
   if (root === 'config' || root === 'request')
     return /\s[!=<>]/.test(rest) && typeof parseCheckCondition(text) !== 'string';
-  return (
-    didYouMean(root, distinctiveFields) !== null && !/^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest)
-  );
+  const isFileName = /^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest);
+  return didYouMean(root, distinctiveFields) !== null && !isFileName;
 }
 
 /** Returns the possible names of a list's items, or null if they are not known before the lab is deployed. */

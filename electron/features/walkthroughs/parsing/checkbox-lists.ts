@@ -21,8 +21,10 @@ export const hasCheckboxes = ({ children }: List): boolean =>
   children.some(({ checked }) => typeof checked === 'boolean');
 
 /**
- * Converts a Markdown list with checkboxes to walkthrough blocks. A group of items with an `[x]` among them is a
- * multiple-choice question; all other items are checks.
+ * Converts a Markdown list with checkboxes to walkthrough blocks. Such a list has two uses:
+ * - A *check* is a goal followed by its condition in code, e.g. ``- [ ] It has joined. `members.node-2` ``.
+ * - A multiple-choice *question* is a group of choices in which `[x]` marks the right one, e.g.
+ *   `- [x] Two: a majority of three.`
  */
 export function parseCheckboxList({ children }: List, context: ParseContext): readonly WalkthroughBlock[] {
   for (const item of children) {
@@ -33,7 +35,8 @@ export function parseCheckboxList({ children }: List, context: ParseContext): re
   }
   const items = children.filter(({ checked }) => typeof checked === 'boolean');
   return splitIntoGroups(items).map((group): WalkthroughBlock => {
-    if (group.some(endsInCondition) || !group.some(({ checked }) => checked === true))
+    const hasRightAnswer = group.some(({ checked }) => checked === true);
+    if (group.some(endsInCondition) || !hasRightAnswer)
       return { type: 'checks', checks: group.flatMap((item) => readCheck(item, context)) };
     if (group.length === 1)
       context.problems.warn(group[0]?.position?.start, 'This is read as a question with only one answer.');
@@ -43,16 +46,16 @@ export function parseCheckboxList({ children }: List, context: ParseContext): re
 
 /**
  * Splits the items into the lists that the author meant, because Markdown merges lists that are only separated by an
- * empty line. It first separates checks from other items. It then splits at empty lines, but only if each part is a
- * complete question.
+ * empty line. Without an `[x]` there is no question, and so nothing to split. Otherwise, it first separates checks from
+ * other items. It then splits at empty lines, but only if each part is a complete question.
  */
 function splitIntoGroups(items: readonly ListItem[]): readonly (readonly ListItem[])[] {
   if (!items.some(({ checked }) => checked === true)) return [items];
-  return splitIntoRuns(items, (one, next) => endsInCondition(one) === endsInCondition(next)).flatMap((run) => {
-    const lists = splitIntoRuns(
-      run,
-      (one, next) => (next.position?.start.line ?? 0) - (one.position?.end.line ?? 0) < 2,
-    );
+  const areOfSameKind = (item: ListItem, next: ListItem) => endsInCondition(item) === endsInCondition(next);
+  const areOnAdjacentLines = (item: ListItem, next: ListItem) =>
+    (next.position?.start.line ?? 0) - (item.position?.end.line ?? 0) < 2;
+  return splitIntoRuns(items, areOfSameKind).flatMap((run) => {
+    const lists = splitIntoRuns(run, areOnAdjacentLines);
     const areQuestions = lists.every((list) => list.length > 1 && list.some(({ checked }) => checked === true));
     return areQuestions ? lists : [run];
   });
@@ -89,8 +92,8 @@ function getPhrases({ children: [first] }: ListItem): readonly PhrasingContent[]
 function endsInCondition(item: ListItem): boolean {
   const phrases = getPhrases(item);
   const last = phrases.at(-1);
-  const hasReason = phrases.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
-  return phrases.length > 1 && !hasReason && last?.type === 'inlineCode' && looksLikeCondition(last.value);
+  const hasExplanation = phrases.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
+  return phrases.length > 1 && !hasExplanation && last?.type === 'inlineCode' && looksLikeCondition(last.value);
 }
 
 /** Warns of a list item that looks like a check but has no checkbox. */
@@ -121,6 +124,7 @@ function readChoice(item: ListItem, context: ParseContext): QuestionChoice {
       'This is read as an answer to a question, so its condition is not checked.',
       'If it is a check, put a sentence between it and the answers.',
     );
+  // Split the content at the first colon in plain text, into the answer and its explanation (`why`).
   const colonPartIndex = content.findIndex((part) => part.type === 'text' && /:\s/.test(part.text));
   const part = content[colonPartIndex];
   if (part?.type !== 'text') return { content, why: null, right };
@@ -136,6 +140,10 @@ function capitalised([first, ...rest]: readonly WalkthroughInline[]): readonly W
   return [{ type: 'text', text: first.text.charAt(0).toUpperCase() + first.text.slice(1) }, ...rest];
 }
 
+/**
+ * Converts one item to a check. The inline code at its end is the condition, and the text before that is the
+ * description. Returns no check if the condition is missing.
+ */
 function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughCheck[] {
   const { problems } = context;
   requireSingleParagraph(item, context);
@@ -193,7 +201,10 @@ function trimEnd(content: readonly WalkthroughInline[]): readonly WalkthroughInl
   return last?.type === 'text' ? [...content.slice(0, -1), { type: 'text', text: last.text.trimEnd() }] : content;
 }
 
-/** Validates the condition of a check, and reports errors through `add` and warnings through `warn`. */
+/**
+ * Validates the condition of a check, and reports errors through `add` and warnings through `warn`. A command is
+ * checked for its node and its shell syntax. A condition on the lab's view is checked for its path and its values.
+ */
 function checkCondition(text: string, context: ParseContext, add: ReportProblem, warn: ReportProblem): void {
   const condition = parseCheckCondition(text);
   if (typeof condition === 'string') return add(condition);

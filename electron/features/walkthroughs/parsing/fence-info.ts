@@ -23,7 +23,10 @@ export const isShellLanguage = (language: string): boolean =>
 export const isTranscriptLanguage = (language: string): boolean =>
   /^(?:console|terminal|(?:ba)?sh(?:ell)?[-_]?session)$/.test(language);
 
-/** Matches the valueless attributes of site generators such as Docusaurus and MkDocs, which are ignored. */
+/**
+ * Matches the valueless attributes of site generators such as Docusaurus and MkDocs, which are ignored. Examples:
+ * `showLineNumbers`, `no-copy`, a file name (`app.sh`), or a label in brackets.
+ */
 const foreignAttribute =
   /^(?:(?:show|no)?-?line-?(?:numbers|nums|nos)|numberLines|(?:no-?)?(?:copy|wrap|highlight)|frame|collapse|expandable|lines|hljs|\S*[./]\S*|\[.*\])$/i;
 
@@ -38,15 +41,25 @@ const looksLikeNode = (word: string) =>
   /^(?:no?d?e?[-_]?\d+|\$\w+)$/i.test(word) || didYouMean(word, ['quorate']) !== null;
 
 /**
- * Parses the info string of a code fence in a walkthrough: an optional language, a node, and options. Attributes of
- * other programs, such as `title="x"` or `{1,3}`, are skipped. Errors are reported through `add`, and warnings through
- * `warn`.
+ * Parses the info string of a code fence in a walkthrough, e.g. `bash node-1 save=token`: an optional language, a node,
+ * and options. Each word after the language is one of these:
+ * - An option: `fails`, `volatile` or `save=NAME`.
+ * - A node, either bare or as `node=…`.
+ * - An unknown word, which is an error in a command.
+ * - An option that Quorate does not support, such as `timeout=5`, which gets a warning.
+ * - An attribute of another program, such as `title="x"`, which is skipped.
+ * @param add reports an error
+ * @param warn reports a warning
  */
 export function parseFenceInfo(info: string, add: ReportProblem, warn: ReportProblem): FenceInfo {
   const words = splitInfoString(info);
   const first = words[0] ?? '';
-  // `n3` and `quote` resemble a node and `quorate`, but are languages.
-  const hasLanguage = (!looksLikeNode(first) || /^(?:n\d+|quote)$/.test(first)) && !/^(?:node|on|save)=/.test(first);
+  // The first word is the language, unless it is a node or an option. `n3` and `quote` resemble a node and `quorate`,
+  // but are languages.
+  const isFirstANode = looksLikeNode(first) && !/^(?:n\d+|quote)$/.test(first);
+  const isFirstAnOption = /^(?:node|on|save)=/.test(first);
+  const hasLanguage = !isFirstANode && !isFirstAnOption;
+  // Takes the name alone, e.g. `bash` from `.bash`.
   const language = hasLanguage ? (/^\.?([\w+#-]*)/.exec(first)?.[1] ?? '').toLowerCase() : '';
   const result = { language, on: null as string | null, save: null as string | null, fails: false, volatile: false };
   const unknownWords: string[] = [];
@@ -82,7 +95,10 @@ export function parseFenceInfo(info: string, add: ReportProblem, warn: ReportPro
   return result;
 }
 
-/** Whether an attribute's key looks like a misspelt option. */
+/**
+ * Whether an attribute's key looks like a misspelt option, e.g. `saveAs`, `fail`, `output`, or a scrambled `save` such
+ * as `svae`.
+ */
 const isNearOption = (key: string) => /^(?:sav|fail|volat|var$|out(?:put)?$)/i.test(key) || /^[save]{4}$/.test(key);
 
 /**
@@ -97,15 +113,14 @@ function splitInfoString(info: string): readonly string[] {
   const normalised = info
     .replace(/^\{(?:code-block|code|sourcecode)\}\s*/, '')
     .replace(/^([\w-]+):(?=node-\d+\b|quorate\b)/, '$1 ')
-    .replaceAll(
-      /\{+([^{}]*)\}+/g,
-      (_all, inner: string, at: number) =>
-        ` ${split(inner)
-          .filter((word, index) => (at === 0 && index === 0) || isRelevant(word))
-          .join(' ')} `,
-    );
-  // Ignore the title of a MyST directive, e.g. `{note} Before you begin`, which is prose.
-  return /^\{[a-z-]+\}/.test(info) && !isShellLanguage(split(normalised)[0] ?? '')
-    ? split(normalised).slice(0, 1)
-    : split(normalised);
+    .replaceAll(/\{+([^{}]*)\}+/g, (_all, inner: string, offset: number) => {
+      // The very first word of the info string is kept too, because it is the language.
+      const keptWords = split(inner).filter((word, index) => (offset === 0 && index === 0) || isRelevant(word));
+      return ` ${keptWords.join(' ')} `;
+    });
+  const words = split(normalised);
+  // Keep only the first word of a directive of MyST (a Markdown dialect), e.g. `{note} Before you begin`, because the
+  // rest is a title.
+  const isProseDirective = /^\{[a-z-]+\}/.test(info) && !isShellLanguage(words[0] ?? '');
+  return isProseDirective ? words.slice(0, 1) : words;
 }

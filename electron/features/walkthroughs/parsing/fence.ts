@@ -16,16 +16,20 @@ const emptyFenceInfo = { language: '', on: null, save: null, fails: false, volat
 export const isExecAction = (action: string | undefined): boolean => /^exec(?:ute)?\b/.test(action ?? '');
 
 /**
- * Converts a Markdown code block of a walkthrough to commands, or to a sample that is only shown. After the language,
- * which GitHub uses for highlighting, a fence names the node on which it runs, e.g. `bash node-1 save=token`. With
- * `quorate` instead of a node, it is one of Quorate's own commands. With neither, it is only shown, unless the front
- * matter names a default node.
+ * Converts a Markdown code block of a walkthrough to commands, or to a sample that is only shown. The first case that
+ * applies decides:
+ * 1. The fence names a node after its language, e.g. `bash node-1 save=token`, and runs there. With `quorate` instead
+ *    of a node, it is one of Quorate's own commands.
+ * 2. It has an `exec` action or an option of a command, and runs on the front matter's default node.
+ * 3. It looks like a command, and runs on the default node if there is one.
+ * 4. It is a sample.
  */
 export function parseCodeFence(fence: Code, context: ParseContext): readonly WalkthroughBlock[] {
   const { problems, markdown, defaultNode } = context;
   const { start: at = { line: 1, column: 1 }, end = at } = fence.position ?? {};
   const text = fence.value;
   const sample = [{ type: 'sample', text }] as const;
+  // The opening backticks or tildes. Undefined for an indented code block.
   const fenceMarker = /^(?:`{3,}|~{3,})/.exec(markdown.lines[at.line - 1]?.slice(at.column - 1) ?? '')?.[0];
   if (fenceMarker !== undefined && !isClosed(fence, fenceMarker, context)) return sample;
   const info = parseFenceInfo(
@@ -36,6 +40,7 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
   // `isGuess` says that the block is only presumed to be a command, because nothing marks it as one.
   const source: Omit<CommandSource, 'on'> = { ...info, text, at, firstLine: at.line + 1, isGuess: false };
   if (info.on !== null) return parseCommandBlocks({ ...source, on: info.on }, context);
+  // The Killercoda action after the closing fence, e.g. `exec` for `{{exec}}`.
   const action = markdown.actions.get(end.line);
   if (isExecAction(action) || info.save !== null || info.fails || info.volatile)
     return parseOnDefaultNode(source, context);
@@ -97,10 +102,11 @@ function isClosed({ value, position }: Code, fenceMarker: string, { markdown, pr
   const innerMarkerIndex = lines.findIndex(
     (line) => line.trimStart().startsWith(fenceMarker) || line.trimEnd().endsWith(fenceMarker),
   );
-  const hasClosingLine =
-    end.line > start.line + (value === '' ? 0 : lines.length) && markdown.lines[end.line - 1]?.includes(fenceMarker);
+  const lastContentLine = start.line + (value === '' ? 0 : lines.length);
+  const hasClosingLine = end.line > lastContentLine && markdown.lines[end.line - 1]?.includes(fenceMarker);
   if (hasClosingLine === true) {
-    // A line of tildes inside the block is no sign of a missing end, because programs underline their output with them.
+    // The closing line may belong to a later fence, whose opening line is then inside this block. A line of only tildes
+    // is no sign of that, because programs underline their output with tildes.
     const innerLine = lines[innerMarkerIndex] ?? '';
     const looksLikeFence = /`|^~+\w/.test(innerLine);
     const hasSameMarkerCharacter = fenceMarker.startsWith(innerLine.match(/[`~]/)?.[0] ?? '');
@@ -108,7 +114,8 @@ function isClosed({ value, position }: Code, fenceMarker: string, { markdown, pr
     problems.add(start, `This fence is not closed, so it goes on past line ${start.line + innerMarkerIndex + 1}.`, fix);
     return false;
   }
-  // Nothing was swallowed if the block has no empty line, heading, checkbox or further fence.
+  // The block runs to the end of the file or of its container. It has swallowed nothing if it has no empty line,
+  // heading, checkbox or further fence.
   const isHarmless =
     innerMarkerIndex === -1 && value !== '' && !/\n\s*\n|^\s*(?:#+ |[-*] \[|[`~']{2})/m.test(value.trim());
   if (isHarmless) problems.warn(start, 'This fence is not closed.', fix);

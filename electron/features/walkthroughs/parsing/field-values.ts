@@ -14,8 +14,9 @@ const allValues =
     values;
 
 /**
- * The possible values of fields, keyed by `PARENT.FIELD`: a fixed list, or any node or database of the lab. Other
- * fields can contain any text.
+ * The possible values of fields: a fixed list, or any node or database of the lab. Other fields can contain any text.
+ * The key is `PARENT.FIELD`, the last two field names of a condition's path, so `nodes.node-1.state` has the key
+ * `nodes.state`. A top-level field has an empty parent.
  */
 const possibleValues: Readonly<Record<string, readonly string[] | 'node' | 'database' | undefined>> = {
   '.state': allValues<LabState>()('forming', 'complete', 'incomplete', 'unknown'),
@@ -38,6 +39,7 @@ const possibleValues: Readonly<Record<string, readonly string[] | 'node' | 'data
 const getPossibleValues = (key: string, lab: ExpectedLab) =>
   key === 'warnings.code' ? listAllWarningCodes(lab) : possibleValues[key];
 
+/** Builds table entries that give the same value to each of the space-separated keys. */
 function assignToFields<T>(value: T, fields: string): Record<string, T> {
   return Object.fromEntries(fields.split(' ').map((field) => [field, value]));
 }
@@ -68,8 +70,10 @@ interface Comparison {
 }
 
 /**
- * Follows a condition's path, whose fields must exist, through the schema. Returns all its comparisons, including the
- * filters, and whether it ends at a value, a list or an item.
+ * Follows a condition's path, such as `members[role=voter].node-2.status`, through the schema. All its fields must
+ * exist.
+ * @returns `comparisons`: those of its filters and its own. `end`: whether it ends at a value, a list or an item (an
+ *   object). `field` and `key`: the schema and the key of its last field. `fields`: the fields that could follow
  */
 function analysePath({ path, compare }: ViewCondition) {
   const comparisons: Comparison[] = [];
@@ -87,11 +91,13 @@ function analysePath({ path, compare }: ViewCondition) {
     else if (end !== 'any') {
       field = fields[name];
       key = `${parent}.${name}`;
-      const inner = typeof field === 'object' ? (field as { items?: ConditionFields; fields?: ConditionFields }) : null;
+      // The schema of a list has `items`, and that of an object has `fields`. A plain value's schema is a string.
+      const containerSchema =
+        typeof field === 'object' ? (field as { items?: ConditionFields; fields?: ConditionFields }) : null;
       if (field === 'any') end = 'any';
-      else if (inner === null) end = 'value';
-      else end = inner.items ? 'list' : 'item';
-      fields = inner?.items ?? inner?.fields ?? {};
+      else if (containerSchema === null) end = 'value';
+      else end = containerSchema.items ? 'list' : 'item';
+      fields = containerSchema?.items ?? containerSchema?.fields ?? {};
       parent = name;
       for (const filter of where)
         comparisons.push({
@@ -123,14 +129,16 @@ export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): Pr
   if (end === 'list')
     return [`"${name}" is a list, which exists even if it is empty.`, 'Compare its length, e.g. with `>= 1` or `= 0`.'];
   const allowed = getPossibleValues(key, lab);
-  if (end === 'value' && typeof allowed === 'object')
+  const hasFixedValues = typeof allowed === 'object';
+  if (end === 'value' && hasFixedValues)
     return [`"${name}" always has a value.`, `Compare it with one of these: ${allowed.join(', ')}.`];
   return null;
 }
 
 /**
  * Returns a message and a fix if a check's condition, whose fields exist, can never become true in the lab; otherwise
- * null.
+ * null. It detects a logical network in a lab without one, an unknown variable, an unknown setting, an object that is
+ * compared with a value, and a value that its field cannot have.
  */
 export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   const { path, compare } = condition;
@@ -140,6 +148,7 @@ export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): Pro
   if (['logical', 'tunnels'].includes(root) && lab.recipe !== null && lab.recipe.hasNetwork !== true)
     return [`${lab.recipe.title} has no logical network, so "${root}" is always empty.`];
   const texts = [...path.flatMap((one) => [one.name, ...one.where.map(({ value }) => value)]), compare?.value ?? ''];
+  // `lab.nodes` also lists the `find` variables of the front matter, each with its `$`.
   const unknownVariable = [...listShellVariables(texts.join(' '))].find((one) => !lab.nodes.includes(`$${one}`));
   if (unknownVariable !== undefined && lab.recipe !== null)
     return [
@@ -150,6 +159,7 @@ export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): Pro
   if (setting !== undefined && lab.recipe?.parameters.some((one) => one.key === setting) === false)
     return [`${lab.recipe.title} has no setting "${setting}".`];
   if (key === 'nodes.answers' && end === 'item' && compare !== null) return answersAlwaysExists;
+  // An object can only be compared to test whether it exists.
   if (end === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
     return [`"${name}" has no value of its own.`, `Compare one of its fields: ${Object.keys(fields).join(', ')}.`];
   return comparisons.map((one) => validateComparison(one, lab)).find((why) => why !== null) ?? null;
@@ -160,7 +170,8 @@ function validateComparison({ key, field, operator, value }: Comparison, lab: Ex
   const name = key.slice(key.indexOf('.') + 1);
   if (field === 'flag' && value.toLowerCase() === 'false')
     return [`"${name}" is true or missing, so it is never false.`, 'Compare it with `none`.'];
-  // A list of values, a kind of value (`number`, `node` or `database`), or undefined for any text.
+  // Returns a list of the allowed values, or a kind of value (`number`, `node` or `database`), or undefined for any
+  // text.
   const getAllowedKind = () => {
     if (field === 'boolean' || field === 'flag') return ['true', 'false'];
     return field === 'number' ? field : getPossibleValues(key, lab);

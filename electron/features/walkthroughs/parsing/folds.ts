@@ -5,7 +5,7 @@ import { parseHtmlAsParagraph } from './markdown.ts';
 import type { ProblemCollector } from './problems.ts';
 import { maxNestingDepth, createTooDeepProblem } from './tidy-markdown.ts';
 
-/** A `<details>` element with its summary and all content up to its end tag. */
+/** A *fold*: a `<details>` element with its summary and all content up to its end tag. */
 export interface DetailsElement {
   readonly type: 'fold';
   readonly summary: PhrasingContent[];
@@ -34,7 +34,7 @@ export function nestDetailsElements(
 ): readonly MarkdownContent[] {
   const topLevel: MarkdownContent[] = [];
   const openFolds: DetailsElement[] = [];
-  let isSummary = false;
+  let isInSummary = false;
   for (const part of nodes.flatMap((node) => toParts(node, problems))) {
     const fold = openFolds.at(-1);
     switch (part.type) {
@@ -43,21 +43,21 @@ export function nestDetailsElements(
           problems.add(part.at, createTooDeepProblem(0).message);
           return topLevel;
         }
-        const next: DetailsElement = { type: 'fold', summary: [], children: [], at: part.at };
-        (fold?.children ?? topLevel).push(next);
-        openFolds.push(next);
+        const newFold: DetailsElement = { type: 'fold', summary: [], children: [], at: part.at };
+        (fold?.children ?? topLevel).push(newFold);
+        openFolds.push(newFold);
         break;
       }
       case '/details':
         openFolds.pop();
-        isSummary = false;
+        isInSummary = false;
         break;
       case 'summary':
       case '/summary':
-        isSummary = part.type === 'summary';
+        isInSummary = part.type === 'summary';
         break;
       default:
-        if (isSummary && fold !== undefined && (part.type === 'paragraph' || part.type === 'heading'))
+        if (isInSummary && fold !== undefined && (part.type === 'paragraph' || part.type === 'heading'))
           fold.summary.push(...part.children);
         else (fold?.children ?? topLevel).push(part);
     }
@@ -72,6 +72,7 @@ function toParts(node: RootContent, problems: ProblemCollector): readonly (Markd
   if (node.type === 'paragraph') return splitAtFoldTags(node);
   if (node.type !== 'html') return [node];
   const html = stripHiddenHtml(node.value).trim();
+  // Markdown reads these elements up to their end tag. Closed comments, scripts and styles were removed above.
   const unclosedTag = /^<(?:!--|script|style|pre|textarea)/i.exec(html)?.[0];
   if (unclosedTag !== undefined && !/<\/(?:pre|textarea)>/i.test(html)) {
     problems.add(node.position?.start, `This \`${unclosedTag}\` is not closed, so it hides the rest of the file.`);

@@ -57,14 +57,18 @@ export function parseFrontMatter(
   return frontMatter;
 }
 
+/**
+ * Builds the front matter from its parsed values, and validates the lab that it describes. After an error it continues
+ * with a best guess, so that the steps can still be validated. Returns null if no recipe can be determined.
+ */
 function buildFrontMatter(
   values: Values,
   findings: ValidationFindings,
   recipes: Recipes,
   problems: ProblemCollector,
 ): FrontMatter | null {
-  const { title, minutes, summary, find, learned, on, vm, nodes: count, memoryMiB, settings, then } = values;
-  const file = buildLabFile({ recipe: values.recipe, nodes: count, memoryMiB, settings, then }, findings);
+  const { title, minutes, summary, find, learned, on, vm, nodes: nodeCount, memoryMiB, settings, then } = values;
+  const file = buildLabFile({ recipe: values.recipe, nodes: nodeCount, memoryMiB, settings, then }, findings);
   if (file.input === null) return null;
   const input = { ...file.input, ...(on === 'vm' || vm === true ? { on: 'vm' } : {}) };
   const errors = new ErrorCollector();
@@ -75,7 +79,8 @@ function buildFrontMatter(
   const recipe = findIntendedRecipe(input.recipe, recipes);
   if (recipe === undefined) return null;
   warnOfSkippedKeys(findings, recipe);
-  const needs = validNeeds ?? { recipe: recipe.kind, nodes: guessNodeCount(count, recipe) };
+  const needs = validNeeds ?? { recipe: recipe.kind, nodes: guessNodeCount(nodeCount, recipe) };
+  // All names that can stand for a node: `node-1` and so on, and the `find` variables such as `$leader`.
   const nodes = [...listNumberedNodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
   const defaultNode = readDefaultNode(values.node, findings, { nodes, recipe });
   const findPosition = (...path: readonly string[]) => findings.getValuePosition(path);
@@ -121,12 +126,14 @@ const guessNodeCount = (value: Values['nodes'], recipe: RecipeInfo) =>
     ? value
     : recipe.defaultNodes;
 
+/** Validates the key `node`, the node on which commands run by default. Returns null if the key is absent. */
 function readDefaultNode(
   node: string | null,
   findings: ValidationFindings,
   lab: Parameters<typeof validateNodeName>[1],
 ): string | null {
   if (node === null) return null;
+  // The key as the author spelt it, e.g. `defaultNode`, for the position of an error.
   const key = findings.has(['node'])
     ? 'node'
     : (findings.listKeys([]).find((one) => defaultNodeKeyPattern.test(one)) ?? 'node');
@@ -153,7 +160,11 @@ function warnOfSkippedKeys(findings: ValidationFindings, recipe: RecipeInfo): vo
   }
 }
 
-/** Validates the lab that the walkthrough needs. @throws LabError 'input/*' with all validation errors */
+/**
+ * Validates the lab that the walkthrough needs, and returns it with the recipe, node count and given settings in their
+ * validated form. Only a recipe that is given as a folder's path gets a `recipeVersion`.
+ * @throws LabError 'input/*' with all validation errors
+ */
 function readNeeds(input: RequestInput, recipes: Recipes): LabNeeds {
   const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes, taken: [] });
   const version = isRecipePath(input.recipe) && recipeVersion !== undefined ? { recipeVersion } : {};

@@ -19,12 +19,15 @@ const selfContainedElements = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'details', '
 export function parseHtmlTag(html: string, { closedTags }: Pick<ParsedMarkdown, 'closedTags'>): HtmlTag | null {
   const [, slash, tagName, attributes = ''] = /^<(\/?)([a-z][\w-]*)([^]*)>$/i.exec(html.trim()) ?? [];
   const name = tagName?.toLowerCase();
-  if (name === undefined || !(closedTags.has(name) || selfContainedElements.includes(name) || /[=/]/.test(attributes)))
-    return null;
+  if (name === undefined) return null;
+  const hasAttributeOrClosesItself = /[=/]/.test(attributes);
+  const isRealTag = closedTags.has(name) || selfContainedElements.includes(name) || hasAttributeOrClosesItself;
+  if (!isRealTag) return null;
   return {
     name,
     closes: slash === '/',
     attribute: (key) => {
+      // Matches `key="value"`, `key='value'` or `key=value`, with one group for each form.
       const value = new RegExp(`\\s${key}\\s*=\\s*(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i').exec(attributes);
       return value === null ? null : (value[1] ?? value[2] ?? value[3] ?? '');
     },

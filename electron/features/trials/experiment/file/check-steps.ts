@@ -25,20 +25,24 @@ export interface StepValidationContext {
   readonly force: boolean;
 }
 
+/** Reports a validation error at one key of the step in the file. The key `step` means the step as a whole. */
 type ReportError = (key: string, message: string, fix?: string) => void;
 type ActionStep = Extract<ScheduleStep, { kind: 'action' }>;
 
 /**
  * Returns the validation errors of an experiment's steps that hold for every lab: misspelt roles, and actions that no
  * recipe has.
+ *
+ * A step names its nodes by *selectors*. A selector is a node's name, a role such as `leader`, or an alias that an
+ * earlier step defined with `as`.
  */
 export function checkStepsWithoutLab(
   steps: readonly ScheduleStep[],
   recipes: Iterable<RecipeRules>,
 ): readonly ValidationError[] {
-  const infos = [...recipes].map(({ info }) => info);
-  const actions = [...new Set(infos.flatMap(({ actions }) => actions.map(({ id }) => id)))];
-  const isRole = (selector: string) => infos.some(({ databases }) => findRole(selector, databases) !== undefined);
+  const recipeInfos = [...recipes].map(({ info }) => info);
+  const actions = [...new Set(recipeInfos.flatMap(({ actions }) => actions.map(({ id }) => id)))];
+  const isRole = (selector: string) => recipeInfos.some(({ databases }) => findRole(selector, databases) !== undefined);
   return collectStepErrors(steps, (step, aliases, report) => {
     // Recipes choose the names of their auxiliary nodes, so an unknown name is only reported if it resembles a known
     // one.
@@ -66,15 +70,15 @@ export function checkStepsAgainstLab(
 ): readonly ValidationError[] {
   const { view, lacks } = lab;
   const nodeNames = view.nodes.map(({ name }) => name);
-  const usable = listUsableNodes(view);
+  const usableNodes = listUsableNodes(view);
   const { databases } = lab.recipe.info;
   const networks = view.networks.map(({ role }) => role);
   return collectStepErrors(steps, (step, aliases, report) => {
     const unusableNodes = step.nodes.filter(
-      (selector) => findRole(selector, databases) === undefined && ![...usable, ...aliases].includes(selector),
+      (selector) => findRole(selector, databases) === undefined && ![...usableNodes, ...aliases].includes(selector),
     );
     for (const selector of unusableNodes) {
-      const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...usable].join(', ')}.`;
+      const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...usableNodes].join(', ')}.`;
       if (nodeNames.includes(selector))
         report('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
       else report('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, choicesFix);
@@ -97,7 +101,7 @@ export function checkStepsAgainstLab(
         `It has ${networks.join(', ')}.`,
       );
     if (step.kind === 'partition' && unusableNodes.length === 0 && duplicate === undefined)
-      checkShape(step, lab, report);
+      checkPartitionShape(step, lab, report);
   });
 }
 
@@ -109,22 +113,23 @@ function collectStepErrors(
   steps: readonly ScheduleStep[],
   check: (step: ScheduleStep, aliases: readonly string[], report: ReportError) => void,
 ): readonly ValidationError[] {
-  const mistakes: ValidationError[] = [];
+  const errors: ValidationError[] = [];
   for (const [index, step] of steps.entries()) {
     const aliases = steps.slice(0, index).flatMap(({ as }) => as ?? []);
     check(step, aliases, (key, message, fix) => {
-      const at = step.places?.[key] ?? step.places?.['step'] ?? { line: 1, column: 1 };
-      mistakes.push(createValidationError(at, '', message, fix));
+      // `places` holds the position of each key in the file. A generated step has none.
+      const position = step.places?.[key] ?? step.places?.['step'] ?? { line: 1, column: 1 };
+      errors.push(createValidationError(position, '', message, fix));
     });
   }
-  return mistakes;
+  return errors;
 }
 
 /**
- * Checks that the lab has enough members for a partition's shape. That does not depend on which node has which role, so
- * roles are replaced by arbitrary unused nodes.
+ * Checks that the lab has enough members for a partition's shape, such as `ring`, by planning the partition. The result
+ * does not depend on which node has which role, so roles are replaced by arbitrary unused nodes.
  */
-function checkShape(
+function checkPartitionShape(
   step: Extract<ScheduleStep, { kind: 'partition' }>,
   { view }: StepValidationContext,
   report: ReportError,
@@ -142,18 +147,24 @@ function checkShape(
   }
 }
 
+/** Checks that the lab supports a disk fault, and that a wiped node could be replaced afterwards. */
 function checkDisk(
   { fault }: Extract<ScheduleStep, { kind: 'disk' }>,
   { recipe, request }: StepValidationContext,
   report: ReportError,
 ): void {
   const errors = new ErrorCollector();
+  // `of` runs a check, and collects what it throws. Its second argument is a fallback result, which is unused here.
   errors.of(() => requireFaultableDisk(recipe, request, fault), undefined);
   for (const { message, fix } of errors.all) report('step', message, fix);
   if (fault.is === 'wipe' && !recipe.info.canResize)
     report('step', `${recipe.info.title} cannot replace a node, so the lab could not be restored.`);
 }
 
+/**
+ * Checks a `do` step: that the recipe has the action, that the node and the settings (`with`) are valid, and that the
+ * action cannot erase data without the user's consent.
+ */
 function checkAction(step: ActionStep, { recipe, request, force }: StepValidationContext, report: ReportError): void {
   const errors = new ErrorCollector();
   const actionInput = { action: step.action, node: step.nodes[0], settings: step.settings };
@@ -171,10 +182,12 @@ function checkAction(step: ActionStep, { recipe, request, force }: StepValidatio
         'With "force", this action can erase your own data.',
         `Remove it: the rows of the clients need none. Or: ${forceHint}`,
       );
+    // The guard checks these actions when they run, so they need no consent in advance.
     const isGuarded = hasForceParameter(info) || recipe.canary?.byHand?.replaceCopies.includes(info.id) === true;
     if (!force && info.loses !== undefined && !isGuarded)
       report('do', `"${info.id}" loses something: ${info.loses}`, forceHint);
     recipe.actions.find((one) => one.info.id === info.id)?.check?.({ request, settings });
   }, undefined);
+  // The recipe reports a setting as `settings.x`, which the file calls `with.x`.
   for (const { field = 'do', message, fix } of errors.all) report(field.replace(/^settings\./, 'with.'), message, fix);
 }

@@ -18,16 +18,21 @@ export function generateRandomSteps(
   { nodes, canPause }: RandomFaultTargets,
 ): readonly ScheduleStep[] {
   let drawCount = 0;
-  const randomBelow = (count: number) =>
-    createHash('sha256').update(`${seed} ${drawCount++}`).digest().readUInt32BE() % count;
+  const randomBelow = (count: number) => {
+    const hash = createHash('sha256').update(`${seed} ${drawCount}`).digest();
+    drawCount++;
+    return hash.readUInt32BE() % count;
+  };
   const pickRandom = <T>(choices: readonly T[]) => choices[randomBelow(choices.length)] as T;
-  const wait = (minSeconds: number, maxSeconds: number): ScheduleStep => ({
+  const randomWait = (minSeconds: number, maxSeconds: number): ScheduleStep => ({
     kind: 'wait',
     ms: (minSeconds + randomBelow(maxSeconds - minSeconds + 1)) * 1000,
     nodes: [],
   });
   // Target the leader half of the time, because its faults reveal the most.
   const pickTarget = () => [randomBelow(2) === 0 ? 'leader' : pickRandom(nodes)];
+  // Each fault has a generator: a function that draws the fault's node or amounts, and returns its step.
+  // A ring involves all members, so it has no node. `sizes` is only for partitions with explicit sides.
   const partitionWithShape = (name: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
     kind: 'partition',
     shape: name,
@@ -59,11 +64,11 @@ export function generateRandomSteps(
   ];
   const rounds = Array.from({ length: faultCount }, (): readonly ScheduleStep[] => [
     pickRandom(faultGenerators)(),
-    wait(2, 4),
+    randomWait(2, 4),
     { kind: 'failover', nodes: [] },
-    wait(2, 5),
+    randomWait(2, 5),
     { kind: 'recover', nodes: [] },
-    wait(2, 3),
+    randomWait(2, 3),
   ]);
-  return [wait(2, 2), ...rounds.flat()];
+  return [randomWait(2, 2), ...rounds.flat()];
 }

@@ -48,8 +48,10 @@ export interface ExperimentFile {
 /** Whether a file is meant to be an experiment, judging by its name or its keys, even if its YAML is invalid. */
 export function isExperimentFile(text: string, name: string): boolean {
   if (/\.experiment\.(?:ya?ml|json)$/i.test(name)) return true;
+  // Avoids parsing a text that has none of the keys, such as `steps:` in YAML or `"steps":` in JSON.
   if (!/\b(?:experiment|steps|seed)["']? ?:/.test(text)) return false;
-  // `map` is null if the YAML is invalid. A key is then recognised at the start of a line.
+  // `map` is the top-level mapping, or null if the YAML is invalid. In that case, a key is recognised at the start of a
+  // line. Only lab files have the key `recipe`.
   const { map } = new YamlText(text);
   const hasKey = (key: string) => map?.has(key) ?? new RegExp(`^${key} ?:`, 'm').test(text);
   return !hasKey('recipe') && ['experiment', 'steps', 'seed'].some(hasKey);
@@ -77,10 +79,14 @@ export function readExperiment(text: string): ExperimentFile {
     value === null
       ? emptyExperiment
       : { title: value.experiment, description: value.description, schedule: readSchedule(value, findings) };
-  // Clear the key paths: in JSON output, the `field` of these errors is only their line.
+  // Clears each error's key path (`field`), so that JSON output identifies the error by its line alone.
   return { experiment, mistakes: findings.mistakes.map((one) => ({ ...one, field: '' })) };
 }
 
+/**
+ * Returns the file's schedule, which is either `steps` or a `seed`. Reports an error if the file has both or neither.
+ * Steps that could not be parsed are left out.
+ */
 function readSchedule(values: typeof experimentShape.blank, findings: ValidationFindings): Experiment['schedule'] {
   if (values.steps === null) {
     if (values.seed !== null) return { seed: values.seed, faults: values.faults ?? scheduleLimits.faults.usual };

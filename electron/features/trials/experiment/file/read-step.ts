@@ -30,6 +30,12 @@ export const scheduleStepShape: YamlShape<ScheduleStep | null> = {
   read: readStep,
 };
 
+/**
+ * Parses one step. A single-word step (`heal`) is returned at once. For any other step, the key that names the step's
+ * kind selects the parser.
+ * @param tree the step's YAML: a `leaf` (scalar), a `map` or a list. `tree.at` is its position in the file
+ * @param location the step's key path, and the collector of validation errors (`found`)
+ */
 function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null {
   const refuse = (message: string, fix: string) => {
     location.found.reportUnreadable(location.path, tree.at, [message, fix]);
@@ -65,18 +71,20 @@ function withoutOtherSteps(
 ): YamlMapTree {
   const entries = new Map(tree.entries);
   for (const [key, { at }] of tree.entries) {
-    if (!allStepNames.includes(key) || Object.hasOwn(kind.section?.keys ?? {}, key)) continue;
+    const isKeyOfThisStep = Object.hasOwn(kind.section?.keys ?? {}, key);
+    if (!allStepNames.includes(key) || isKeyOfThisStep) continue;
     findings.reportUnreadable([...path, key], at, [`\`${key}\` is a step of its own.`, 'Begin its line with `- `.']);
     entries.delete(key);
   }
   return { ...tree, entries };
 }
 
+/** Checks a step's alias (`as`), the name by which later steps refer to the step's node. */
 function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, found: findings }: ValueLocation): void {
   if (as === undefined) return;
   if (nodes.length !== 1) findings.refuse([...path, 'as'], ['`as` is for a step with one node.']);
   // An alias must not be a role. `replica` and `gateway` are exempt, because files for released versions may use them
-  // as aliases. The alias then wins over the role.
+  // as aliases. In such a file, the word means the alias rather than the role.
   if (findRole(as) !== undefined && !['replica', 'gateway'].includes(as))
     findings.refuse([...path, 'as'], [`"${as}" is a role.`, `Write \`as: old-${as}\`.`], 0);
 }

@@ -63,6 +63,7 @@ export const sumWaitsMs = (steps: readonly ScheduleStep[]): number =>
 
 /** Converts a `partition` step to the `Partition` that it requests. */
 export function toStepPartition({ shape, sizes, nodes }: Extract<ScheduleStep, { kind: 'partition' }>): Partition {
+  // `nodes` lists the sides one after the other, so sizes [1, 2] split [a, b, c] into [a] and [b, c].
   const remaining = [...nodes];
   return shape === 'groups'
     ? { shape, groups: sizes.map((size) => remaining.splice(0, size)) }
@@ -70,14 +71,14 @@ export function toStepPartition({ shape, sizes, nodes }: Extract<ScheduleStep, {
 }
 
 /**
- * Expands a `link` step into one fault for each direction of each link.
+ * Expands a `link` step into one fault for each direction of each link. With `oneWay`, only the first node's outgoing
+ * link is affected.
  * @param allNodes the nodes to use if the step names none
  */
 export function listStepLinks(step: Extract<ScheduleStep, { kind: 'link' }>, allNodes: readonly string[]): LinkInput[] {
   const endpoints = step.nodes.length > 0 ? step.nodes : allNodes;
-  return (step.oneWay ? endpoints.slice(0, 1) : endpoints).flatMap((from) =>
-    endpoints.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),
-  );
+  const senders = step.oneWay ? endpoints.slice(0, 1) : endpoints;
+  return senders.flatMap((from) => endpoints.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])));
 }
 
 /**
@@ -98,7 +99,8 @@ export function describeScheduleStep(step: ScheduleStep, actions: readonly Pick<
       return `${describePartitionRequest(toStepPartition(step))}${describeScope(step)}`;
     case 'link': {
       const linkTitle = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
-      return `${second === undefined ? 'All links' : linkTitle}${describeScope(step.fault)}: ${describeLinkEffect(step.fault)}`;
+      const subject = second === undefined ? 'All links' : linkTitle;
+      return `${subject}${describeScope(step.fault)}: ${describeLinkEffect(step.fault)}`;
     }
     case 'action': {
       const title = actionTitle(
@@ -118,5 +120,6 @@ export function describeScheduleStep(step: ScheduleStep, actions: readonly Pick<
   }
 }
 
+/** Returns the suffix of a title that limits a fault to a network or port, e.g. ` in mgmt, port 6641`. */
 const describeScope = ({ network, port }: Partial<Pick<LinkInput, 'network' | 'port'>>) =>
   `${network === undefined ? '' : ` in ${network}`}${port === undefined ? '' : `, port ${port}`}`;

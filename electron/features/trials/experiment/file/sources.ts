@@ -59,6 +59,7 @@ export async function readExperimentSource(source: ExperimentSource): Promise<Na
   if ('content' in source) {
     const file = basename(source.fileName);
     const { text } = decodeUserFile(Buffer.from(source.content, 'base64'), `the experiment ${file}`);
+    // Both `split.experiment.yaml` and `split.yaml` get the name `split`.
     return { ...readExperiment(text), name: file.replace(/(?:\.experiment)?\.\w+$/, ''), file };
   }
   const path = listBuiltInExperimentPaths().get(source.shipped);

@@ -28,9 +28,12 @@ export type ParsedStep = (ScheduleStepAction & Pick<ScheduleStep, 'nodes' | 'as'
 type ReportError = (key: string, message: string, fix?: string) => null;
 
 /**
- * Defines the schema and parser of one kind of step, which is identified by its first key.
- * @param convert turns the values that are present and valid into a step. `location.found` collects the validation
- *   errors, and its `wasRead` is false for a key whose value was already reported as invalid
+ * Defines the schema and parser of one kind of step in an experiment file, such as `- wait: 5s`. The rest of this file
+ * calls it once for each kind, and collects the results in `stepKinds`.
+ * @param keys the step's YAML keys, each with its shape and help text. The first key identifies the kind
+ * @param convert builds the step from the values. A value is undefined if its key is absent, or if it is invalid and
+ *   already reported. `location.found` collects the validation errors, and its `wasRead(path)` is false for an invalid
+ *   value
  */
 function defineStepKind<K extends SectionDefinition['keys']>(
   keys: K,
@@ -47,12 +50,13 @@ function defineStepKind<K extends SectionDefinition['keys']>(
     };
     const written = pickWrittenValues(values, location);
     const parsed = convert(written, refuse, location);
-    const { as } = written as { readonly as?: string };
-    return parsed === null || as === undefined ? parsed : { ...parsed, as };
+    // The alias works the same way in every kind of step, so it is added here.
+    const { as: alias } = written as { readonly as?: string };
+    return parsed === null || alias === undefined ? parsed : { ...parsed, as: alias };
   });
 }
 
-const node: YamlShape<string> = {
+const nodeShape: YamlShape<string> = {
   ...phraseShape(63),
   what: 'node',
   schema: { type: 'string', examples: ['leader', 'follower', 'node-1'] },
@@ -61,7 +65,7 @@ const node: YamlShape<string> = {
 const splitNodeNames = (names: string): readonly string[] => names.match(/[^ ,]+/g) ?? [];
 
 /** A YAML list of nodes, or a string with spaces or commas between them. */
-const nodes = shortOrLong(
+const nodeListShape = shortOrLong(
   transformShape(phraseShape(200), splitNodeNames),
   transformShape(listShape(phraseShape(200), 'a list of nodes'), (all) => all.flatMap(splitNodeNames)),
 );
@@ -72,9 +76,9 @@ const as = optional(
   'A name by which later steps can refer to the node of this step, whatever role it has by then.',
 );
 const network = optional(phraseShape(200), null, 'Only in this network, e.g. `mgmt`.');
-const delay = amountShape({ ...linkAmounts.delay, needsUnit: true });
+const delayShape = amountShape({ ...linkAmounts.delay, needsUnit: true });
 
-const wait = defineStepKind(
+const waitStep = defineStepKind(
   {
     wait: required(
       amountShape({ unit: 'ms', min: 0, max: scheduleLimits.waits, fractions: true, needsUnit: true }),
@@ -84,9 +88,10 @@ const wait = defineStepKind(
   ({ wait: ms }) => (ms === undefined ? null : { kind: 'wait', ms, nodes: [] }),
 );
 
-const shapeOrSides = shortOrLong(phraseShape(1000), listShape(nodes, 'a list of sides'));
+/** The value of `partition`: the name of a partition shape such as `ring`, or the sides as a string or a list. */
+const shapeOrSides = shortOrLong(phraseShape(1000), listShape(nodeListShape, 'a list of sides'));
 
-const partition = defineStepKind(
+const partitionStep = defineStepKind(
   {
     partition: required(
       {
@@ -96,7 +101,7 @@ const partition = defineStepKind(
       },
       'Splits the lab, and replaces the earlier cuts. `ring` needs four members. With sides, e.g. `[node-1, [node-2, node-3]]`, the members that are not named form one more side.',
     ),
-    on: optional(node, null, 'The node of `isolate`, `bridge` or `one-way`. Default: `leader`.'),
+    on: optional(nodeShape, null, 'The node of `isolate`, `bridge` or `one-way`. Default: `leader`.'),
     as,
     network,
   },
@@ -128,14 +133,14 @@ const partition = defineStepKind(
   },
 );
 
-const link = defineStepKind(
+const linkStep = defineStepKind(
   {
     link: required(
-      { ...nodes, what: 'two nodes, or `all`' },
+      { ...nodeListShape, what: 'two nodes, or `all`' },
       'Makes a link bad, e.g. `[node-1, node-2]`. Without a fault, it repairs the link.',
     ),
-    delay: optional(delay, null, 'In each direction, e.g. `50ms`.'),
-    jitter: optional(delay, null, 'How much the delay varies. At most `delay`.'),
+    delay: optional(delayShape, null, 'In each direction, e.g. `50ms`.'),
+    jitter: optional(delayShape, null, 'How much the delay varies. At most `delay`.'),
     loss: optional(amountShape(linkAmounts.loss), null, 'The share of the packets that are dropped.'),
     rate: optional(amountShape(linkAmounts.rate), null, 'The bandwidth limit, e.g. `1mbit`.'),
     cut: optional(booleanShape, null, 'Drops all packets.'),
@@ -149,6 +154,7 @@ const link = defineStepKind(
     if (jitterMs !== undefined && jitterMs > delayMs && found.wasRead([...path, 'delay']))
       refuse('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
     if (endpoints === undefined) return null;
+    // A step without nodes applies to all links.
     const isAll = endpoints.join() === 'all';
     if (!isAll && endpoints.length !== 2)
       return refuse('link', '`link` needs two nodes, or `all`.', 'Write `link: [node-1, node-2]`.');
@@ -158,13 +164,13 @@ const link = defineStepKind(
   },
 );
 
-const action = defineStepKind(
+const actionStep = defineStepKind(
   {
     do: required(
       { ...phraseShape(63), what: 'action', schema: { $ref: '#/$defs/action' } },
       'Runs an action of the recipe.',
     ),
-    on: optional(node, null, 'The node of the action, if it needs one.'),
+    on: optional(nodeShape, null, 'The node of the action, if it needs one.'),
     as,
     with: optional(settingValues, null, 'The settings of the action.'),
   },
@@ -172,9 +178,9 @@ const action = defineStepKind(
     action === undefined ? null : { kind: 'action', action, settings, nodes: on === undefined ? [] : [on] },
 );
 
-const kill = defineStepKind(
+const killStep = defineStepKind(
   {
-    kill: required(node, 'The same as `quorate kill`.'),
+    kill: required(nodeShape, 'The same as `quorate kill`.'),
     power: optional(booleanShape, null, 'As a power failure: what was not synced is lost.'),
     as,
   },
@@ -186,9 +192,9 @@ const kill = defineStepKind(
   },
 );
 
-const disk = defineStepKind(
+const diskStep = defineStepKind(
   {
-    disk: required(node, 'The same as `quorate disk`. `heal` ends its faults.'),
+    disk: required(nodeShape, 'The same as `quorate disk`. `heal` ends its faults.'),
     slow: optional(
       amountShape({ ...slowDiskLimits, needsUnit: true }),
       null,
@@ -204,24 +210,28 @@ const disk = defineStepKind(
     as,
   },
   ({ disk: name, slow: slowMs, full, errors, wipe }, refuse, { path, found }) => {
-    const faults = {
+    const persistentFaults = {
       ...(slowMs === undefined ? {} : { slowMs }),
       ...(full === true && { full }),
       ...(errors === true && { errors }),
     };
-    const hasPersistentFault = Object.keys(faults).length > 0;
+    const hasPersistentFault = Object.keys(persistentFaults).length > 0;
     if (hasPersistentFault && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
     // An invalid value of `slow` has its own error, so it does not also count as a missing fault.
     if (!hasPersistentFault && wipe !== true)
       return found.wasRead([...path, 'slow'])
         ? refuse('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
         : null;
-    return name === undefined
-      ? null
-      : { kind: 'disk', fault: hasPersistentFault ? { is: 'bad', ...faults } : { is: 'wipe' }, nodes: [name] };
+    if (name === undefined) return null;
+    return {
+      kind: 'disk',
+      fault: hasPersistentFault ? { is: 'bad', ...persistentFaults } : { is: 'wipe' },
+      nodes: [name],
+    };
   },
 );
 
+/** The steps that take nothing but a node and an alias: each step's key, and the action on the node. */
 const nodeSteps: Readonly<Record<string, NodeAction>> = {
   stop: 'stop',
   pause: 'pause',
@@ -233,19 +243,19 @@ const nodeSteps: Readonly<Record<string, NodeAction>> = {
 };
 
 const defineNodeStep = (key: string, action: NodeAction) =>
-  defineStepKind({ [key]: required(node, `The same as \`quorate ${key}\`.`), as }, (values) => {
+  defineStepKind({ [key]: required(nodeShape, `The same as \`quorate ${key}\`.`), as }, (values) => {
     const name = (values as Readonly<Record<string, string>>)[key];
     return name === undefined ? null : { kind: 'node', action, nodes: [name] };
   });
 
 /** The schema and parser of each kind of experiment step that is written as a map, by its identifying key. */
 export const stepKinds: ReadonlyMap<string, YamlShape<ParsedStep>> = new Map([
-  ['wait', wait],
-  ['partition', partition],
-  ['link', link],
-  ['do', action],
-  ['disk', disk],
-  ['kill', kill],
+  ['wait', waitStep],
+  ['partition', partitionStep],
+  ['link', linkStep],
+  ['do', actionStep],
+  ['disk', diskStep],
+  ['kill', killStep],
   ...Object.entries(nodeSteps).map(([key, one]) => [key, defineNodeStep(key, one)] as const),
 ]);
 

@@ -17,6 +17,11 @@ export const canaryCases: readonly FolderCase[] = [
   { id: 'canary/stopped', title: 'With all servers stopped, no write is acknowledged', quick: true, run: tryStopped },
 ];
 
+/**
+ * Checks each script on a healthy lab: `prepare` can run twice, a `write` from any node reaches all replicas, `has` and
+ * `list` report only real writes, `probe` succeeds, and `remove` leaves the writes of another client alone.
+ * `runUntilSuccess` retries a script, and returns null if it never succeeds.
+ */
 async function tryWrites(context: FolderCaseContext): Promise<void> {
   const client = await prepareLabWithWrite(context, getLabShape(context.recipe));
   const { lab } = client;
@@ -77,6 +82,11 @@ async function tryUnwritten({ report }: FolderCaseContext, client: CanaryClient,
   }
 }
 
+/**
+ * Returns why write `n` has not reached all replicas. If it has, adds it to the client's expected rows and returns
+ * null.
+ * @param n null if the write failed
+ */
 async function describeUnstoredWrite(client: CanaryClient, n: number | null): Promise<string | null> {
   if (n === null) return 'it fails';
   const nodesMissingWrite = await client.findNodesMissingWrite(n);
@@ -85,6 +95,10 @@ async function describeUnstoredWrite(client: CanaryClient, n: number | null): Pr
   return null;
 }
 
+/**
+ * Returns what is wrong with the output of `list` (`stored`, or null if it failed), or null if it has the expected
+ * `rows`.
+ */
 function describeWrongList(
   stored: ReadonlySet<number> | null,
   rows: ReadonlySet<number>,
@@ -96,6 +110,10 @@ function describeWrongList(
   return stored.has(unwrittenNumber) ? 'it has a number that was not written' : null;
 }
 
+/**
+ * Runs `remove` twice. Returns null if both runs succeed and only the writes of `client` are gone, and otherwise what
+ * went wrong.
+ */
 async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryClient): Promise<string | null> {
   if ((await client.runUntilSuccess('remove')) === null) return 'it fails';
   if ((await client.runUntilSuccess('remove')) === null) return 'it fails if there are none';

@@ -32,8 +32,9 @@ interface RiskyChange {
 }
 
 /**
- * Returns the recipe-test cases for data safety. Each runs an action, a removal or a failover while one follower is
- * missing acknowledged writes, and checks that none of them is lost.
+ * Returns the recipe-test cases for data safety. Each *stalls* a follower: it delays the follower's replication, so
+ * that the follower is missing acknowledged writes. It then runs an action, a removal or a failover, and checks that
+ * none of those writes is lost.
  */
 export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.nodes.default === 1) return [];
@@ -62,6 +63,7 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   ];
 }
 
+/** Runs an action while a follower is stalled. If the guard refuses it, runs it again on a healthy lab. */
 async function tryAction(context: FolderCaseContext, action: FileAction): Promise<void> {
   const { recipe, labFixture } = context;
   const shape = getLabShape(recipe);
@@ -90,6 +92,7 @@ async function tryAction(context: FolderCaseContext, action: FileAction): Promis
   if (!wasRefusedAgain) await labFixture.discard();
 }
 
+/** Removes the leader or the stalled follower, from a lab that is large enough to lose a member. */
 async function tryRemoval(context: FolderCaseContext, role: 'leader' | 'follower'): Promise<void> {
   const { recipe, labFixture } = context;
   const stall = await stallFollower(context, getLabShape(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
@@ -150,7 +153,9 @@ async function stallFollower(context: FolderCaseContext, shape: LabShape): Promi
   const others = lab.usableNodes.filter((one) => one !== node);
   const port = getMainDatabase(context.recipe).ports?.peers;
   const fault = { delayMs: linkLimits.delayMs, loss: 0, ...(port === undefined ? {} : { port }) };
-  const links = (roles.leader === null ? others : [roles.leader]).map((from) => ({ ...fault, from, to: node }));
+  // In a leaderless database, the follower receives writes from all other nodes.
+  const senders = roles.leader === null ? others : [roles.leader];
+  const links = senders.map((from) => ({ ...fault, from, to: node }));
   context.note(`stalling ${node}`);
   try {
     await lab.setLinks({ links });
@@ -195,6 +200,7 @@ async function tryChange(
       changeState.isOver = true;
     }
   };
+  // The stall ends when the change is over, or after `maxStallMs` if the change waits for the follower.
   const endStall = async () => {
     await lab.waitUntil(
       maxStallMs[getMainDatabase(context.recipe).kind] * lab.timeoutFactor,
@@ -209,6 +215,7 @@ async function tryChange(
   );
   await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   const failure = await describeLostWrites(client, [...client.rows, ...written, ...concurrentWrites]);
+  // The guard refuses with an `input/*` error. Any other error comes from a step that ran.
   const wasRefused = changeState.failure?.code.startsWith('input/') === true;
   const outcomeIfRun = changeState.failure === undefined ? 'done' : 'it fails';
   const outcome = wasRefused ? 'refused' : outcomeIfRun;

@@ -25,6 +25,11 @@ export const declaredTestCases = (recipe: RecipeFile): readonly FolderCase[] =>
     run: (context) => tryTest(context, test, `test ${index + 1}`),
   }));
 
+/**
+ * Runs one declared test. Its fault is an action (`do`) or a script (`run`); with neither, it tests the healthy lab.
+ * `tryKillRounds` verifies the headline with kills, and calls `reach` in each round to bring a lab into the test's
+ * state. The repair is only tried if no check has failed.
+ */
 async function tryTest(baseContext: FolderCaseContext, test: FileTest, name: string): Promise<void> {
   const shape = getLabShape(baseContext.recipe, test.nodes, test.set);
   const hasFault = test.do !== null || test.run !== null;
@@ -50,6 +55,7 @@ async function tryTest(baseContext: FolderCaseContext, test: FileTest, name: str
   if (test.repair !== null && !hasFailed) await tryRepair(context, test, test.repair);
 }
 
+/** Returns the nodes that a test's `on` selects: all nodes, all followers, or one node with the given role. */
 function resolveTestNodes({ roles, lab }: CanaryClient, { on }: FileTest): readonly string[] {
   if (on === 'all') return lab.usableNodes;
   return on === 'followers' ? roles.followers : [roles.pick(on)];
@@ -92,6 +98,7 @@ async function injectTestFault(
   return nodes;
 }
 
+/** Waits for the headline that the test expects, and reports whether it appeared. */
 async function awaitExpected({ report, note }: FolderCaseContext, client: CanaryClient, test: FileTest): Promise<void> {
   const { lab } = client;
   const claimed = describeExpectedHeadline(test.expect);
@@ -105,6 +112,7 @@ async function awaitExpected({ report, note }: FolderCaseContext, client: Canary
   report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${quoteHeadline(lab)}.`] });
 }
 
+/** Injects the test's fault into a healthy lab, runs the action `repair`, and checks that the lab recovers. */
 async function tryRepair(context: FolderCaseContext, test: FileTest, repair: string): Promise<void> {
   const { labFixture, report, note, recipe } = context;
   const client = await prepareLabWithWrite(context, getLabShape(recipe, test.nodes, test.set));
@@ -116,7 +124,8 @@ async function tryRepair(context: FolderCaseContext, test: FileTest, repair: str
   );
   note(`do ${repair}`);
   await runAction(context, client, repair, nodes, {});
-  const failure = (await labFixture.awaitRecovery()) ?? ((await waitUntilWritesWork(client)) ? null : 'no write works');
+  let failure = await labFixture.awaitRecovery();
+  if (failure === null && !(await waitUntilWritesWork(client))) failure = 'no write works';
   report(buildCheck(`do ${repair}`, 'the lab is healthy, and writes work', failure, client.lastFailure));
   if (failure === null) await labFixture.discard();
 }

@@ -33,6 +33,10 @@ export function diskCases({ disk, canResize }: RecipeInfo): readonly RecipeTestC
   ];
 }
 
+/**
+ * Prepares a healthy lab, and injects the fault on a follower, or on any member but the leader if there is no follower.
+ * Every fault except a wipe needs a lab that was deployed with disk faults enabled.
+ */
 async function breakFollowerDisk(
   context: CaseContext,
   fault: DiskFault,
@@ -82,12 +86,14 @@ async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
   if (fault.is === 'wipe') await labFixture.discard();
 }
 
+/** Cuts a follower's power, and checks that the suggested repair brings it back with all writes. */
 async function tryPower(context: CaseContext): Promise<void> {
   const { client } = await breakFollowerDisk(context, { is: 'power' });
   await client.lab.waitUntil(client.timeoutMs, () => client.lab.isSteady);
   await repairAndCheck(context, client, []);
 }
 
+/** Follows the advice of the lab's warnings as a user would, and then checks that all acknowledged writes exist. */
 async function repairAndCheck(
   context: CaseContext,
   client: CanaryClient,

@@ -51,12 +51,18 @@ async function tryDeployUnformed({ labFixture }: FolderCaseContext): Promise<Lab
   }
 }
 
+/**
+ * The claim of each syntax check, by which {@link hasScriptSyntaxErrors} recognises one. Only failed checks have it.
+ */
 const validSyntax = 'valid bash';
 
 /** Whether a test failed because bash cannot parse a script. */
 export const hasScriptSyntaxErrors = ({ cases }: TestReport): boolean =>
   cases.some(({ checks }) => checks.some(({ claimed }) => claimed === validSyntax));
 
+/**
+ * Parses a script with `bash -n` in the lab's node. Returns a failed check for its first syntax error, or no checks.
+ */
 async function findSyntaxErrors(lab: TestedLab, script: RecipeScript, mapScriptLine: ScriptLineMapper) {
   const call = { text: 'bash -n -c "$script"', user: null, kind: 'node', values: { script: script.text } } as const;
   const { exitCode, stderr } = await lab.run(lab.view.nodes[0]?.name ?? '', call, parseTimeoutMs);

@@ -34,7 +34,7 @@ export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
     },
     ...removeDeadCases,
     ...(recipe.leave.length === 0 ? [] : [leaveTwiceCase]),
-    { id: 'members/verdict', title: 'Healthy, after nodes were added and removed', run: tryAfterwards },
+    { id: 'members/verdict', title: 'Healthy, after nodes were added and removed', run: tryKillsAfterChanges },
   ];
 }
 
@@ -44,6 +44,7 @@ export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
  */
 function chooseRoleToRemove(recipe: RecipeFile): 'leader' | 'follower' {
   const { kind, leaderless, promotedBy } = getMainDatabase(recipe);
+  // A database with a majority elects a new leader. One with a primary needs a failover manager and a `leave` script.
   const canSwitchOver = kind === 'majority' ? !leaderless : promotedBy !== null && recipe.leave.length > 0;
   return canSwitchOver ? 'leader' : 'follower';
 }
@@ -60,6 +61,7 @@ async function ensureAddedNode(context: FolderCaseContext): Promise<CanaryClient
   return client;
 }
 
+/** Removes a node while the others write, and checks the lab afterwards. @param what the title of the check */
 async function remove(
   context: FolderCaseContext,
   client: CanaryClient,
@@ -81,6 +83,7 @@ async function removeRunning(context: FolderCaseContext): Promise<void> {
   await remove(context, client, node, `remove ${client.roles.formatNode(node)}`);
 }
 
+/** Kills a follower, and removes it by force. */
 async function removeDead(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const { lab } = client;
@@ -97,8 +100,8 @@ async function leaveTwice(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const { lab } = client;
   const node = client.roles.pick('follower');
-  for (const time of ['first', 'second']) {
-    context.note(`leave for ${node}, the ${time} time`);
+  for (const ordinal of ['first', 'second']) {
+    context.note(`leave for ${node}, the ${ordinal} time`);
     await lab.leave(node);
     await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   }
@@ -109,7 +112,7 @@ async function leaveTwice(context: FolderCaseContext): Promise<void> {
  * Kills nodes after the membership changes. A removed member that the cluster has not forgotten still counts towards
  * the majority, which only a failover reveals.
  */
-async function tryAfterwards(context: FolderCaseContext): Promise<void> {
+async function tryKillsAfterChanges(context: FolderCaseContext): Promise<void> {
   const shape = getGrowableShape(context.recipe);
   const { view } = await context.labFixture.getHealthyLab(shape);
   const isAsDeployed = view.nodes.every(({ name }, index) => name === `node-${index + 1}`);

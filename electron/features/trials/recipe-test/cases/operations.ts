@@ -55,6 +55,7 @@ export function operationCases({
 const replace = (lab: TestedLab, node: string) =>
   lab.perform((client) => client.call('member.replace', { lab: lab.name, node }));
 
+/** Kills nodes, and forgets the fault, so that no later repair starts them again. */
 async function killPermanently({ lab, timeoutMs }: CanaryClient, nodes: readonly string[]): Promise<void> {
   await lab.act('kill', nodes);
   lab.forgetFaults();
@@ -72,6 +73,7 @@ async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
   }
 }
 
+/** Kills a follower, replaces it, and checks that the lab is healthy with all its writes. */
 async function tryReplace(caseContext: CaseContext): Promise<void> {
   const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab, roles } = client;
@@ -90,9 +92,12 @@ async function tryReplace(caseContext: CaseContext): Promise<void> {
 }
 
 /**
- * Kills all nodes but one, recovers the quorum on the survivor, and replaces the others.
- * @param survivorIs `current`: it has all writes. `restarted`: it is killed too, and started again. `stale`: it misses
- *   a write, so the recovery must be refused
+ * Kills all nodes but one, recovers the quorum on that survivor, and replaces the others. The guard may refuse the
+ * recovery, which is then forced, unless the refusal is what the case expects.
+ * @param survivorIs the survivor's state.
+ * - `current`: it has all writes.
+ * - `restarted`: it is killed too, and started again.
+ * - `stale`: it is disconnected during a write, so the recovery must be refused.
  */
 async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
   const isStale = survivorIs === 'stale';
@@ -157,6 +162,10 @@ async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 're
   );
 }
 
+/**
+ * Deploys the previous version, upgrades each node (the leader last) while clients write, and checks that all nodes end
+ * up with one version.
+ */
 async function tryUpgrade(caseContext: CaseContext): Promise<void> {
   const defaultShape = getLabShape(caseContext.recipe);
   const client = await prepareLabWithWrite(caseContext, {
@@ -181,6 +190,10 @@ async function tryUpgrade(caseContext: CaseContext): Promise<void> {
   await caseContext.labFixture.discard();
 }
 
+/**
+ * Saves the lab's data, and makes one later write. Invalid files must then be refused without any change, and loading
+ * the saved file must bring back the saved data without the later write.
+ */
 async function tryData(caseContext: CaseContext): Promise<void> {
   const { report, note, labFixture } = caseContext;
   const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
@@ -196,6 +209,7 @@ async function tryData(caseContext: CaseContext): Promise<void> {
     });
     return { has, content: Buffer.concat(parts) };
   };
+  // Uploads a file in base64 chunks, and replaces the lab's data with it.
   const load = (content: Buffer) => {
     const { chunkBytes } = uploadLimits;
     function* read(): Generator<string> {
@@ -213,16 +227,15 @@ async function tryData(caseContext: CaseContext): Promise<void> {
   const laterWrite = await client.write();
   if (laterWrite === null) throw new LabError('command/failed', 'No write works after the save.');
   const invalidFiles = {
-    'half of the file': content.subarray(0, content.length >> 1),
+    'half of the file': content.subarray(0, Math.floor(content.length / 2)),
     'a picture': Buffer.from('GIF89a\0\0\0\0'),
     'an empty file': Buffer.alloc(0),
   };
   for (const [what, file] of Object.entries(invalidFiles)) {
     note(`loading ${what}`);
+    const refusal = await catchRefusal(load(file));
     const failure =
-      (await catchRefusal(load(file))) === null
-        ? 'it was loaded'
-        : await client.describeUnlistedWrites([...client.rows, laterWrite]);
+      refusal === null ? 'it was loaded' : await client.describeUnlistedWrites([...client.rows, laterWrite]);
     report(buildCheck(`law 1: load ${what}`, 'it is refused, and nothing changes', failure));
   }
   note('loading the data');

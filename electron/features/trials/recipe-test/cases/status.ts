@@ -14,7 +14,7 @@ const maxStatusCpuMs = 50;
 
 /**
  * Runs a script three times, and prints the user and system time of each run. The first run fills caches, so the
- * cheapest counts.
+ * fastest run counts.
  */
 const timingScript = `TIMEFORMAT='%3U %3S'
 for _ in 1 2 3; do time bash -eu -o pipefail -c "$script" >/dev/null 2>&1 || true; done`;
@@ -60,6 +60,10 @@ const buildStatusCheck = (what: string, claimed: string, run: StatusRun, result:
   details: formatStatusOutput(run),
 });
 
+/**
+ * Runs each status script on each node of a healthy lab. An invalid line fails the case. Fields that the database's
+ * kind ignores, output on stderr, and too much processor time are warnings.
+ */
 async function tryHealthy({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
   const lab = await labFixture.getHealthyLab(getLabShape(recipe));
   for (const database of recipe.databases) {
@@ -98,8 +102,8 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
     { text: timingScript, user, kind: 'node', values: { script: status } },
     timingTimeoutMs,
   );
-  // A line such as `0.012 0.004` has the user and the system time in seconds. Without the separator, they are
-  // milliseconds.
+  // A line such as `0.012 0.004` has the user and the system time in seconds. Dropping the decimal separator turns each
+  // into milliseconds.
   const runs = [...stderr.matchAll(/^(\d+)[.,](\d{3}) (\d+)[.,](\d{3})$/gm)];
   const totalsMs = runs.map(
     ([, userSeconds, userMs, systemSeconds, systemMs]) =>
@@ -108,6 +112,10 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
   return Math.min(...totalsMs);
 }
 
+/**
+ * Stops the services of one node, and checks that its status scripts print the role `stopped`. The roles `leader` and
+ * `follower` fail the case, and any other result is a warning.
+ */
 async function tryStopped({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
   const lab = await labFixture.getHealthyLab(getLabShape(recipe));
   const roles = new LabRoles(recipe, lab.view);

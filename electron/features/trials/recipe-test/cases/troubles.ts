@@ -19,8 +19,10 @@ import { describeClientFailure } from '../../scripted/client-works.ts';
  * Returns a recipe-test case for each trouble. A case stages the trouble, judges what the lab shows by the six laws
  * (docs/headline.md), follows the suggested repair, and checks that no write is lost.
  *
- * A trouble names its nodes by role, and `cast` maps those roles to nodes. `trouble.mend` is a repair that the advice
- * only gives as text. `trouble.sequel` lists further steps that replace the repair.
+ * A trouble names its nodes by role, and `cast` maps those roles to nodes. A trouble consists of *fault steps*, which
+ * the runner `moves` executes. `trouble.stage` holds the steps that cause it. `trouble.mend` holds the steps of a
+ * repair that the advice only gives as text. `trouble.sequel` holds further steps that replace the repair.
+ * `context.witness` records each judged view.
  */
 export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestCase[] =>
   troubles.map((trouble) => ({
@@ -29,6 +31,10 @@ export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestC
     run: (context) => tryTrouble(context, trouble),
   }));
 
+/**
+ * Stages a trouble, repairs it, and checks the writes. Then, if the headline allowed the loss of a node, tests that
+ * too.
+ */
 async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<void> {
   const { labFixture, recipe } = baseContext;
   let hasFailed = false;
@@ -59,10 +65,11 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
     },
   });
   if (hasFailed) return;
-  if (repaired === null || trouble.leavesNoTrace !== true) await labFixture.discard();
+  const isLabReusable = repaired !== null && trouble.leavesNoTrace === true;
+  if (!isLabReusable) await labFixture.discard();
   if (repaired?.canLoseNode !== true || context.skipsSlowKills) return;
-  // The headline says that the lab can lose a node. Test that kill after staging the trouble again, because it would
-  // have changed the state that the repair advice was about.
+  // The headline said that the troubled lab can lose a node. Killing that node earlier would have changed the state
+  // that the repair advice was about, so stage the trouble a second time for the kill.
   const secondClient = await prepareLabWithWrite(context, shape);
   const unrecordedContext = { ...context, witness: () => undefined };
   const restaged = await stageTrouble(unrecordedContext, secondClient, trouble, { isSecondStaging: true });
@@ -85,8 +92,8 @@ async function stageForRepair(context: CaseContext, client: CanaryClient, troubl
     await runSequel(context, staged, staged.moves);
     return null;
   }
-  if (!verdict.healthy || verdict.mark !== 'ok')
-    return { ...staged, canLoseNode: findExpendableNode(client) !== undefined };
+  const isGreen = verdict.healthy && verdict.mark === 'ok';
+  if (!isGreen) return { ...staged, canLoseNode: findExpendableNode(client) !== undefined };
   // The headline is green, so the trouble should be harmless: check that clients really work.
   context.report(
     buildCheck('law 2: work on each node', 'it gets done', await describeClientFailure(client), client.lastFailure),
@@ -131,6 +138,7 @@ function findExpendableNode({ lab, roles }: CanaryClient): string | undefined {
   return lab.members.length < 2 ? undefined : working.find((node) => lab.verdict.expendable.includes(node));
 }
 
+/** Kills a node that the headline says the lab can lose, if there is one, and checks that writes continue. */
 async function tryAllowedLoss(context: CaseContext, client: CanaryClient): Promise<void> {
   const victim = findExpendableNode(client);
   if (victim === undefined) return;

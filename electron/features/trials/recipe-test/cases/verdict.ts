@@ -13,6 +13,10 @@ const lossNames = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 /** The smallest lab in which a majority survives the loss of two nodes. */
 const largeLabNodeCount = 5;
 
+/**
+ * Builds a case that verifies the headline in one state of a lab. In `state`, `shape` is the lab's size and settings,
+ * `fault` names the injected fault (empty for a healthy lab), and `reach` brings a healthy lab into the state.
+ */
 const buildCase = (name: string, title: string, state: TestedLabState): RecipeTestCase => ({
   id: `verdict/${name}`,
   title,
@@ -47,6 +51,7 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
           shape,
           fault: action,
           reach: (context, client) => {
+            // Further kills follow this loss, so it is enough to see writes work once.
             const isFirstStep = true;
             return tryNodeLoss(context, client, action, [client.roles.pick(role)], isFirstStep);
           },
@@ -78,6 +83,7 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
 const pickNodesToLoseQuorum = ({ lab, roles }: CanaryClient) =>
   roles.followers.slice(0, Math.ceil(lab.usableNodes.length / 2));
 
+/** Returns the cases in which a database loses its majority. A recipe without such a database has none. */
 function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
   const shape = getLabShape(recipe);
@@ -110,15 +116,16 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
 
 /** Returns the healthy case for variants of the lab: with each boolean setting flipped, and with five nodes. */
 export function variantCases(recipe: RecipeFile): readonly RecipeTestCase[] {
-  const flipped = recipe.settings.flatMap(({ key, type, default: defaultValue }) => {
+  const flippedSettingCases = recipe.settings.flatMap(({ key, type, default: defaultValue }) => {
     if (type !== 'boolean') return [];
     const shape = getLabShape(recipe, null, { [key]: !defaultValue });
     return [buildCase(`${key}-${!defaultValue}`, `Healthy, with ${key}=${!defaultValue}`, { shape, fault: '' })];
   });
   const { min, max, default: defaultNodeCount } = recipe.nodes;
-  if (min > largeLabNodeCount || max < largeLabNodeCount || defaultNodeCount === largeLabNodeCount) return flipped;
+  if (min > largeLabNodeCount || max < largeLabNodeCount || defaultNodeCount === largeLabNodeCount)
+    return flippedSettingCases;
   return [
-    ...flipped,
+    ...flippedSettingCases,
     buildCase('five-nodes', 'Healthy, with five nodes', { shape: getLabShape(recipe, largeLabNodeCount), fault: '' }),
   ];
 }

@@ -33,7 +33,8 @@ async function checkStart({ labFixture, report }: CaseContext, client: CanaryCli
     lost === null ? 'it fails' : null,
     client.lastFailure,
   );
-  report(lost === null || lost === 0 ? check : { ...check, happened: describeLostWriteCount(lost), result: 'warning' });
+  if (lost === null || lost === 0) report(check);
+  else report({ ...check, happened: describeLostWriteCount(lost), result: 'warning' });
   return true;
 }
 
@@ -59,6 +60,7 @@ async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryCl
   const user = await SimulatedUser.create(lab);
   const action = user.recipe.actions.find(({ repairs }) => repairs === 'quorum')?.id;
   if (action === undefined) return;
+  // Only a remedy without a caution for the user is followed.
   const findOfferedRemedy = () =>
     user.offered.find((one) => one.do === 'action' && one.action === action && !('caution' in one));
   await lab.waitUntil(
@@ -72,15 +74,16 @@ async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryCl
 }
 
 /**
- * Watches a lab for a change of the headline's colour, or a new warning.
- * @returns a function that stops watching, and returns the first such alarm or null
+ * Watches a lab for an *alarm*: a change of the headline's colour (`mark`), or a new warning.
+ * @returns a function that stops watching, and returns the text of the first alarm or null
  */
 function watchAlarms({ client, name, verdict, view }: TestedLab): () => string | null {
   let alarm: string | null = null;
   const onView = (currentView: LabView) => {
     const { text, mark } = getIdleHeadline(currentView);
     if (mark !== verdict.mark) alarm ??= `"${text}"`;
-    alarm ??= currentView.warnings.find(({ code }) => view.warnings.every((old) => old.code !== code))?.message ?? null;
+    const newWarning = currentView.warnings.find(({ code }) => view.warnings.every((old) => old.code !== code));
+    alarm ??= newWarning?.message ?? null;
   };
   // Errors are ignored here, because the subscription of `TestedLab` reports them.
   const unwatch = client.subscribe('lab', { lab: name }, onView, () => undefined);
@@ -90,6 +93,10 @@ function watchAlarms({ client, name, verdict, view }: TestedLab): () => string |
   };
 }
 
+/**
+ * Takes a snapshot, writes, and restores the snapshot. Checks that taking it raises no alarm, and that the restored lab
+ * works and does not have the later write.
+ */
 async function trySnapshot(context: CaseContext): Promise<void> {
   const { recipe, report, note } = context;
   const client = await prepareLabWithWrite(context, getLabShape(recipe));

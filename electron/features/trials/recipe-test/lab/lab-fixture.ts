@@ -32,6 +32,7 @@ interface Baseline {
 export class LabFixture {
   #name: string | null = null;
   #lab: TestedLab | null = null;
+  /** The shape of the current lab, for comparison. Empty until that lab has been found healthy. */
   #shapeJson = '';
   #baseline: Baseline | null = null;
   /** Reports progress. The running case sets it. */
@@ -138,12 +139,13 @@ export class LabFixture {
 
   /** Describes how a lab is worse than after its deploy, without a full stop. Null if it is not. */
   describeDegradation({ view, verdict }: TestedLab): string | null {
-    // A setting can cause a warning on purpose, so warnings only count if there are more than after the deploy.
+    // Right after the deploy there is no baseline yet, and these defaults then accept any healthy lab.
     const { margin, warningCount, isGreen } = this.#baseline ?? { margin: 0, warningCount: Infinity, isGreen: false };
-    return (
-      explainUnhealthy(view.warnings.length > warningCount ? view : { ...view, warnings: [] }) ??
-      (verdict.margin < margin ? `the verdict is "${verdict.text}", but it could lose any ${margin} before` : null) ??
-      (isGreen && verdict.mark !== 'ok' ? `the verdict "${verdict.text}" is not green` : null)
-    );
+    // A setting can cause a warning on purpose, so warnings only count if there are more than after the deploy.
+    const hasNewWarnings = view.warnings.length > warningCount;
+    const problem = explainUnhealthy(hasNewWarnings ? view : { ...view, warnings: [] });
+    if (problem !== null) return problem;
+    if (verdict.margin < margin) return `the verdict is "${verdict.text}", but it could lose any ${margin} before`;
+    return isGreen && verdict.mark !== 'ok' ? `the verdict "${verdict.text}" is not green` : null;
   }
 }

@@ -39,6 +39,7 @@ export async function removeAbandonedLabs(backend: RecipeTestBackend, note: (tex
     backend.engine.list(),
     backend.client.call('snapshot.list', {}),
   ]);
+  // Matches e.g. `recipe-test-ab12cd34-2` for the owner `ab12`, and captures the run's prefix.
   const pattern = new RegExp(`^(recipe-test-${getOwnerCode()}[0-9a-f]{4})-\\d+$`);
   for (const lab of new Set([...networks, ...nodes, ...snapshots].map((one) => one.lab))) {
     const runPrefix = pattern.exec(lab)?.[1];

@@ -7,7 +7,8 @@ import type { SimulatedUser } from '../../scripted/simulated-user.ts';
 import { describeClientFailure } from '../../scripted/client-works.ts';
 
 /**
- * The time that a repair gets to take effect. A remedy that only appeared after that repair is not followed earlier.
+ * The grace period: the time that a repair gets to take effect. A remedy that appears after a repair may only reflect a
+ * passing state, so it is not followed until the period is over.
  */
 const repairGraceMs = 30_000;
 
@@ -15,8 +16,9 @@ const repairGraceMs = 30_000;
 const maxRepairs = 10;
 
 /**
- * Tests law 5, that the lab's advice repairs it: follows the offered remedies one after another until the lab works as
- * it did after its deploy, and returns the check.
+ * Tests law 5, that the lab's advice repairs it. It follows the offered remedies one after another, each at most once,
+ * until the lab works as it did after its deploy or no remedy is left. It then checks that clients work, and returns
+ * the result as a check.
  * @param wasRepairedByHand the simulated user has just carried out advice that was only given as text
  * @throws LabError of a repair that fails
  */
@@ -54,6 +56,7 @@ export async function followAdvice(
     lastRepairAt = Date.now();
     isDueAtOnce = (one) => one.do === 'add-member' || offeredBefore.includes(formatRemedy(one));
   }
+  // For the check's title. `mend` stands for the repair by hand, and `LAB` for the lab's generated name.
   const repairsMade = [
     ...(wasRepairedByHand ? ['mend'] : []),
     ...followedCommands.map((line) => line.replaceAll(` ${lab.name}`, ' LAB')),

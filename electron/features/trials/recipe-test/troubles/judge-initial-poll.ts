@@ -7,8 +7,9 @@ import { formatShownState, type TroubleInLab } from './judge-state.ts';
 import { hasExpectedWarning, formatWarningLines } from '../../scripted/judge-warnings.ts';
 
 /**
- * Checks that a fresh `quorate inspect` shows a staged trouble too. Unlike the test's own observers, it has not seen
- * the trouble begin.
+ * Checks that a fresh `quorate inspect` shows a staged trouble too. Unlike the test's own observers, that command has
+ * not seen the trouble begin. `trouble.says.about` names the roles that the expected warning is about, and `cast` maps
+ * roles to nodes.
  */
 export async function judgeInitialPoll(
   { witness }: CaseContext,
@@ -47,6 +48,7 @@ export function describeMissedTrouble(
     computeVerdict(freshView, freshView.at),
     computeVerdict(watchedView, watchedView.at),
   ];
+  // The mark `danger` is a red headline, and `run` is one that shows work in progress.
   const hidesOutage = watchedHeadline.mark === 'danger' && freshHeadline.mark !== 'danger';
   const promisesMore = freshHeadline.margin > watchedHeadline.margin;
   const wronglyShowsProgress = freshHeadline.mark === 'run' && watchedHeadline.mark !== 'run';

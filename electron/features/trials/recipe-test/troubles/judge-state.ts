@@ -34,8 +34,8 @@ export const formatShownState = ({ lab }: CanaryClient): readonly string[] => [
 ];
 
 /**
- * Writes until the lab shows its staged trouble, then checks the warnings, and compares the headline's colour with
- * those writes.
+ * Writes until the lab shows its staged trouble. It then checks the warnings, compares the headline's colour with those
+ * writes, and checks that the last write has reached the replicas.
  * @returns the checks, and the writes that were acknowledged once the trouble was shown
  */
 export async function judgeTroubleState({ note, witness }: CaseContext, staged: TroubleInLab) {
@@ -46,7 +46,8 @@ export async function judgeTroubleState({ note, witness }: CaseContext, staged: 
   const writes = new ConcurrentWrites(client);
   const watcher = new TroubleWatcher(staged, writes);
   try {
-    await lab.waitUntil(failoverMs + durationsMs.notice * lab.timeoutFactor + (staged.trouble.stableMs ?? 0), () => {
+    const timeoutMs = failoverMs + durationsMs.notice * lab.timeoutFactor + (staged.trouble.stableMs ?? 0);
+    await lab.waitUntil(timeoutMs, () => {
       writes.sendIfDue(durationsMs.pace);
       return watcher.isConclusive();
     });
@@ -56,11 +57,11 @@ export async function judgeTroubleState({ note, witness }: CaseContext, staged: 
   }
   const details = formatShownState(client);
   const checks = watcher.checks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
+  // If the trouble was never shown, no write counts.
   const acknowledged = writes.history.acknowledged(watcher.shownAt ?? Infinity).map(({ n }) => n);
   const lastWrite = acknowledged.at(-1);
-  const nodesMissingWrite =
-    lastWrite !== undefined && canWrite(lab.view, []).can ? await client.findNodesMissingWrite(lastWrite) : null;
-  if (nodesMissingWrite === null) return { checks, acknowledged };
+  if (lastWrite === undefined || !canWrite(lab.view, []).can) return { checks, acknowledged };
+  const nodesMissingWrite = await client.findNodesMissingWrite(lastWrite);
   const failure = nodesMissingWrite.length === 0 ? null : describeNodesMissingWrite(nodesMissingWrite);
   return {
     checks: [...checks, buildCheck('has', 'each copy that counts gets the writes', failure, details)],
@@ -75,8 +76,8 @@ class TroubleWatcher {
    */
   shownAt: number | null = null;
   /**
-   * Like {@link shownAt}, but earlier: it counts from the headline's last change, not from when the headline was found
-   * to be stable.
+   * The time since which the view has been correct and the headline unchanged. It is earlier than {@link shownAt},
+   * which is only set once the headline has stayed the same for a while.
    */
   #correctSinceAt: number | null = null;
   /** What the last call of {@link isConclusive} has judged. */
@@ -94,7 +95,11 @@ class TroubleWatcher {
     return this.#checks;
   }
 
-  /** Judges the current view, and returns whether waiting longer would not change the result. */
+  /**
+   * Judges the current view, and returns whether waiting longer would not change the result. It makes three kinds of
+   * check: that the view shows what the trouble expects, that the trouble's `invariants` (claims that must hold at
+   * every moment) hold, and that the headline's colour agrees with the writes.
+   */
   isConclusive(): boolean {
     const { trouble, cast, client } = this.staged;
     const { stableMs = 0, invariants = [], expect = null } = trouble;

@@ -44,10 +44,13 @@ export const judgeClaims = (
     buildCheck(
       'read the verdict',
       claim.text,
-      claim.holds(view, (who) => cast.nodes(who)) ? null : `"${getIdleHeadline(view).text}"`,
+      claim.holds(view, (role) => cast.nodes(role)) ? null : `"${getIdleHeadline(view).text}"`,
     ),
   );
 
+/**
+ * Checks that the expected warning is shown, and quotes no misleading log line. With `mayHeal`, a green lab passes too.
+ */
 function judgeWarnings(view: LabView, { says, mayHeal }: Trouble, cast: RoleAssignment): CaseCheck {
   const { healthy, mark } = getIdleHeadline(view);
   const what = 'law 4: read the warnings';
@@ -62,10 +65,17 @@ function judgeWarnings(view: LabView, { says, mayHeal }: Trouble, cast: RoleAssi
 }
 
 /**
- * Compares the headline's colour with real writes: they must work if it says so (law 2), and fail if it is red (law 3).
- * @param factor the lab's timeout factor, `TestedLab.factor`
+ * Compares the headline's colour with real writes.
+ * - If the headline says that writes work, they must work (law 2).
+ * - If it reports a split brain, at least one write must be acknowledged.
+ * - If it is red, writes must have stopped for `outageMs` (law 3).
+ * @param timeoutFactor the lab's timeout factor
  */
-export function judgeWrites(view: LabView, { history, since, now, lastFailure }: WriteWindow, factor = 1): CaseCheck {
+export function judgeWrites(
+  view: LabView,
+  { history, since, now, lastFailure }: WriteWindow,
+  timeoutFactor = 1,
+): CaseCheck {
   const writability = canWrite(view, []);
   if (writability.can)
     return buildCheck(
@@ -77,7 +87,7 @@ export function judgeWrites(view: LabView, { history, since, now, lastFailure }:
   const what = 'law 3: write';
   if (writability.cause === 'split')
     return buildCheck(what, 'split', history.acknowledged(since).length > 0 ? null : 'no write works', lastFailure);
-  const windowStartAt = now - outageMs * factor;
+  const windowStartAt = now - outageMs * timeoutFactor;
   const sentCount = history.writes.filter(({ sentAt }) => sentAt >= windowStartAt).length;
   // Use the time of the acknowledgement, because a slow write can be acknowledged long after it was sent.
   const haveStopped = history.acknowledged().every(({ endedAt }) => endedAt < windowStartAt);

@@ -24,8 +24,9 @@ export async function runSequel(
 }
 
 /**
- * Kills nodes, and checks that writes survive or stop as the step expects and as the headline predicted. A step without
- * `survives` only runs if the headline promises that writes survive.
+ * Kills nodes, and checks that writes survive or stop as the step expects (`survives`) and as the headline predicted. A
+ * step without `survives` only runs if the headline promises that writes survive. With `skipsSlowKills`, a kill that is
+ * expected to stop writes is done but not watched.
  */
 async function tryKill(
   context: CaseContext,
@@ -33,9 +34,11 @@ async function tryKill(
   { kill, survives }: Extract<SequelStep, { kill: NodeSelector }>,
 ): Promise<void> {
   const { lab, roles } = client;
+  // Here `leader` means the current leader, which may differ from the healthy lab's leader in `cast`.
   const nodes = kill === 'leader' && roles.leader !== null ? [roles.leader] : cast.nodes(kill);
   const isPromised = canWrite(lab.view, nodes).can;
-  if (survives === undefined && !(isPromised && nodes.every((node) => lab.usableNodes.includes(node)))) return;
+  const areAllUsable = nodes.every((node) => lab.usableNodes.includes(node));
+  if (survives === undefined && !(isPromised && areAllUsable)) return;
   if (survives === false && !isPromised && context.skipsSlowKills) {
     context.report({ what: `kill the ${kill}`, claimed: 'writes stop', happened: 'not watched', result: 'skipped' });
     return lab.act('kill', nodes);
@@ -57,7 +60,7 @@ async function tryClients(
   { writeOn, failOn = [] }: Extract<SequelStep, { writeOn: unknown }>,
 ): Promise<void> {
   note('writing from each node');
-  const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((who) => cast.nodes(who));
+  const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((role) => cast.nodes(role));
   const writers = resolveNodes(writeOn);
   for (const node of writers) {
     const failure = (await client.write([node])) === null ? 'it fails' : null;

@@ -21,6 +21,10 @@ export async function checkLabAfterChange(
   report(buildCheck(what, 'the lab is healthy, and has all writes', failure, client.lastFailure));
 }
 
+/**
+ * Makes a new write, and checks that writes are steady, that no earlier write is lost, and that all replicas have all
+ * writes. Returns the first problem, or null.
+ */
 async function describeWriteProblem(client: CanaryClient): Promise<string | null> {
   client.lastFailure = [];
   const n = await client.write();

@@ -7,8 +7,11 @@ import { LabRoles } from '../../scripted/roles.ts';
 import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
 
 /**
- * Whether a lab's headline matches the `expect` of a recipe's test: a split brain, no writes, the number of nodes that
- * it can lose, or that it can only lose followers.
+ * Whether a lab's headline matches the `expect` of a recipe's test.
+ * - `split`: the database is split.
+ * - `no-writes`: writes fail, for a known cause other than a split or an election.
+ * - A number: writes work, and the lab can lose that many nodes.
+ * - `followers`: writes work, and the lab can lose some node, but not the leader.
  */
 export function isHeadlineAsExpected(recipe: RecipeUnderTest, view: LabView, expected: ExpectedVerdict): boolean {
   const writability = canWrite(view, []);

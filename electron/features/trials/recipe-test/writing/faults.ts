@@ -66,11 +66,12 @@ export async function tryNodeLoss(
   const what = `${action} ${formatList(nodes.map((node) => roles.formatNode(node)))}`;
   const prediction = canWrite(view, nodes);
   const headlineLine = `The verdict was ${quoteHeadline(lab)}${prediction.can ? '' : `: ${prediction.why}`}.`;
-  const silent = listUnresponsiveServers(lab);
+  const unresponsiveBefore = listUnresponsiveServers(lab);
   context.note(what);
   await lab.act(action, nodes);
-  // If the leader is lost, working writes are conclusive, because a new leader needed a quorum to be elected. An old
-  // leader may just not have noticed yet that it lost its quorum.
+  // An old leader can accept writes until it notices that it has lost its quorum, so early writes prove little
+  // (`mayStopLater`). That does not apply if the leader is among the lost nodes, because a new leader needs a quorum to
+  // be elected.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
   const isConfirmedLater = isFirstStep && prediction.can;
   const mayStopLater = !needsNewLeader && !isConfirmedLater;
@@ -78,7 +79,7 @@ export async function tryNodeLoss(
   const lost = await reportFault(
     context,
     client,
-    { what, prediction, headlineLines: [headlineLine], unresponsiveBefore: silent },
+    { what, prediction, headlineLines: [headlineLine], unresponsiveBefore: unresponsiveBefore },
     watched,
   );
   const hasSurvived = watched.writes !== 'stop' && lost === 0;
@@ -112,11 +113,11 @@ async function reportFault(context: CaseContext, client: CanaryClient, fault: In
   const { what, prediction, headlineLines, unresponsiveBefore } = fault;
   const { writes, pause, last: lastWrite, view } = watched;
   const writability = canWrite(view, []);
-  const rows =
+  const rowsField =
     writes === 'stop' || lastWrite === null
       ? {}
       : { rows: await inspectRowsAfterFault(client, lastWrite, writability) };
-  const outcome = judgeFault({ prediction, currentClaim: writability, writes, pause, ...rows });
+  const outcome = judgeFault({ prediction, currentClaim: writability, writes, pause, ...rowsField });
   const failureOutput = outcome.result === 'failed' ? client.lastFailure : [];
   context.report({
     what,
@@ -125,9 +126,14 @@ async function reportFault(context: CaseContext, client: CanaryClient, fault: In
   });
   for (const check of await checkFailingStatusScripts(context.recipe, client.lab, unresponsiveBefore))
     context.report(check);
-  return rows.rows?.lost ?? 0;
+  return rowsField.rows?.lost ?? 0;
 }
 
+/**
+ * Finds out whether the last acknowledged write is stored, which nodes are missing it, and how many earlier writes are
+ * lost. In a split brain, it only checks which leaders are missing the write. If the headline says that writes work,
+ * the write joins the rows that the client expects from now on.
+ */
 async function inspectRowsAfterFault(
   client: CanaryClient,
   lastWrite: number,
@@ -165,7 +171,8 @@ export async function runFaultsAndRecover(
   await runScriptedTrial(client, {
     schedule,
     undo: async (shouldRecover) => {
-      if (!shouldRecover || labFixture.lab !== client.lab || !client.lab.isBroken) return false;
+      const wasLabDiscarded = labFixture.lab !== client.lab;
+      if (!shouldRecover || wasLabDiscarded || !client.lab.isBroken) return false;
       note('ending the faults');
       const startedAt = Date.now();
       await client.lab.repair();

@@ -38,6 +38,9 @@ type Outcome = Pick<CaseCheck, 'happened' | 'result'>;
 /**
  * Compares the headline with what clients observed after a fault. A headline that promised too much fails the check,
  * and one that promised too little gets a warning.
+ *
+ * A `Writability` is the headline's claim about writes. `can` says that they work. Otherwise, `cause` says why not, and
+ * `maybe` marks the claim as uncertain.
  */
 export function judgeFault(evidence: FaultEvidence): Omit<CaseCheck, 'what'> {
   const { prediction, currentClaim } = evidence;
@@ -48,10 +51,15 @@ export function judgeFault(evidence: FaultEvidence): Omit<CaseCheck, 'what'> {
 }
 
 const causeTexts: Partial<Record<ObstacleCause, string>> = { split: 'split', unknown: 'it is not known' };
-const describeCurrentClaim = (now: Writability) => (now.can ? 'writes work' : (causeTexts[now.cause] ?? 'no writes'));
+const describeCurrentClaim = (claim: Writability) =>
+  claim.can ? 'writes work' : (causeTexts[claim.cause] ?? 'no writes');
 const describePredictedStop = ({ maybe }: Extract<Writability, { can: false }>) =>
   maybe ? 'writes may stop' : 'writes stop';
 
+/**
+ * Judges writes that have stopped. That fails if the headline promised writes before the fault, or claims now that they
+ * work.
+ */
 function judgeStoppedWrites({ prediction, currentClaim, pause }: FaultEvidence): Outcome {
   const happened = `no write for ${pause.toFixed(0)} s`;
   const wereWritesPromised = prediction === null ? currentClaim.can : prediction.can;
@@ -60,6 +68,13 @@ function judgeStoppedWrites({ prediction, currentClaim, pause }: FaultEvidence):
   return { happened, result: 'passed' };
 }
 
+/**
+ * Judges writes that work. The first case that applies decides:
+ * 1. Rows are wrongly missing, or promised writes resumed too late: failed.
+ * 2. Earlier writes are lost, although no survival was promised: passed, or a warning if there was no prediction.
+ * 3. The headline reports a split brain: see {@link judgeSplitBrain}.
+ * 4. The headline had ruled writes out, or rules them out now: a warning. Otherwise: passed.
+ */
 function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   const { prediction, currentClaim, writes, pause, rows } = evidence;
   const isPromised = prediction?.can === true;
@@ -69,8 +84,9 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   if (writes === 'late' && isPromised)
     return { happened: `${worksText}, later than canary.failover`, result: 'failed' };
   // Writes were lost, but the headline had not promised to survive this fault, so it was right.
-  if (rows !== undefined && (rows.lost ?? 0) > 0)
-    return { happened: describeLostWriteCount(rows.lost ?? 0), result: prediction === null ? 'warning' : 'passed' };
+  const lostCount = rows?.lost ?? 0;
+  if (lostCount > 0)
+    return { happened: describeLostWriteCount(lostCount), result: prediction === null ? 'warning' : 'passed' };
   if (!currentClaim.can && currentClaim.cause === 'split')
     return judgeSplitBrain(worksText, rows?.nodesMissingWrite ?? []);
   const wereWritesRuledOut = prediction?.can === false && prediction.maybe !== true;
@@ -82,6 +98,7 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   };
 }
 
+/** Returns how the state of the rows contradicts an acknowledgement or the headline, or null if it does not. */
 function findRowFailure(
   { isStored, nodesMissingWrite, lost }: RowsAfterFault,
   { prediction, currentClaim }: FaultEvidence,
@@ -95,9 +112,13 @@ function findRowFailure(
     : `${describeNodesMissingWrite(nodesMissingWrite)}, although the verdict counts on every copy`;
 }
 
-function judgeSplitBrain(worksText: string, lacking: readonly string[]): Outcome {
-  if (lacking.length > 0)
-    return { happened: `${worksText}; split: ${describeNodesMissingWrite(lacking)}`, result: 'passed' };
+/**
+ * A reported split brain is confirmed if some leader is missing the last write. If all have it, the report gets a
+ * warning.
+ */
+function judgeSplitBrain(worksText: string, leadersMissingWrite: readonly string[]): Outcome {
+  if (leadersMissingWrite.length > 0)
+    return { happened: `${worksText}; split: ${describeNodesMissingWrite(leadersMissingWrite)}`, result: 'passed' };
   return { happened: `${worksText}, and reach all sides of the split`, result: 'warning' };
 }
 

@@ -11,8 +11,8 @@ import { quoteHeadline, runFaultsAndRecover, tryNodeLoss, prepareLabWithWrite } 
 export interface TestedLabState {
   readonly shape: LabShape;
   /**
-   * Names the fault that was really injected, e.g. `pause`, because a faulty status script can show different states as
-   * the same. Empty for a healthy lab.
+   * The name of the injected fault, e.g. `pause`, or empty for a healthy lab. It tells states apart even if a faulty
+   * status script shows them as the same.
    */
   readonly fault: string;
   /** Brings a healthy lab into this state, and reports checks on the way. */
@@ -29,9 +29,10 @@ interface KillRound {
 }
 
 /**
- * Returns the kills that test a headline:
+ * Returns the kill rounds that test a headline:
  * - The leader.
- * - One follower of each kind.
+ * - One follower of each kind. Followers are of the same kind if they have the same role key, i.e. the same roles in
+ *   all databases.
  * - If the headline says that the lab can lose k nodes (`margin`), k nodes at once, and k + 1 nodes at once. These
  *   groups begin with the leader and its possible successors.
  */
@@ -50,9 +51,11 @@ export function listKillRounds(roles: LabRoles, margin: number): readonly KillRo
 }
 
 /**
- * Returns a key that is equal for kills that prove the same thing, so that duplicates are skipped. If the headline
- * promises that writes survive, the key includes the fault, so the promise is tested in each state. If it predicts that
- * writes stop, the key depends on the surviving nodes, and on the fault only if that cannot be undone.
+ * Returns a key that is equal for kills that prove the same thing, so that duplicates are skipped. Every key has the
+ * lab's shape and the roles of the surviving nodes.
+ * - If the headline promises that writes survive, the key adds the fault and the roles of the killed nodes, so that the
+ *   promise is tested in each state.
+ * - Otherwise, the key only adds the fault if the state is persistent.
  */
 export function getKillKey(
   { shape, fault, isPersistent }: TestedLabState,
@@ -90,6 +93,7 @@ export async function tryKillRounds(baseContext: CaseContext, state: TestedLabSt
     report: (check: CaseCheck) => (isNewFinding(check) ? report(check) : undefined),
   };
   const doneLabels = new Set<string>();
+  // The rounds depend on the headline in the state, so they are listed anew each time that the state is reached.
   for (let isLastRound = false; !isLastRound;) {
     const client = await prepareLabWithWrite(context, state.shape);
     await runFaultsAndRecover(context, client, async () => {
@@ -120,6 +124,7 @@ async function awaitStableHeadline(
   { lab, timeoutMs }: CanaryClient,
 ): Promise<void> {
   const isHealthy = state.reach === undefined;
+  // A healthy lab must accept writes. A degraded lab may refuse them, if the headline knows the cause.
   const isStableAndKnown = () => {
     const writability = canWrite(lab.view, []);
     return lab.isSteady && (writability.can || (!isHealthy && writability.cause !== 'unknown'));
@@ -146,7 +151,8 @@ function listRemainingRounds(
     if (doneLabels.has(label) || lab.members.length <= nodes.length) return false;
     const isPromised = canWrite(lab.view, nodes).can;
     const duplicateCaseId = context.tried.get(getKillKey(state, client, nodes));
-    if (duplicateCaseId === undefined && (isPromised || !context.quick)) return true;
+    const isTooSlow = context.quick && !isPromised;
+    if (duplicateCaseId === undefined && !isTooSlow) return true;
     doneLabels.add(label);
     context.report({
       what: `kill ${formatList(nodes.map((node) => roles.formatNode(node)))}`,

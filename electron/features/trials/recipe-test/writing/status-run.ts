@@ -74,7 +74,8 @@ export async function checkFailingStatusScripts(
     );
     if (unresponsive === undefined) continue;
     const run = await runStatusScript(lab, database, unresponsive.node);
-    if (run.role !== null) continue;
+    const hasValidLine = run.role !== null;
+    if (hasValidLine) continue;
     const what = `status of ${database.id} on ${unresponsive.node}`;
     checks.push({
       what,

@@ -9,7 +9,7 @@ import { ConcurrentWrites } from '../../scripted/concurrent-writes.ts';
 /** The interval between two writes, while they are expected to work and while they are not. */
 const writeIntervalsMs = { expected: 500, unexpected: 1000 } as const;
 
-/** The time after the recipe's `failover` in which the headline can still catch up with the writes, or they with it. */
+/** The extra time after the recipe's `failover` in which the headline and the writes can still come to agree. */
 const catchUpGraceMs = 10_000;
 
 /** What the clients of a recipe test observed after a fault. */
@@ -25,10 +25,11 @@ export interface ObservedWrites {
 }
 
 /**
- * Writes from each usable node in turn after a fault, until it is clear whether writes work. If they do not, that takes
- * the recipe's whole `failover` time.
- * @param mayStopLater a server can continue for a while after it has lost its quorum, so only writes in the last third
- *   of `failover` count
+ * Writes from each usable node in turn after a fault, until it is clear whether writes work.
+ * 1. It writes until writes work and the headline agrees, for at most the recipe's `failover` time.
+ * 2. If that time runs out, it writes for a grace period, until the headline agrees with either outcome.
+ * @param mayStopLater if true, only writes in the last third of `failover` are conclusive, because a server can
+ *   continue for a while after it has lost its quorum
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<ObservedWrites> {
@@ -58,19 +59,20 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
       return isMet();
     });
   try {
-    const isConclusive = await writeUntil(
+    const hasWaitedLongEnough = () => !mayStopLater || Date.now() >= lastThirdAt;
+    const didWorkInTime = await writeUntil(
       failoverMs,
-      () => (!mayStopLater || Date.now() >= lastThirdAt) && areWorking() && headlineAgrees(true),
+      () => hasWaitedLongEnough() && areWorking() && headlineAgrees(true),
     );
     const deadlineAt = Date.now();
     // Writes that have only just begun need some more time to count as working.
     const areStarting = () =>
       !areWorking() && listAcknowledgedBetween(Date.now() - getPauseThresholdMs(writes.history)).length > 0;
-    if (!isConclusive)
+    if (!didWorkInTime)
       await writeUntil(catchUpGraceMs * lab.timeoutFactor, () => !areStarting() && headlineAgrees(areWorking()));
     const hasBegunInTime = listAcknowledgedBetween(lastThirdAt, deadlineAt).length > 0;
     const classifyWrites = (): ObservedWrites['writes'] => {
-      if (isConclusive) return 'work';
+      if (didWorkInTime) return 'work';
       if (!areWorking()) return 'stop';
       return hasBegunInTime ? 'work' : 'late';
     };

@@ -24,10 +24,14 @@ const getReplica = ({ owners }: ViewValue) => owners[1] as unknown as Replica;
 
 /**
  * The describers for the fields below `databases` that need a better sentence than their name and value, by field path.
+ * For example, an unmet check on `databases.quorum.leader` yields `node-1 still leads OVN NB`. `describeFieldOwner`
+ * names the database or server that has the field.
  */
 export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> = {
-  'databases.electionTimer': (observed) =>
-    `the election timer of ${describeFieldOwner(observed)} is ${observed.value === null ? 'not known yet' : `${String(observed.value)} ms`}`,
+  'databases.electionTimer': (observed) => {
+    const timer = observed.value === null ? 'not known yet' : `${String(observed.value)} ms`;
+    return `the election timer of ${describeFieldOwner(observed)} is ${timer}`;
+  },
   'databases.quorum.state': (observed, still) => describeQuorumState(getOwningDatabase(observed), still),
   'databases.quorum.leader': (observed, still) => {
     const database = getOwningDatabase(observed);
@@ -39,8 +43,11 @@ export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> =
   'databases.quorum.needed': (observed) =>
     `${describeFieldOwner(observed)} needs ${formatCountOrNone(observed.value, 'vote')}`,
   'databases.quorum.answering': (observed) => describeResponding(getOwningDatabase(observed)),
-  'databases.quorum.canLose': (observed) =>
-    `${describeFieldOwner(observed)} ${observed.value === 0 ? 'cannot lose a node' : `can lose ${formatCountOrNone(observed.value, 'node')}`}`,
+  'databases.quorum.canLose': (observed) => {
+    const predicate =
+      observed.value === 0 ? 'cannot lose a node' : `can lose ${formatCountOrNone(observed.value, 'node')}`;
+    return `${describeFieldOwner(observed)} ${predicate}`;
+  },
   'databases.quorum.term': describeTerm,
   'databases.replicas.term': describeTerm,
   'databases.replicas.kind': (observed, still) => describeReplicaKind(observed, still),
@@ -54,7 +61,8 @@ export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> =
   'databases.replicas.leader': (observed, still) => {
     if (getReplica(observed).leads === true) return describeReplicaKind(observed, '');
     const verb = hasVotes(getOwningDatabase(observed)) ? 'follows' : 'replicates from';
-    return `${describeFieldOwner(observed)} ${observed.value === null ? `${verb} no node` : `${still}${verb} ${String(observed.value)}`}`;
+    const predicate = observed.value === null ? `${verb} no node` : `${still}${verb} ${String(observed.value)}`;
+    return `${describeFieldOwner(observed)} ${predicate}`;
   },
   'databases.replicas.sync.node': standbyDescriber((observed, still) =>
     observed.value === null
@@ -70,6 +78,7 @@ export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> =
   'databases.replicas.sync.lag.bytes': standbyDescriber(lagDescriber('byte')),
 };
 
+/** Describes a server's Raft term, or the product's equivalent such as a timeline. */
 function describeTerm(observed: ViewValue): string {
   const { words } = getOwningDatabase(observed).traits;
   if (observed.value === null) return `${describeFieldOwner(observed)} has no ${words.term}`;
@@ -87,6 +96,7 @@ function standbyDescriber(describePredicate: FieldDescriber): FieldDescriber {
       : `${describeFieldOwner(observed)} ${describePredicate(observed, still)}`;
 }
 
+/** Builds the describer of a standby's lag, e.g. `is 3 rows behind`. */
 function lagDescriber(unit: string): FieldDescriber {
   return ({ value }) => {
     if (value === null) return 'has no known lag';
@@ -94,31 +104,35 @@ function lagDescriber(unit: string): FieldDescriber {
   };
 }
 
+/** Says that a node leads, in the product's terms, e.g. `node-1 leads OVN NB` or `node-1 is the primary`. */
 function describeLeader(node: string, database: DatabaseInFacts, still: string): string {
   const name = describeDatabaseName(database);
   if (hasVotes(database)) return `${node} ${still}leads ${name}`;
   const { leader, leaders } = database.traits.words;
-  // A role with a plural is a noun, such as `primary`. Others are adjectives, such as `active`.
+  // If the product defines a plural (`leaders`), its word for the leader is a noun, such as `primary`. Otherwise the
+  // word is an adjective, such as `active`, and `getRoleNouns` supplies a noun for it.
   if (leaders !== undefined) return `${node} is ${still}the ${leader}`;
   return `${node} ${still}has the ${getRoleNouns(database).first} of ${name}`;
 }
 
+/** Counts the responding servers, e.g. `2 of 3 voters of OVN NB respond`. */
 function describeResponding(database: DatabaseInFacts): string {
   const { votes, voters, members, answering } = database.quorum;
   const total = votes ? formatCountOrNone(voters, 'voter') : formatCountOrNone(members.length, 'server');
   return `${answering} of ${total} of ${describeDatabaseName(database)} ${plural(answering, 'responds', 'respond')}`;
 }
 
+/** Says whether a database has a quorum or a leader, e.g. `OVN NB still has no quorum: …`. */
 function describeQuorumState(database: DatabaseInFacts, still: string): string {
   const { state, votes, leader, leaders, answering, voters, needed } = database.quorum;
   const name = describeDatabaseName(database);
   const { first: leaderNoun, firsts: leadersNoun } = getRoleNouns(database);
-  const count = `${answering} of ${formatCountOrNone(voters, 'voter')} ${plural(answering, 'responds', 'respond')}`;
+  const respondingVoters = `${answering} of ${formatCountOrNone(voters, 'voter')} ${plural(answering, 'responds', 'respond')}`;
   switch (state) {
     case 'quorum':
-      return votes ? `${name} ${still}has quorum: ${count}` : describeLeader(leader ?? '', database, still);
+      return votes ? `${name} ${still}has quorum: ${respondingVoters}` : describeLeader(leader ?? '', database, still);
     case 'lost':
-      return `${name} ${still}has no quorum: ${count}, ${needed} ${plural(needed, 'is', 'are')} needed`;
+      return `${name} ${still}has no quorum: ${respondingVoters}, ${needed} ${plural(needed, 'is', 'are')} needed`;
     case 'no-leader':
       return `${name} ${still}has no ${leaderNoun}`;
     case 'split':
@@ -128,6 +142,7 @@ function describeQuorumState(database: DatabaseInFacts, still: string): string {
   }
 }
 
+/** Describes a server's role or state, e.g. `node-2 is still paused`. */
 function describeReplicaKind(observed: ViewValue, still: string): string {
   const [{ node, kind }, database] = [getReplica(observed), getOwningDatabase(observed)];
   const server = describeFieldOwner(observed);

@@ -25,9 +25,11 @@ const booleanPhrases: Readonly<Record<string, readonly [yes: string, no: string]
  * @param still `still ` to say that the value has not changed yet, otherwise empty
  */
 export function describeBooleanField(field: string, value: unknown, count: number, still = ''): string | null {
-  const singular = typeof value === 'boolean' ? booleanPhrases[field]?.[value ? 0 : 1] : undefined;
-  if (singular === undefined) return null;
-  // Changes the first verb: `is` to `are`, `does` to `do`, and e.g. `votes` to `vote`.
+  const phrases = booleanPhrases[field];
+  if (typeof value !== 'boolean' || phrases === undefined) return null;
+  const singular = value ? phrases[0] : phrases[1];
+  // Builds the plural by changing the first word, which is the verb: `is` to `are`, `does` to `do`, and e.g. `votes` to
+  // `vote`.
   const pluralForm = singular.replace(/^\w+/, (verb) => ({ is: 'are', does: 'do' })[verb] ?? verb.slice(0, -1));
   // `still` goes after `is` or `are`, and before any other verb.
   return plural(count, singular, pluralForm).replace(/^(?:is |are )?/, (be) => `${be}${still}`);
@@ -44,7 +46,8 @@ const nounKinds = ['leader', 'voter', 'candidate', 'standby', 'spare'];
 export function describeFilters(list: string, where: PathSegment['where'], count: number): string {
   return formatList(
     where.map(({ key, value }) => {
-      const booleanValue = value === 'true' || value === 'false' ? value === 'true' : null;
+      const isBoolean = value === 'true' || value === 'false';
+      const booleanValue = isBoolean ? value === 'true' : null;
       const booleanPhrase = describeBooleanField(`${list}.${key}`, booleanValue, count);
       if (booleanPhrase !== null) return booleanPhrase;
       if (list === 'members' && key === 'role' && value === 'voter') return plural(count, 'votes', 'vote');

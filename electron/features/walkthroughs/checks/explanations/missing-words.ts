@@ -15,6 +15,8 @@ import {
 /**
  * Returns the message for a walkthrough check whose item does not exist. If an item with a similar name exists, it asks
  * whether that is a typo.
+ * @param missing the list's path (`field`), the item's `name`, `all` items of the list, and the filters that the item
+ *   had to pass (`where`)
  */
 export function describeMissingItem(missing: MissingViewItem, view: LabFacts): string {
   const { field, name, all, where } = missing;
@@ -32,11 +34,14 @@ export function describeMissingItem(missing: MissingViewItem, view: LabFacts): s
 /** A count that makes `describeFilters` use plural verbs. */
 const pluralCount = 2;
 
+/** Says that an item is absent, in words that suit its list, e.g. `node-3 is not a member; 2 of 3 nodes are`. */
 function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string {
   const { field, name, all, where } = missing;
   const [singular, pluralNoun] = getListNouns(field);
-  if (name === '*')
-    return `there are no ${pluralNoun}${where.length === 0 ? '' : ` that ${describeFilters(field, where, pluralCount)}`}`;
+  if (name === '*') {
+    const filterClause = where.length === 0 ? '' : ` that ${describeFilters(field, where, pluralCount)}`;
+    return `there are no ${pluralNoun}${filterClause}`;
+  }
   if (field === 'members') {
     if (all.length === 0) return 'there is no cluster yet';
     // Auxiliary nodes (`aside`) are not meant to be members.
@@ -46,8 +51,10 @@ function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string 
   if (field === 'databases.replicas')
     return `${name} has no copy of ${describeDatabaseName(getOwningDatabase(missing))}`;
   if (field === 'entities') return `${name} does not exist`;
-  if (field === 'entities.on')
-    return `${describeFieldOwner(missing)} is ${all.length === 0 ? 'on no node' : `only on ${formatList(all.map(getItemDisplayName))}`}`;
+  if (field === 'entities.on') {
+    const location = all.length === 0 ? 'on no node' : `only on ${formatList(all.map(getItemDisplayName))}`;
+    return `${describeFieldOwner(missing)} is ${location}`;
+  }
   if (field === 'verdict.expendable') return `the lab cannot lose ${name}`;
   if (field === 'warnings') return 'the lab does not show this warning';
   return missing.owners.length === 0

@@ -5,7 +5,8 @@ import { distance } from 'fastest-levenshtein';
  * are not typos, and neither are short names that have little in common, such as `nb` and `sb`.
  */
 export function isNearMiss(expected: string, actual: string): boolean {
-  if (expected === actual || expected === '' || Math.max(expected.length, actual.length) > 64) return false;
+  const maxNameLength = 64;
+  if (expected === actual || expected === '' || Math.max(expected.length, actual.length) > maxNameLength) return false;
   const digits = (name: string) => name.replaceAll(/\D/g, '');
   if (digits(expected) !== '' && digits(actual) !== '' && digits(expected) !== digits(actual)) return false;
   const [a, b] = [expected.toLowerCase(), actual.toLowerCase()];

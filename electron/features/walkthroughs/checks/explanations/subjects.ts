@@ -14,7 +14,9 @@ export const getOwningDatabase = ({ owners }: ViewLocation): DatabaseInFacts => 
  */
 export function describeDatabaseName({ title, short }: DatabaseInFacts): string {
   // oxlint-disable-next-line quorate/own-words -- only chooses an article, also for the titles in recipes of users
-  return title.endsWith(' database') ? 'the database' : title.endsWith(' cluster') ? `the ${title}` : short;
+  const [isGenericDatabase, isCluster] = [title.endsWith(' database'), title.endsWith(' cluster')];
+  if (isGenericDatabase) return 'the database';
+  return isCluster ? `the ${title}` : short;
 }
 
 /**
@@ -24,7 +26,9 @@ export function describeDatabaseName({ title, short }: DatabaseInFacts): string 
 export function getRoleNouns(database: DatabaseInFacts) {
   const { leader, leaders, follower } = database.traits.words;
   const other = hasVotes(database) ? 'stand-by' : follower;
-  // A role with a plural is a noun, such as `primary`. Others are adjectives, such as `active`, and need `server`.
+  // If the product defines a plural (`leaders`), its word for the leader is a noun, such as `primary`. Otherwise the
+  // word is an adjective, such as `active`, and needs `server`. Under a failover manager (`promotedBy`), the adjective
+  // is `promoted`.
   if (leaders !== undefined) return { first: leader, firsts: leaders, other };
   const first = `${database.promotedBy === undefined ? leader : 'promoted'} server`;
   return { first, firsts: `${first}s`, other };
@@ -78,12 +82,15 @@ export function describeFieldOwner(location: ViewLocation): string {
   if (rootField === 'databases') {
     const name = describeDatabaseName(getOwningDatabase(location));
     if (innerItem === undefined || list !== 'replicas') return name;
+    // `OVN NB on node-1` names a server well, but `the database on node-1` would not.
     return name.startsWith('the ')
       ? `the server on ${getItemDisplayName(innerItem)}`
       : `${name} on ${getItemDisplayName(innerItem)}`;
   }
-  if (rootField === 'tunnels' || rootField === 'links')
-    return `the ${rootField.slice(0, -1)} from ${String(outerItem['from'])} to ${String(outerItem['to'])}`;
+  if (rootField === 'tunnels' || rootField === 'links') {
+    const noun = rootField === 'tunnels' ? 'tunnel' : 'link';
+    return `the ${noun} from ${String(outerItem['from'])} to ${String(outerItem['to'])}`;
+  }
   if (rootField === 'logical') return `the ${getListNouns(`logical.${list}`)[0]} ${getItemDisplayName(outerItem)}`;
   if (rootField === 'networks') return `the network ${String(outerItem['role'])}`;
   if (rootField === 'connections') return `the connection to ${String(outerItem['title'])}`;

@@ -7,8 +7,11 @@ import { isNearMiss } from './near-miss.ts';
 import { formatCountOrNone, getItemDisplayName, getListNouns, describeFieldOwner } from './subjects.ts';
 
 /**
- * Describes the observed value that keeps a walkthrough check from being met, without a full stop. It does not repeat
- * the expected value, which the check's own text states.
+ * Describes the observed value that keeps a walkthrough check from being met, without a full stop, e.g.
+ * `node-1 is still running`. It does not repeat the expected value, which the check's own text states.
+ * @param observed the value at the end of the condition's path. `field` is that path without item names, and `owners`
+ *   are the list items along it. The value is a list (`list`), an item (`isItem`), or a plain field, and each has its
+ *   own wording
  */
 export function describeUnmetValue(
   observed: ViewValue,
@@ -33,19 +36,21 @@ const describeState: FieldDescriber = (observed, still) =>
 const describePorts: FieldDescriber = (observed) =>
   `${describeFieldOwner(observed)} has ${formatCountOrNone(observed.value, 'port')}`;
 
+/** Describes a fact, i.e. a labelled detail of a member or an entity. The fact is the second item along the path. */
 const describeFact: FieldDescriber = (observed, still) => {
   // Lower-case the first letter of a label such as `Failure domain`, but not of one such as `IPv4`.
   const label = getItemDisplayName(observed.owners[1]).replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
   return `the ${label} of ${describeFieldOwner(observed)} is ${still}${String(observed.value)}`;
 };
 
+/** The describers for fields with their own wording, by field path. `still` is the word `still `, or empty. */
 const fieldDescribers: Readonly<Record<string, FieldDescriber>> = {
   ...databaseFieldDescribers,
   state: describeState,
   'verdict.text': ({ value }, still) => `the headline is ${still}"${String(value)}"`,
   'verdict.mark': ({ value }, still) => `the mark of the headline is ${still}${String(value)}`,
   'verdict.margin': ({ value }) =>
-    `the lab ${value === 0 ? 'has a node that it cannot lose' : `can lose any ${formatCountOrNone(value, 'node')}`}`,
+    value === 0 ? 'the lab has a node that it cannot lose' : `the lab can lose any ${formatCountOrNone(value, 'node')}`,
   'request.nodes': ({ value }) => `the lab was deployed with ${formatCountOrNone(value, 'node')}`,
   'request.memoryMiB': ({ value }) => `the lab was deployed with ${String(value)} MiB for each node`,
   'nodes.state': (observed, still) =>
@@ -59,8 +64,10 @@ const fieldDescribers: Readonly<Record<string, FieldDescriber>> = {
   'logical.routers.ports': describePorts,
   'logical.ports.parent': (observed, still) =>
     `${describeFieldOwner(observed)} ${still}belongs to ${String(observed.value)}`,
-  'logical.ports.node': (observed, still) =>
-    `${describeFieldOwner(observed)} is ${observed.value === null ? 'not bound to a node' : `${still}bound to ${String(observed.value)}`}`,
+  'logical.ports.node': (observed, still) => {
+    const binding = observed.value === null ? 'not bound to a node' : `${still}bound to ${String(observed.value)}`;
+    return `${describeFieldOwner(observed)} is ${binding}`;
+  },
   'entities.state': describeState,
   'entities.on.state': (observed, still) =>
     `${describeState(observed, still)} on ${getItemDisplayName(observed.owners[1])}`,
@@ -84,6 +91,7 @@ const labels: Readonly<Record<string, string>> = {
  */
 function describePlainField(observed: ViewValue, still: string): string {
   const { field, value } = observed;
+  // Captures `KEY` in `config.KEY` or `request.settings.KEY`.
   const setting = /^(?:config|request\.settings)\.(.+)$/s.exec(field)?.[1];
   if (setting !== undefined) return `${setting} is ${value === null ? 'not set' : `${still}${String(value)}`}`;
   const booleanPhrase = describeBooleanField(field, value, 1, still);
@@ -101,9 +109,9 @@ function describeList(observed: ViewValue, { all, kept, where }: NonNullable<Vie
   const [one, many] = getListNouns(observed.field);
   const owner = observed.owners.length === 0 ? null : describeFieldOwner(observed);
   if (where.length === 0 || all.length === 0) {
-    const number = formatCountOrNone(all.length, one, many);
-    if (observed.field === 'entities.on') return `${owner} is on ${number}`;
-    return owner === null ? `there ${plural(all.length, 'is', 'are')} ${number}` : `${owner} has ${number}`;
+    const countPhrase = formatCountOrNone(all.length, one, many);
+    if (observed.field === 'entities.on') return `${owner} is on ${countPhrase}`;
+    return owner === null ? `there ${plural(all.length, 'is', 'are')} ${countPhrase}` : `${owner} has ${countPhrase}`;
   }
   const totalPhrase = `${formatCountOrNone(all.length, one, many)}${owner === null ? '' : ` of ${owner}`}`;
   return `${kept.length} of ${totalPhrase} ${describeFilters(observed.field, where, kept.length)}`;
@@ -113,6 +121,7 @@ function describeList(observed: ViewValue, { all, kept, where }: NonNullable<Vie
 function describeExistingItem(observed: ViewValue, still: string): string {
   const { field, owners } = observed;
   const item = owners.at(-1);
+  // `isText` marks an item that is only a string in its list.
   if (item?.['isText'] === true) return `${getItemDisplayName(item)} is ${still}among the ${getListNouns(field)[1]}`;
   if (field === 'members') return `${describeFieldOwner(observed)} is ${still}a member`;
   if (field === 'warnings') return String(owners[0]?.['message']).replace(/\.$/, '');
