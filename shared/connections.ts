@@ -25,6 +25,7 @@ export function listLabConnections(
   connections: readonly ConnectionTemplate[],
   { name: lab, request, nodes, databases }: Pick<LabView, 'name' | 'request' | 'nodes' | 'databases'>,
 ): readonly LabConnection[] {
+  // The members that run. An `outside` node has not joined the cluster.
   const running = nodes.filter(
     ({ state, auxiliary, outside }) => state === 'running' && auxiliary === undefined && !outside,
   );
@@ -41,6 +42,7 @@ export function listLabConnections(
           /\$(?:(lab|node|port)\b|\{(lab|node|port)\})/g,
           (match, bareName?: string, bracedName?: string) => values[bareName ?? bracedName ?? ''] ?? match,
         );
+      // `quorate forward` accepts the role `leader` in place of a node's name.
       const target = findLeaderDatabase(databases, port) === null ? node : 'leader';
       return {
         title,

@@ -18,6 +18,7 @@ export function fillNodeCommandTemplates(
 ): readonly string[] {
   const withNode = lines[action].map((line) => line.replaceAll('{node}', node));
   if (action !== 'cut' && action !== 'reconnect') return withNode;
+  // A cut affects the networks that are connected, and a reconnect those that are not.
   return addresses
     .filter(({ connected }) => connected === (action === 'cut'))
     .flatMap(({ network, address }) =>

@@ -70,7 +70,8 @@ export async function runTests(available, args, noun) {
     }),
   );
   for (const suite of joinQueues(chosen)) {
-    // Checks are already running. A suite that needs images waits for them, and is skipped if their build failed.
+    // Checks (`beside`) are already running. A suite that needs images waits for the images, and is skipped if their
+    // build failed.
     if (suite.beside || (suite.images !== undefined && (await imageBuildError)) || stopped) continue;
     await runAndStoreResult(suite);
   }
@@ -79,8 +80,8 @@ export async function runTests(available, args, noun) {
   for (const [suite, result] of resultsBySuite) {
     for (const { file, failed } of result.report.files) {
       if (stopped || failed === 0 || !suite.retry) continue;
-      const second = await runSuite(suite, `retry ${basename(file)}`, file);
-      if (second) result.report = withSecondRun(result.report, file, second.report);
+      const retryResult = await runSuite(suite, `retry ${basename(file)}`, file);
+      if (retryResult) result.report = withSecondRun(result.report, file, retryResult.report);
     }
   }
 
@@ -95,10 +96,10 @@ export async function runTests(available, args, noun) {
       `\nLabs that appeared during the tests and still exist: ${leftoverLabs.join(', ')}. ` +
         'They may also be yours, or belong to another test run. If not, use `quorate destroy NAME`.',
     );
-  const { text, last, isGreen } = summary(results, root);
+  const { text, last: countsLine, isGreen } = summary(results, root);
   say(stopped ? `${text}\n\nStopped.` : text);
   // A suite that was stopped has no report, so the counts would leave out its tests.
-  if (!stopped) process.stdout.write(`\n${last}\n`);
+  if (!stopped) process.stdout.write(`\n${countsLine}\n`);
   process.exitCode = isGreen && !stopped ? 0 : 1;
 }
 

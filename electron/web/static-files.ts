@@ -31,7 +31,8 @@ export async function readStaticFile(folder: string, target: string): Promise<St
     const root = await realpath(folder);
     const file = await realpath(resolve(root, `.${path === '/' ? '/index.html' : path}`));
     const relativePath = relative(root, file);
-    if (relativePath === '' || relativePath === '..' || relativePath.startsWith(`..${sep}`)) return null;
+    const isOutsideFolder = relativePath === '..' || relativePath.startsWith(`..${sep}`);
+    if (relativePath === '' || isOutsideFolder) return null;
     return { body: await readFile(file), type };
   } catch (error) {
     // There is no such file, or it is a directory.

@@ -32,6 +32,7 @@ export interface AmountError {
 }
 
 const decimal = String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?`;
+/** A number without a unit: decimal, hexadecimal, octal or binary. */
 const plainNumber = new RegExp(`^(?:[-+]?${decimal}|0x[\\da-f]+|0o[0-7]+|0b[01]+)$`, 'i');
 /** One number with its unit, e.g. `1m` and then `30s` in `1m30s`. */
 const partPattern = new RegExp(`(${decimal})\\s*([^\\s\\d.,]+)\\s*`, 'giy');
@@ -47,8 +48,11 @@ export const parseYamlNumber = (text: string): number =>
 export const hasThousandsSeparator = (text: string): boolean => /^[-+]?[1-9]\d{0,2}\.000$/.test(text);
 
 /**
- * Parses a number with or without a unit, e.g. `90`, `1m30s`, `1G` or `10 Mbit/s`, into the unit of `spec`. It never
- * rounds.
+ * Parses an amount: a number with or without a unit, e.g. `90`, `1m30s`, `1G` or `10 Mbit/s`. Returns its value in the
+ * unit of `spec`, and never rounds. A *measure* is the kind of quantity that a unit belongs to, such as duration or
+ * size; a plain count has none.
+ * The result is an error if the text is unreadable, lacks a required unit, is ambiguous (`1.000`), is out of range, or
+ * is not the required integer.
  */
 export function parseAmount(
   given: string | number | boolean,
@@ -60,8 +64,10 @@ export function parseAmount(
   const unitlessValue = parseYamlNumber(text);
   const value = Number.isNaN(unitlessValue) ? parseWithUnits(text, unit) : unitlessValue;
   if (!Number.isFinite(value)) return describeUnreadable(text, spec);
-  if (spec.needsUnit && value === unitlessValue && unitlessValue !== 0) return describeMissingUnit(text, spec);
-  // Reject `1.000` as ambiguous, unless 1000 would be out of range: scripts print seconds with three decimals.
+  const isUnitless = value === unitlessValue;
+  if (spec.needsUnit && isUnitless && unitlessValue !== 0) return describeMissingUnit(text, spec);
+  // `1.000` could mean 1 or 1000, so it is rejected. With a unit, it is read as 1 if 1000 would be out of range, since
+  // scripts print seconds with three decimals.
   if (!spec.fractions && hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max))
     return { why: `must be ${describeInteger(unit)}, ${notGiven}`, fix: `Use ${value * 1000} or ${value}` };
   if (value < min || value > max) {
@@ -72,7 +78,7 @@ export function parseAmount(
   // The comparison with 0 turns -0 into 0.
   if (spec.fractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
   return {
-    why: `must be ${describeInteger(unit)}, ${notGiven}${value === unitlessValue ? '' : ` (${value} ${unit})`}`,
+    why: `must be ${describeInteger(unit)}, ${notGiven}${isUnitless ? '' : ` (${value} ${unit})`}`,
   };
 }
 
@@ -103,13 +109,13 @@ export const parseOptionAmount = (option: string, text: string, spec: AmountSpec
 export function formatAmount(value: number, unit: string): string {
   const measure = findMeasure(unit);
   if (measure === null || Math.abs(value) < 1000) return `${value} ${unit}`.trim();
-  const isBinary = (one: string) => one.endsWith('iB');
+  const isBinary = (unitName: string) => unitName.endsWith('iB');
   // Days are not used, and binary units (MiB) are not mixed with decimal ones (MB).
   const larger = measure.units
-    .filter((one) => one !== 'd' && isBinary(one) === isBinary(unit))
-    .map((one) => ({ one, count: value / parseWithUnits(`1${one}`, unit) }))
+    .filter((unitName) => unitName !== 'd' && isBinary(unitName) === isBinary(unit))
+    .map((unitName) => ({ unitName, count: value / parseWithUnits(`1${unitName}`, unit) }))
     .findLast(({ count }) => Number.isInteger(count) && Math.abs(count) < Math.abs(value));
-  return larger === undefined ? `${value} ${unit}` : `${larger.count} ${larger.one}`;
+  return larger === undefined ? `${value} ${unit}` : `${larger.count} ${larger.unitName}`;
 }
 
 /** Converts the full-width digits and letters of Asian keyboards to ASCII. Other signs stay: `10²` is not 102. */
@@ -134,8 +140,8 @@ function parseWithUnits(text: string, unit: string): number {
   const coversWholeText = parts.length > 0 && parts.map(([all]) => all).join('') === unsigned;
   if (!coversWholeText || (parts.length > 1 && measure?.hasSums !== true)) return NaN;
   let [sum, previousFactor] = [0, Infinity];
-  for (const [, number, one = ''] of parts) {
-    const factor = factorOf(one);
+  for (const [, number, partUnit = ''] of parts) {
+    const factor = factorOf(partUnit);
     // Written this way, the test also rejects an unknown unit, whose factor is NaN.
     if (!(factor < previousFactor)) return NaN;
     sum += Number(number) * factor;
@@ -145,11 +151,12 @@ function parseWithUnits(text: string, unit: string): number {
   return (text.startsWith('-') ? -1 : 1) * Number((sum / factorOf(unit)).toPrecision(15));
 }
 
+/** Builds the error for a text that is no amount at all, with advice on how to write one. */
 function describeUnreadable(text: string, spec: AmountSpec): AmountError {
   const measure = findMeasure(spec.unit);
   const what = measure?.what ?? (spec.fractions ? 'a number' : describeInteger(spec.unit));
   const why = `must be ${what}, not ${text === '' ? 'empty' : `"${sanitiseInput(text)}"`}`;
-  // Suggest a point for a decimal comma, but not before three digits, where it can also separate thousands.
+  // Suggest `1.5` for `1,5`. Nothing is suggested for `1,500`, where the comma can also separate thousands.
   const withPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
   if (withPoint !== text && 'value' in parseAmount(withPoint, spec)) return { why, ...suggestValue(withPoint) };
   return { why, fix: measure === null ? 'Write it in digits.' : howToWrite(measure, spec) };

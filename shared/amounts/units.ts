@@ -15,7 +15,8 @@ export interface Measure {
   getFactor(unit: string, resultUnit: string): number | undefined;
 }
 
-const microseconds: readonly (readonly [spellings: string, factor: number])[] = [
+/** The units of duration: the spellings of each as a regular expression, and its length in microseconds. */
+const durationSpellings: readonly (readonly [spellings: string, factor: number])[] = [
   ['[uµμ]s|microseconds?', 1],
   ['ms|msecs?|milliseconds?', 1e3],
   ['s|secs?|seconds?', 1e6],
@@ -24,14 +25,14 @@ const microseconds: readonly (readonly [spellings: string, factor: number])[] = 
   ['d|days?', 86_400e6],
 ];
 
-const durationUnits = microseconds.map(
+const durationUnits = durationSpellings.map(
   ([spellings, factor]) => [new RegExp(`^(?:${spellings})$`, 'i'), factor] as const,
 );
 
 const duration: Measure = {
   what: 'a duration',
   units: ['us', 'ms', 's', 'min', 'h', 'd'],
-  pattern: microseconds.map(([spellings]) => spellings).join('|'),
+  pattern: durationSpellings.map(([spellings]) => spellings).join('|'),
   hasSums: true,
   getFactor: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
 };
@@ -45,11 +46,13 @@ const size: Measure = {
   pattern: '[kKmMgGtT]i?[bB]?|[bB]|bytes?',
   hasSums: false,
   getFactor(unit, resultUnit) {
+    // Matches e.g. `G`, `GB`, `GiB`, `b` and `bytes`, and captures the prefix and the `i` of a binary unit.
     const parts = /^(?:([kmgt])(i?)b?|b|bytes?)$/i.exec(unit);
     if (parts === null) return undefined;
     const [, prefix = '', binary = ''] = parts;
+    const isResultBinary = /i/i.test(resultUnit); // the `i` of `MiB`
     // If the result is in a binary unit, as memory is, `1G` and `1GB` mean 1024 MiB, as for `docker run --memory`.
-    const isBinary = binary !== '' || /i/i.test(resultUnit);
+    const isBinary = binary !== '' || isResultBinary;
     return (isBinary ? 1024 : 1000) ** getPrefixPower(prefix);
   },
 };

@@ -30,7 +30,7 @@ export interface PlotLane {
   readonly bottom: number;
   readonly ticks: readonly { readonly y: number; readonly label: string }[];
   readonly dots: readonly (WritePoint & { readonly x: number; readonly y: number })[];
-  /** Marks below the area, from `y` downwards. */
+  /** The client's stale reads, as marks below the area with the dots. Each mark extends from `y` downwards. */
   readonly stale: readonly { readonly x: number; readonly y: number; readonly height: number; readonly age: number }[];
 }
 
@@ -78,21 +78,31 @@ export function layOutPlot(view: Plotted, width: number, minDurationMs = 1000): 
   const endMs = Math.max(view.duration, minDurationMs);
   const toX = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));
   const toSpan = (from: number, to: number) => ({ x: toX(from), width: Math.max(1, roundPixels(toX(to) - toX(from))) });
+  // The titles of the faults are stacked in rows above the lanes. This is the x at which each row's last title ends.
   const rowEnds: number[] = [];
+  const [titleIndentPx, titleGapPx, titleBaselinePx] = [4, 8, 13];
   // Faults that began after the last write are only in the table.
   const shown = view.faults.filter(({ from }) => from <= view.duration);
   const faults = shown.map(({ kind, title, from, inPlace, to }) => {
     const titleWidth = title.length * characterWidthPx;
-    const start = Math.max(0, Math.min(toX(from) + 4, width - titleWidth));
-    // Put each title into the first row in which it does not overlap another.
-    const freeRow = rowEnds.findIndex((taken) => taken + 8 <= start);
+    const titleX = Math.max(0, Math.min(toX(from) + titleIndentPx, width - titleWidth));
+    // Put each title into the first row in which it does not overlap another title, or else into a new row.
+    const freeRow = rowEnds.findIndex((rowEnd) => rowEnd + titleGapPx <= titleX);
     const row = freeRow < 0 ? rowEnds.length : freeRow;
-    rowEnds[row] = start + titleWidth;
+    rowEnds[row] = titleX + titleWidth;
     const y = row * sizesPx.fault;
     const until = to ?? view.duration;
     // `inPlace` is when the fault's last command had returned. An action counts as in effect from its start.
-    const certain = toSpan(kind === 'action' ? from : Math.min(inPlace ?? until, until), until);
-    return { ...toSpan(from, until), certain, kind, title, y, label: { x: roundPixels(start), y: y + 13 } };
+    const certainFrom = kind === 'action' ? from : Math.min(inPlace ?? until, until);
+    const certain = toSpan(certainFrom, until);
+    return {
+      ...toSpan(from, until),
+      certain,
+      kind,
+      title,
+      y,
+      label: { x: roundPixels(titleX), y: y + titleBaselinePx },
+    };
   });
   const top = rowEnds.length * sizesPx.fault;
   const laneHeight = sizesPx.head + sizesPx.lane + sizesPx.stale + sizesPx.gap;
@@ -109,14 +119,16 @@ export function layOutPlot(view: Plotted, width: number, minDurationMs = 1000): 
   return { width, height: bottom + sizesPx.foot, left, right, top, bottom, lanes, faults, gaps, ticks };
 }
 
+/** Lays out the lane of the client on `node`. `start` is the y of the lane's upper edge. */
 function layOutLane(view: Plotted, node: string, start: number, toX: (ms: number) => number): PlotLane {
   const top = start + sizesPx.head;
   const bottom = top + sizesPx.lane;
   const { least, most } = latencyRangeMs;
-  const toY = (latencyMs: number) =>
-    roundPixels(
-      bottom - (Math.log(Math.min(Math.max(latencyMs, least), most) / least) / Math.log(most / least)) * sizesPx.lane,
-    );
+  const toY = (latencyMs: number) => {
+    const clampedMs = Math.min(Math.max(latencyMs, least), most);
+    const heightFraction = Math.log(clampedMs / least) / Math.log(most / least);
+    return roundPixels(bottom - heightFraction * sizesPx.lane);
+  };
   const nodePoints = view.points.filter((point) => point.node === node);
   return {
     node,

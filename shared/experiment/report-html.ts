@@ -32,7 +32,11 @@ svg .acknowledged { fill: var(--good); } svg .refused { fill: var(--quiet); opac
 svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost { stroke: var(--bad); stroke-width: 1.4; }
 svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }`;
 
-/** Renders an experiment's report as a self-contained HTML page without scripts. */
+/**
+ * Renders an experiment's report as a self-contained HTML page without scripts: the result, the findings, a plot, and
+ * tables of the clients and faults. The plot has one lane (horizontal band) for each client. `view.left` lists what the
+ * experiment could not clean up.
+ */
 export function renderExperimentReport(view: ExperimentView): string {
   const { lab, recipe, settings, seed, at, title, description, database, duration } = view;
   const about = [
@@ -79,6 +83,7 @@ function renderTable([headings = [], ...rows]: readonly (readonly string[])[]): 
   return `<table>\n${[row(headings, 'th'), ...rows.map((cells) => row(cells, 'td'))].join('\n')}\n</table>`;
 }
 
+/** Draws the plot as SVG. A fault is shaded twice, so the period in which it was certainly in effect is darker. */
 function renderPlot(plot: ExperimentPlot): string {
   const { width, height, bottom, faults } = plot;
   const parts = [
@@ -88,7 +93,7 @@ function renderPlot(plot: ExperimentPlot): string {
       ),
     ),
     ...faults.map(({ title, label }) => `<text class="name" x="${label.x}" y="${label.y}">${escapeHtml(title)}</text>`),
-    ...plot.lanes.flatMap((one) => renderLane(plot, one)),
+    ...plot.lanes.flatMap((lane) => renderLane(plot, lane)),
     ...plot.gaps.map(({ x, width }) => renderBox('gap', x, bottom, width, 4)),
     ...plot.ticks.map(({ x, y, label }) => `<text x="${x}" y="${y}" text-anchor="middle">${label}</text>`),
   ];
@@ -114,6 +119,7 @@ function renderLane(
 const renderBox = (kind: string, x: number, y: number, width: number, height: number) =>
   `<rect class="${kind}" x="${x}" y="${y}" width="${width}" height="${height}"/>`;
 
+/** Draws one write: a cross if it was lost, and otherwise a circle, which CSS styles by the result. */
 function renderDot(result: string, x: number, y: number): string {
   if (result === 'lost') return `<path class="lost" d="M${x} ${y}m-2.5-2.5l5 5m0-5l-5 5"/>`;
   return `<circle class="${result}" cx="${x}" cy="${y}" r="${result === 'unknown' ? 2.5 : 1.8}"/>`;

@@ -8,7 +8,10 @@ export const formatExperimentDuration = (ms: number): string =>
 /** Formats a time since the start of an experiment, e.g. `3.84 s`. */
 export const formatExperimentTime = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
 
-/** States an experiment's result in one sentence. Null while there is none. */
+/**
+ * States an experiment's result in one sentence. Null while there is no result. The verdict `kept` means that no
+ * acknowledged write was lost.
+ */
 export function describeExperimentVerdict({ verdict, writes, why }: ExperimentView): string | null {
   const { acknowledged, lost } = writes;
   if (verdict === null) return null;
@@ -19,7 +22,11 @@ export function describeExperimentVerdict({ verdict, writes, why }: ExperimentVi
     : `${lost} ${ofTotal} ${plural(lost ?? 0, 'was', 'were')} lost`;
 }
 
-/** Lists the experiment's other findings (lost writes, outages, stale reads), a sentence for each. */
+/**
+ * Lists an experiment's findings apart from its verdict, a sentence for each: lost writes, gaps, stale reads, and
+ * unacknowledged writes that are in the database nonetheless (`unknownPresent`, `refusedPresent`). A gap is a period of
+ * more than a second without a write that was acknowledged and survived.
+ */
 export function listExperimentFindings(view: ExperimentView): readonly string[] {
   const { writes, gaps, clients, readFrom } = view;
   if (view.verdict === null) return [];

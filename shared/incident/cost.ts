@@ -8,8 +8,13 @@ import { getTally } from '../verdict/quorum.ts';
 import { isNodeRemoval, type Remedy } from '../verdict/remedy.ts';
 
 /**
- * Describes what a repair can cost in this lab, in whole sentences: a second primary, or acknowledged writes. Null if
- * it is safe. A safe action can still be refused by the guard, which compares the replicas.
+ * Describes, in whole sentences, the harm that a repair can do in this lab. Null if the repair is safe, although the
+ * guard can still refuse it. The first case that applies decides:
+ * - The remedy has its own caution.
+ * - A node is removed by force, with its data.
+ * - A promotion would create a second primary, or leave replicas behind.
+ * - An action is forced, or rejoins an old primary during split brain.
+ * - The action declares what it `loses`.
  */
 export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
   if ('caution' in remedy && remedy.caution !== undefined) return remedy.caution;
@@ -19,8 +24,15 @@ export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: r
   const { node, settings = {} } = remedy;
   const { promotes, loses, repairs } = actions.find(({ id }) => id === remedy.action) ?? {};
   if (promotes !== undefined && node !== undefined) {
-    const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
-    const forecast = forecastPromotion(lab.databases, { node, promotes, settings, beyondPartition: far });
+    const nodesBeyondPartition = lab.databases.flatMap(
+      ({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? [],
+    );
+    const forecast = forecastPromotion(lab.databases, {
+      node,
+      promotes,
+      settings,
+      beyondPartition: nodesBeyondPartition,
+    });
     if (forecast?.split != null) return forecast.split;
     if (forecast !== null && forecast.leftBehind.length > 0)
       return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => describeLag(one, node)))].join(' ');
@@ -31,7 +43,8 @@ export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: r
     return lossSentence ?? 'It goes on even if that erases acknowledged writes.';
   if (repairs === 'old primary' && lab.databases.some((one) => getTally(one).state === 'split'))
     return `It is refused if ${node ?? 'the node'} has data of its own. Writes of Keep writing that only it has are lost.`;
-  // An old primary is compared first, and only rejoins if nothing is lost.
+  // A node that rejoins (in the role `backAs`, or as an old primary) is compared first, and only rejoins if nothing is
+  // lost.
   return remedy.backAs !== undefined || repairs === 'old primary' ? null : lossSentence;
 }
 
@@ -51,7 +64,8 @@ function describeLag(database: DatabaseView, node: string): readonly string[] {
 
 /**
  * Returns the promotion that an administrator might consider when a standby is cut off from the primary. No warning
- * advises it, since it causes split brain.
+ * advises that promotion, since it causes split brain. Empty unless a database has manual promotion and exactly one
+ * primary.
  */
 export function listPromotionsBeyondCut(
   { databases }: VerdictInput,
@@ -59,8 +73,8 @@ export function listPromotionsBeyondCut(
 ): readonly Remedy[] {
   const action = actions.find(({ promotes }) => promotes !== undefined)?.id;
   const database = databases.find((one) => !hasVotes(one) && one.promotedBy === undefined);
-  const [leader, another] = database === undefined ? [] : getTally(database).leaders;
-  if (action === undefined || database === undefined || leader === undefined || another !== undefined) return [];
+  const [leader, secondLeader] = database === undefined ? [] : getTally(database).leaders;
+  if (action === undefined || database === undefined || leader === undefined || secondLeader !== undefined) return [];
   const cutOffStandby = database.replicas.find(
     (one) => one.answers && one.leads === false && isCutFrom(one, leader) && !isCutOffAlone(database, one.node),
   );

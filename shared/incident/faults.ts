@@ -43,10 +43,7 @@ export interface FaultAnalysis {
 
 type FaultInput = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
 
-/**
- * The codes of effects: warnings that any fault can cause. Symptoms (`isLinkSymptom`) are more specific: servers report
- * them about each other.
- */
+/** The codes of effects: warnings that any fault can cause. */
 const effectCodes: readonly WarningCode[] = [
   'client/refused',
   'client/unreachable',
@@ -64,23 +61,29 @@ const maxStateLength = 44;
 const maxUngroupedNodes = 3;
 
 /**
- * Derives a lab's faults from its nodes, links and warnings, and separates them from the warnings that are only their
- * effects.
+ * Derives a lab's faults, and separates them from the warnings that only follow from them. A warning is one of three
+ * kinds:
+ * - An *effect* (`effectCodes`) can follow from any fault, e.g. a lost quorum.
+ * - A *symptom* (`isLinkSymptom`) is what servers report about each other, e.g. that a peer is unreachable.
+ * - Any other warning is a *cause*.
+ * First, the nodes that are down and the faulty links become faults. Then the warnings that these faults explain are
+ * set aside. The root causes among the other warnings become faults too.
  * @param events the lab's events, oldest first. They only supply times
  */
 export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
   // A snapshot pauses the nodes, which is no fault.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
-  const past = events.filter((event) => getEventTime(event) <= lab.at);
+  const pastEvents = events.filter((event) => getEventTime(event) <= lab.at);
   const faultsOfNodes = nodeFaults(nodes, lab.warnings, (name) => {
-    const cut = past.findLast(
+    const cut = pastEvents.findLast(
       ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === name,
     );
     return cut === undefined ? null : getEventTime(cut);
   });
-  const faultsOfLinks = linkFaults(lab, past);
+  const faultsOfLinks = linkFaults(lab, pastEvents);
   const nodeAndLinkFaults = [...faultsOfNodes, ...faultsOfLinks];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
+  // `node/away` only repeats that a node is down.
   const remaining = lab.warnings.filter(
     (warning) => warning.code !== 'node/away' && !nodeAndLinkFaults.some(({ causes }) => causes.includes(warning)),
   );
@@ -95,7 +98,7 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
   const candidates = remaining.filter((warning) => !isEffectOfKnownFault(warning));
   const roots = rootCauses(candidates, nodeAndLinkFaults.length > 0);
   return {
-    faults: [...nodeAndLinkFaults, ...warningFaults(roots, lab, past)].toSorted(
+    faults: [...nodeAndLinkFaults, ...warningFaults(roots, lab, pastEvents)].toSorted(
       // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
@@ -111,12 +114,13 @@ const stopsAllServers = (group: DatabaseView): boolean =>
   group.traits.needsAllLinks === true && group.withoutQuorum === undefined && getTally(group).state === 'lost';
 
 /**
- * Returns the warnings that no other warning explains.
- * @param hasKnownFault a node is lost or a link has a fault, which can explain every effect
+ * Returns the warnings that no other warning explains: the causes if there are any, or else the symptoms, or else the
+ * effects.
+ * @param hasKnownFault a node is lost or a link has a fault, which can explain every symptom and effect
  */
 function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
-  const nonEffects = warnings.filter(({ code }) => !effectCodes.includes(code));
-  const causes = nonEffects.filter((warning) => !isLinkSymptom(warning));
+  const causesAndSymptoms = warnings.filter(({ code }) => !effectCodes.includes(code));
+  const causes = causesAndSymptoms.filter((warning) => !isLinkSymptom(warning));
   if (hasKnownFault) return causes;
   if (causes.length > 0) {
     // `status/outage` is only about the reporting server itself. So if all causes are such outages, they do not explain
@@ -126,14 +130,14 @@ function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): reado
       areOwnOutages && code === 'client/refused' && causes.every((cause) => cause.node !== node);
     return [...warnings.filter(isUnexplained), ...causes];
   }
-  // An unreachable server with a remedy has a known cause, e.g. it does not listen. That cause also explains why its
-  // standbys do not reach it.
+  // No warning is a cause. But if an unreachable server has a remedy, its problem is known (e.g. the server does not
+  // listen), and explains the symptoms that its standbys report.
   const unreachableWithRemedy = warnings.filter(
     ({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0,
   );
-  // With no cause known, report the symptoms as the fault, or failing that the effects.
-  if (nonEffects.length === 0) return warnings;
-  return unreachableWithRemedy.length > 0 ? unreachableWithRemedy : nonEffects;
+  // Without symptoms, the effects themselves are the fault.
+  if (causesAndSymptoms.length === 0) return warnings;
+  return unreachableWithRemedy.length > 0 ? unreachableWithRemedy : causesAndSymptoms;
 }
 
 /** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
@@ -159,6 +163,10 @@ function describeNodeFault(
   return { state: `${is} down`, happened };
 }
 
+/**
+ * Builds a fault for each member that is stopped, paused or cut. Many such members are grouped by what happened.
+ * @param cutAt returns when a node was cut, if that is known
+ */
 function nodeFaults(
   nodes: readonly NodeView[],
   warnings: readonly Warning[],
@@ -186,11 +194,13 @@ function nodeFaults(
   });
 }
 
+/** Builds a fault for each warning about links. All of these faults are dated by the last change of links. */
 function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly IncidentFault[] {
   const warnings = lab.warnings.filter(({ code }) => code === 'link/cut' || code === 'link/slow');
   if (warnings.length === 0) return [];
   const change = dropRepeatedLinkEvents(events).findLast(({ type, action }) => type === 'link' && action === 'change');
-  const shape = warnings.filter(({ code }) => code === 'link/cut').length === 1 ? describeCutTopology(lab) : null;
+  const hasOneCutWarning = warnings.filter(({ code }) => code === 'link/cut').length === 1;
+  const cutTopology = hasOneCutWarning ? describeCutTopology(lab) : null;
   return warnings.map((warning, index) => {
     const [isCut, message] = [warning.code === 'link/cut', warning.message.replace(/\.$/, '')];
     const shortState = isCut ? 'Links are cut' : 'Links are bad';
@@ -199,7 +209,7 @@ function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly Inci
       kind: 'links',
       nodes: [],
       state: message.length < maxStateLength ? message : shortState,
-      happened: (isCut ? shape : null) ?? message,
+      happened: (isCut ? cutTopology : null) ?? message,
       at: findOnsetTime(change, events),
       causes: [warning],
     };
@@ -251,6 +261,7 @@ function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pic
   const { leaders } = getTally(database);
   const phrases = getRolePhrases(database);
   const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
+  // The attribute `was` lists the leaders before the event.
   const earlierLeaders = event?.attributes['was']?.split(', ') ?? [];
   const added = leaders.filter((node) => !earlierLeaders.includes(node));
   if (added.length !== 1 || leaders.length !== 2) return { happened: phrases.areActive(leaders), at: null };

@@ -25,6 +25,9 @@ const isChanging = (view: LabView): boolean => view.runId !== null || isChangedB
 /**
  * Turns the successive views of a lab into incidents. An incident is a period with faults: it records which faults
  * occurred, and how long each headline was shown.
+ * An incident opens with the first fault outside a run, and is repaired when no fault is left. A repaired incident is
+ * reopened if a fault follows soon. An open incident is replaced by a new one if all its faults give way to others.
+ * *After-effects* (`isAftermath`) are warnings that may just be left over from an earlier fault.
  */
 export class IncidentTracker {
   #incident: StoredIncident | null = null;
@@ -34,7 +37,10 @@ export class IncidentTracker {
   #lastFaultKeys: readonly string[] = [];
   /** The faults of the last view outside a run, without after-effects, and since when they have been the same. */
   #lastFaults: { readonly faults: readonly IncidentFault[]; readonly since: Millis } = { faults: [], since: -Infinity };
-  /** The faulty links of the last view, and when their number last decreased. */
+  /**
+   * `all` has the faulty links of the last view. `fewerAt` is when their number last decreased, or -Infinity if a new
+   * one has appeared since or none is left.
+   */
   #links: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = { all: new Set(), fewerAt: -Infinity };
   #wasUnobserved = false;
 
@@ -74,25 +80,24 @@ export class IncidentTracker {
     const previousIncident = this.#incident;
     // A repaired incident is reopened if a fault follows soon. The window is longer for mere after-effects.
     const reopenWindowMs = faults.every(isAftermath) ? aftermathMs : incidentGapMs;
-    const continuesLast =
+    const continuesPrevious =
       previousIncident !== null &&
       !startsNewIncident &&
       (!previousIncident.isRepaired || now - previousIncident.until < reopenWindowMs);
-    const baseIncident: StoredIncident = continuesLast
+    const baseIncident: StoredIncident = continuesPrevious
       ? previousIncident
       : { lab: view.name, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
     const { text } = verdict;
+    // The headline of a run (mark `run`) is not recorded. `ground` is the severity that colours a headline.
     const isNewHeadline = verdict.mark !== 'run' && !baseIncident.headlines.some((one) => one.text === text);
     const headlines = [
       ...baseIncident.headlines,
       ...(isNewHeadline ? [{ text, ground: getVerdictSeverity(verdict), ms: 0 }] : []),
     ];
+    const recordedFaults = isTransitional ? baseIncident.faults : withFaults(baseIncident.faults, faults, effects, now);
     this.#incident = {
       ...baseIncident,
-      faults: (isTransitional ? baseIncident.faults : withFaults(baseIncident.faults, faults, effects, now)).slice(
-        0,
-        maxEntries,
-      ),
+      faults: recordedFaults.slice(0, maxEntries),
       headlines: headlines.slice(0, maxEntries),
       writes: findWorstWriteEffect([baseIncident.writes, getWriteEffect(view)]),
       until: now,
@@ -166,7 +171,9 @@ function withFaults(
     now - at < changeSettleMs &&
     !faults.some((fault) => fault.happened === happened);
   const recorded = before.filter((one) => !wasTransitional(one));
-  for (const { kind, happened, at, causes } of faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault))) {
+  // After-effects of a recorded node or link fault get no entry. A quote is a log line that a warning cites.
+  const faultsToRecord = faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault));
+  for (const { kind, happened, at, causes } of faultsToRecord) {
     const quote = [...causes, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
     const index = recorded.findIndex((one) => one.happened === happened);
     const known = recorded[index];

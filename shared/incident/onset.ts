@@ -19,10 +19,11 @@ export const getEventTime = (event: LabEvent): Millis => Date.parse(event.timest
  */
 export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly LabEvent[] {
   const repeated = new Set<LabEvent>();
-  // `steady` is the last link event that counts. `sinceStart` holds the link events that closely followed a node's
-  // start: they are dropped if the links then return to the steady state.
+  // `steady` is the last link event that is not dropped, so it describes the steady state of the links. `sinceStart`
+  // holds back the link events that closely followed a node's start. Those are dropped if the links then return to the
+  // steady state.
   let steady: LabEvent | undefined;
-  let sinceStart: LabEvent[] = [];
+  let heldEvents: LabEvent[] = [];
   let startedAt = -Infinity;
   for (const event of events) {
     if (event.type === 'node' && event.action === 'start') startedAt = getEventTime(event);
@@ -30,24 +31,24 @@ export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly La
     const isRightAfterStart = getEventTime(event) - startedAt < reapplyLinksMs;
     if (!isRightAfterStart) {
       // The links did not return to the steady state in time, so the held events count.
-      steady = sinceStart.at(-1) ?? steady;
-      sinceStart = [];
+      steady = heldEvents.at(-1) ?? steady;
+      heldEvents = [];
     }
     // The attribute `is` describes the state of the links after the event.
     const restoresSteadyState =
       event.action === 'change' && steady !== undefined && event.attributes['is'] === steady.attributes['is'];
     if (restoresSteadyState) {
-      for (const repeatedEvent of [...sinceStart, event]) repeated.add(repeatedEvent);
-      sinceStart = [];
-    } else if (isRightAfterStart && steady?.action === 'change') sinceStart.push(event);
+      for (const repeatedEvent of [...heldEvents, event]) repeated.add(repeatedEvent);
+      heldEvents = [];
+    } else if (isRightAfterStart && steady?.action === 'change') heldEvents.push(event);
     else steady = event;
   }
   return events.filter((event) => !repeated.has(event));
 }
 
 /**
- * Returns when the state that an event reports began. Null if the event came right after observation started, so the
- * state may be older.
+ * Returns when the state that an event reports began. Null if the event came right after observation started (an event
+ * of type `recorder`), because the state may then be older.
  */
 export function findOnsetTime(event: LabEvent | undefined, events: readonly LabEvent[]): Millis | null {
   if (event === undefined) return null;

@@ -23,6 +23,7 @@ export function listIncidentRisks(lab: VerdictInput, { expendable }: Verdict): r
   ];
 }
 
+/** Describes the risk to a database without elections: split brain, or a primary that no standby could replace. */
 function dataRisks(database: DatabaseView): readonly string[] {
   const { leaders, members } = getQuorum(database);
   const [leader] = leaders;

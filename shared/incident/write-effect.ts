@@ -3,6 +3,7 @@ import { listWriteRequirements } from '../verdict/can-write.ts';
 import type { VerdictInput } from '../verdict/verdict-types.ts';
 import { listObstacles, type ObstacleCause } from '../verdict/write-requirements.ts';
 
+/** What each obstacle to writes means. `part`: a program that applies writes is missing, such as northd. */
 const effectByCause: Partial<Record<ObstacleCause, WriteEffect>> = {
   split: 'split',
   part: 'no-effect',

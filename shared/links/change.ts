@@ -21,6 +21,7 @@ export function applyLinkFaults(before: readonly LabLink[], requested: readonly 
   return [...directions.values()].flat();
 }
 
+/** Whether a requested link replaces an old fault of the same direction and network. A fault with `until` is timed. */
 function replaces(link: LabLink, old: LabLink): boolean {
   if (isFaultFree(link)) return link.port === undefined || link.port === old.port;
   return link.port === old.port && (link.until === undefined || old.until !== undefined);

@@ -17,7 +17,10 @@ export interface FaultyLink extends LinkState {
   /** Unique in the lab. */
   readonly key: string;
   readonly isBothWays: boolean;
-  /** The titles of the networks that have the fault. Empty if these are all that the two nodes share. */
+  /**
+   * The titles of the networks that the fault is limited to. Empty if the fault affects every network that the two
+   * nodes share.
+   */
   readonly only: readonly string[];
   /** E.g. `cut`, `50 ms, 10 % loss`, `cut on port 6643 in Management`. */
   readonly short: string;
@@ -28,7 +31,7 @@ export interface PartitionSides {
   readonly groups: readonly (readonly string[])[];
   /** The members that reach all groups. */
   readonly bridges: readonly string[];
-  /** See `FaultyLink.only`. */
+  /** The titles of the networks that the partition is limited to. Empty if it affects every shared network. */
   readonly only: readonly string[];
 }
 
@@ -37,13 +40,19 @@ export interface LinkOverview {
   readonly all: readonly FaultyLink[];
   /** Null if there is no partition. */
   readonly sides: PartitionSides | null;
-  /** Set if the cuts form a ring: its members. The cuts themselves are still listed in `others`. */
+  /**
+   * The members, if the cuts form a ring: each member only reaches its nearest neighbours. The cuts themselves are
+   * still listed in `others`.
+   */
   readonly ring?: readonly string[];
   /** The faults that the partition does not explain. */
   readonly others: readonly FaultyLink[];
 }
 
-/** A bridged partition with no more cuts than this is easier to understand as single links. */
+/**
+ * A partition is *bridged* if some members still reach all sides. With no more cuts than this, such a partition is
+ * easier to understand as single links.
+ */
 const maxCutsListedSingly = 3;
 
 /**
@@ -57,7 +66,9 @@ export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
   for (const networkKey of new Set(fullCuts.map(({ only }) => only.join()))) {
     const cuts = fullCuts.filter(({ only }) => only.join() === networkKey);
     const sides = findSides(cuts, lab.nodes);
-    if (sides === null || (sides.bridges.length > 0 && cuts.length <= maxCutsListedSingly)) continue;
+    if (sides === null) continue;
+    const isListedSingly = sides.bridges.length > 0 && cuts.length <= maxCutsListedSingly;
+    if (isListedSingly) continue;
     const sideOf = (node: string) => sides.groups.findIndex((group) => group.includes(node));
     const explained = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
     return { all, sides, others: all.filter((link) => !explained.has(link)) };
@@ -66,15 +77,18 @@ export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
   return { all, sides: null, others: all, ...(isRing(all.filter(isWholeCut), members) ? { ring: members } : {}) };
 }
 
+/** Whether these are exactly the cuts of a ring partition, which needs at least four members. */
 function isRing(cuts: readonly FaultyLink[], members: readonly string[]): boolean {
   if (cuts.length === 0 || members.length < 4 || cuts.some(({ isBothWays }) => !isBothWays)) return false;
   const ringCuts = new Set(planRingPartition(members).links.map(({ from, to }) => `${from} ${to}`));
+  // `ringCuts` has an entry for each direction, and `cuts` has one for both.
   return ringCuts.size === 2 * cuts.length && cuts.every(({ from, to }) => ringCuts.has(`${from} ${to}`));
 }
 
 /**
- * Returns the sides around a single bridge node, in a lab so small that its overview lists the cuts one by one.
- * Otherwise null.
+ * Recognises a bridged partition that `buildLinkOverview` has left as single links, because it has no more than
+ * `maxCutsListedSingly` cuts. Returns its sides if `others` consists of full cuts in all networks, and exactly one
+ * member is a bridge. Otherwise returns null.
  */
 export function findBridgedSides({ nodes }: LinkOverviewLab, { others }: LinkOverview): PartitionSides | null {
   if (!others.every((link) => isWholeCut(link) && link.isBothWays && link.only.length === 0)) return null;
@@ -102,6 +116,7 @@ function findSides(cuts: readonly FaultyLink[], nodes: LinkOverviewLab['nodes'])
 function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
   const keyOf = (from: string, to: string, { delayMs, loss, jitterMs, rateKbit, port, until }: LinkState) =>
     JSON.stringify([from, to, delayMs, loss, jitterMs, rateKbit, port, until]);
+  // First merge the networks, which `roles` identifies. Then merge the two directions.
   const directions = new Map<string, { readonly link: LinkState; readonly roles: readonly string[] }>();
   for (const { network, ...link } of listLabLinks(lab)) {
     const key = keyOf(link.from, link.to, link);
@@ -113,8 +128,18 @@ function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
     // A fault in both directions is listed once, from the node whose name sorts first.
     if (isBothWays && compareNames(from, to) > 0) return [];
     const isEverywhere = listSharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
-    const only = isEverywhere ? [] : lab.networks.filter(({ role }) => roles.includes(role)).map(({ title }) => title);
-    return [{ ...link, key, isBothWays, only, short: `${describeEffect(link)}${inNetworks(only)}` }];
+    const limitedToNetworks = isEverywhere
+      ? []
+      : lab.networks.filter(({ role }) => roles.includes(role)).map(({ title }) => title);
+    return [
+      {
+        ...link,
+        key,
+        isBothWays,
+        only: limitedToNetworks,
+        short: `${describeEffect(link)}${inNetworks(limitedToNetworks)}`,
+      },
+    ];
   });
   return joined.toSorted((a, b) => compareNames(a.from, b.from) || compareNames(a.to, b.to));
 }
@@ -161,6 +186,7 @@ export function summariseLinkOverview({ sides, others }: LinkOverview): string {
   ].join('');
 }
 
+/** Summarises faults that form no partition. Their effect is only named if it is the same for all. */
 function summariseLinks(links: readonly FaultyLink[]): string {
   const [first] = links;
   if (first === undefined) return '';

@@ -62,11 +62,12 @@ export function planPartition(lab: PartitionedLab, requested: Partition): Planne
   };
 }
 
+/** Plans the cuts of a partition whose roles are already resolved to node names. */
 function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
   const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
   if (partition.shape === 'groups') {
     const groups = completeGroups(members, partition.groups);
-    return partition.oneWay === true ? splitOneWay(groups) : split(groups);
+    return partition.oneWay === true ? splitOneWay(groups) : splitBothWays(groups);
   }
   if (partition.shape === 'ring') return planRingPartition(members);
   const { node = '' } = partition;
@@ -74,7 +75,7 @@ function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition 
   if (others.length === 0) throw createTooFewMembersError('A partition', 2);
   switch (partition.shape) {
     case 'isolate':
-      return split([[node], others]);
+      return splitBothWays([[node], others]);
     case 'one-way':
       return {
         title: `Partition one way: ${node} receives nothing from ${formatList(others)}`,
@@ -83,7 +84,7 @@ function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition 
     case 'bridge': {
       if (others.length < 2) throw createTooFewMembersError('A bridge', 3);
       const half = Math.floor(others.length / 2);
-      const { title, links } = split([others.slice(0, half), others.slice(half)]);
+      const { title, links } = splitBothWays([others.slice(0, half), others.slice(half)]);
       return { title: `${title}, with ${node} as a bridge`, links };
     }
     default:
@@ -94,13 +95,15 @@ function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition 
 const buildCuts = (senders: readonly string[], receivers: readonly string[]): LinkInput[] =>
   senders.flatMap((from) => receivers.map((to) => ({ from, to, delayMs: 0, loss: 100 })));
 
-function split(groups: readonly (readonly string[])[]): PlannedPartition {
+/** Cuts every group from every other group, in both directions. */
+function splitBothWays(groups: readonly (readonly string[])[]): PlannedPartition {
   return {
     title: `Partition ${groups.map((group) => group.join(', ')).join(' | ')}`,
     links: groups.flatMap((one) => groups.flatMap((other) => (one === other ? [] : buildCuts(one, other)))),
   };
 }
 
+/** Cuts the direction from each group to the groups after it. */
 function splitOneWay(groups: readonly (readonly string[])[]): PlannedPartition {
   return {
     title: `Partition one way: nothing passes from ${groups.map((group) => group.join(', ')).join(' to ')}`,
@@ -122,6 +125,7 @@ export function planRingPartition(members: readonly string[]): PlannedPartition 
   };
 }
 
+/** Adds a group with the members that no group names. Throws if a node is named twice, or only one group results. */
 function completeGroups(members: readonly string[], named: readonly (readonly string[])[]) {
   const namedNodes = named.flat();
   const duplicate = namedNodes.find((name, index) => namedNodes.indexOf(name) !== index);

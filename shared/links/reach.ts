@@ -65,6 +65,7 @@ export function combineLinkFaults(faults: readonly LinkState[]): LinkQuality {
   return {
     delayMs: faults.reduce((sum, { delayMs }) => sum + delayMs, 0),
     jitterMs: faults.reduce((sum, { jitterMs = 0 }) => sum + jitterMs, 0),
+    // Each fault drops its percentage of the packets that the earlier faults have let through.
     loss: faults.reduce((lost, { loss }) => (loss === 100 ? 100 : lost + ((100 - lost) * loss) / 100), 0),
     rateKbit: rates.length === 0 ? null : Math.min(...rates),
   };

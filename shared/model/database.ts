@@ -110,10 +110,16 @@ export interface DatabasePorts {
 export const hasVotes = ({ traits }: Pick<Replication, 'traits'>): boolean => traits.decides === 'majority';
 
 /**
- * The state of a replica, as its icon shows it. `leader`, `voter`, `candidate` and `joining` are roles in a database
- * with votes. `active`: it leads a database without votes. `standby`: it replicates, but has no vote. `spare`: a member
- * with neither a vote nor data. `none`: the node responds but has no replica. `gone`: its node has stopped. `stopped`:
- * its node is running, but the server is not. `frozen`: its node is paused. `unknown`: it did not respond in time.
+ * The state of a replica, as its icon shows it.
+ * - `leader`, `voter`, `candidate`, `joining`: the roles in a database with votes.
+ * - `active`: the primary of a database without votes.
+ * - `standby`: it replicates, but has no vote.
+ * - `spare`: a member with neither a vote nor data.
+ * - `none`: the node responds but has no replica.
+ * - `gone`: the node has stopped.
+ * - `stopped`: the node is running, but the server is not.
+ * - `frozen`: the node is paused.
+ * - `unknown`: the server did not respond in time.
  */
 export type ReplicaKind =
   | 'leader'
@@ -220,8 +226,8 @@ export interface Replica extends Observed {
   /** The other running nodes whose clients can reach it. Missing if no cut link keeps any client away. */
   readonly reachedBy?: readonly string[];
   /**
-   * Set if it is one of several active replicas, but acknowledges no write, because too few backups confirm its
-   * commits.
+   * Set if this is one of several active replicas (primaries), but acknowledges no write, because too few backups
+   * (standbys) confirm its commits.
    */
   readonly commitsWait?: true;
   /**
@@ -396,11 +402,11 @@ export interface DatabaseView extends DatabaseInfo {
   /** Set if the failover manager only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /**
-   * What the failover manager predicts it would do after the loss of certain nodes. If it predicts a failure for a set
-   * of nodes, that also holds for every larger set. Missing if the manager was not queried.
+   * What the failover manager predicts it would do after the loss of certain nodes. A failure that is predicted for a
+   * set of nodes also holds for every set that contains those nodes. Missing if the manager was not queried.
    */
   readonly predictions?: readonly FailoverPrediction[];
-  /** The programs that its changes need in order to take effect. Missing if there are none. */
+  /** The programs without which writes to the database take no effect, such as northd. Missing if there are none. */
   readonly parts?: readonly NeededPart[];
   /** How many backups have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;

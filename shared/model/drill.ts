@@ -37,9 +37,15 @@ export interface DrillParameters {
 /** An event during a drill. */
 export interface DrillEvent {
   /**
-   * `last-write`, `broken` (the fault was applied), `closed` (the canary's connection to the target),
-   * `candidate`, `leader` (the new one, or the promotion), `address` (the address that clients write to moved),
-   * `promote` (a promotion by hand started), `gateway` (one of OVN's has moved), `first-write`, `settled`.
+   * Which event this is:
+   * - `last-write`, `first-write`: the last good write before the outage, and the first one after it.
+   * - `broken`: the fault was applied.
+   * - `closed`: the canary's connection to the target was closed.
+   * - `candidate`, `leader`: a candidate appeared; a new leader was elected or promoted.
+   * - `promote`: a promotion by hand started.
+   * - `address`: the address that clients write to has moved.
+   * - `gateway`: one of OVN's gateways has moved.
+   * - `settled`: the roles are stable again.
    */
   readonly id: string;
   readonly title: string;
@@ -77,7 +83,10 @@ export interface DrillClient {
   readonly lost: number | null;
 }
 
-/** Whether a server has the canary's last acknowledged row. `stale`: it responds, but does not have it. */
+/**
+ * Whether a server has the canary's last acknowledged row. `stale`: the server responds, but lacks that row. `silent`:
+ * the server does not respond.
+ */
 export interface ReadState {
   readonly node: string;
   readonly state: 'current' | 'stale' | 'silent';
@@ -127,7 +136,7 @@ export interface DrillView {
   readonly outcome: DrillOutcome | null;
   /** When a drill ended without an outcome, because it was cancelled or failed. */
   readonly stoppedAt?: Millis;
-  /** In chronological order. */
+  /** The events of the drill, in chronological order. */
   readonly laps: readonly DrillEvent[];
   /** The canary's writes. Only `lost` covers all clients. */
   readonly writes: {
@@ -172,8 +181,9 @@ export interface DrillView {
 }
 
 /**
- * Whether the broken node will come back as a second primary if it is simply started. That is so if another node was
- * promoted by hand, which shows in `remedy`: besides the engine's commands, it then has commands to run in a node.
+ * Whether simply starting the broken node would bring it back as a second primary. That happens if another node was
+ * promoted by hand. Such a promotion is recognised by `remedy`, which then includes commands to run in a node, and not
+ * only engine commands.
  */
 export function willReturnActive({
   fault,
@@ -193,7 +203,7 @@ export function findDrillEvent(drill: Pick<DrillView, 'laps'>, id: string): Dril
   return drill.laps.find((lap) => lap.id === id);
 }
 
-const millis = v.nullable(v.number());
+const nullableNumber = v.nullable(v.number());
 
 /** The stored result of a drill, to compare it with others. The lab may not exist any more. */
 export const storedDrill = v.object({
@@ -206,12 +216,12 @@ export const storedDrill = v.object({
   at: v.number(),
   outcome: v.picklist(['recovered', 'uninterrupted', 'limit']),
   /** Milliseconds after the fault until the new leader, and until the first good write. Null if there was none. */
-  leader: millis,
-  write: millis,
+  leader: nullableNumber,
+  write: nullableNumber,
   /** Longest time between two acknowledged writes, in milliseconds. Missing in results of earlier versions. */
-  gap: v.exactOptional(millis),
+  gap: v.exactOptional(nullableNumber),
   /** Number of lost writes. Null if they could not be checked. */
-  lost: millis,
+  lost: nullableNumber,
 });
 export type StoredDrill = v.InferOutput<typeof storedDrill>;
 

@@ -7,13 +7,19 @@ export interface LabEvent {
   readonly timestamp: string;
   readonly type: 'node' | 'database' | 'member' | 'entity' | 'link' | 'run' | 'terminal' | 'recorder';
   /**
-   * node: `start` `die` `stop` `kill` `pause` `unpause` `cut` `restore` `create` `destroy` `silent` `answers`, and when
-   * the host of the node is lost or back, `unreachable` `reachable`; database: `leader` `no-leader`, without votes
-   * `active` `none-active` `split`, without a leader `quorum` `no-quorum`; `term` `role` `replica-added`
-   * `replica-removed` `server` (it is `responding`, `silent` or `stopped`); member: `added` `removed` `role` `status`;
-   * entity (an object of the product): `added` `removed` `state` `on` (the nodes that have it); link: `change` (`is`
-   * lists all bad links of the lab, and `sides` is the number of sides of a partition) `heal` (none is left); run:
-   * `start` `step` `end` (with `refused` if a check has refused it); terminal: `command`; recorder: `start` `stop`.
+   * What happened. The values depend on `type`:
+   * - node: `start` `die` `stop` `kill` `pause` `unpause` `cut` `restore` `create` `destroy` `silent` `answers`. When
+   *   the node's host is lost or back: `unreachable` `reachable`.
+   * - database: `leader` `no-leader` `term` `role` `replica-added` `replica-removed`, and `server` (a server is
+   *   `responding`, `silent` or `stopped`). A database without votes has `active` `none-active` `split`. A leaderless
+   *   one has `quorum` `no-quorum`.
+   * - member: `added` `removed` `role` `status`.
+   * - entity (an object of the product): `added` `removed` `state`, and `on` (the nodes that have it changed).
+   * - link: `change`, whose attribute `is` lists all bad links and `sides` counts the sides of a partition; `heal` when
+   *   no bad link is left.
+   * - run: `start` `step` `end`. `end` has the attribute `refused` if a check has refused the run.
+   * - terminal: `command`.
+   * - recorder: `start` `stop`.
    */
   readonly action: string;
   /** Engine id of the node, id of the database, id of the run, kind and name of the entity, `links`. */

@@ -63,7 +63,8 @@ export interface ExperimentPreview extends ExperimentCard {
 export const writeResults = ['acknowledged', 'refused', 'unknown'] as const;
 export type WriteResult = (typeof writeResults)[number];
 
-// All times below are milliseconds since `at`, and `node` is the node of a client.
+// All times below are milliseconds since the clients began to write (`ExperimentView.at`). `node` is the node of a
+// client.
 
 const faultSpan = v.object({
   /**
@@ -170,8 +171,8 @@ export const experimentView = v.object({
     refusedPresent: nullableNumber,
   }),
   /**
-   * The lost writes, grouped into runs with no surviving write between them: their numbers, and when the first and the
-   * last were acknowledged.
+   * The lost writes, in groups with no surviving write in between. `first` and `last` are the numbers of a group's
+   * first and last write. `from` and `to` are when those two were acknowledged.
    */
   lost: list(v.object({ node: v.string(), count: v.number(), first: v.number(), last: v.number(), ...span })),
   /** The periods of more than a second in which no client made a write that was acknowledged and survived. */

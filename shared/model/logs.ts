@@ -86,6 +86,7 @@ export interface LogFilter {
 export function filterLogs(lines: readonly LogLine[], filter: LogFilter): readonly LogLine[] {
   const minLevel = logLevels.indexOf(filter.level ?? 'debug');
   const words = (filter.text ?? '').toLowerCase().match(/\S+/g) ?? [];
+  // A missing criterion defaults to the line's own value, so every line passes that test.
   return lines.filter(
     ({ at, node, file, level, text }) =>
       node === (filter.node ?? node) &&

@@ -48,8 +48,8 @@ export interface TrialResult {
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
   /**
-   * Whether that headline said that clients can write without the node. If the outcome is `no-first-write`, this is
-   * instead whether it said that they can write now.
+   * Whether `headline` said that clients can write without the node. If the outcome is `no-first-write`, the node was
+   * not killed, and this is whether `headline` said that clients can write at all.
    */
   readonly predicted: boolean;
   /** Why the headline predicted no writes, without a full stop. Null if `predicted`. */
@@ -86,7 +86,7 @@ export interface ProofPreview {
   readonly nodes: readonly string[];
   readonly skipped: readonly SkippedNode[];
   /**
-   * Daemons that are stopped or paused now and that the start of their node brings back, e.g.
+   * The daemons that are stopped or paused now, and that will run again once the proof restarts their node, e.g.
    * `ovn-northd is stopped on node-2`.
    */
   readonly held: readonly string[];

@@ -118,8 +118,9 @@ export interface FollowUp extends NextAction {
 export const maxFollowUpActions = 50;
 
 /**
- * The schema of settings. It checks every key, unlike valibot's own `record`, which silently drops `constructor`,
- * `prototype` and `__proto__` instead of letting them be refused.
+ * The schema of settings: an object whose values are strings, numbers or booleans. Valibot's own `record` is not used,
+ * because it silently drops the keys `constructor`, `prototype` and `__proto__`, which must be refused as unknown
+ * settings.
  */
 export const settingsInput = v.pipe(
   v.custom<Readonly<Record<string, Setting>>>(

@@ -33,7 +33,10 @@ const idFromTime =
   ({ lab, at }: { readonly lab: string; readonly at: Millis }) =>
     `${kind}-${lab}-${at.toString(36)}`;
 
-/** The kinds of results. All are lines of one file, so a line of one kind has to fail the schemas of the others. */
+/**
+ * For each kind of result: the schema of its figures, and how its id is built. All results are lines of one file, and
+ * the schema that accepts a line determines its kind. So no line may fit two schemas.
+ */
 export const resultKinds: {
   readonly [K in ResultKind]: {
     readonly schema: v.GenericSchema<unknown, ResultFigures<K>> & { readonly entries: v.ObjectEntries };
@@ -82,8 +85,8 @@ export type ResultEntry =
   | (ResultHeader & { readonly kind: TrialKind; readonly figures: null; readonly stop: RunStop });
 
 /**
- * Returns the kind and id of the result that a run produces. The id can change until the first fault. Null if the run
- * is no drill, proof or experiment.
+ * Returns the kind and id of the result that a run produces. Null if the run is no drill, proof or experiment. The id
+ * of a drill or proof is built from its time `at`; until that time is set, the run's id stands in.
  */
 export function getRunResultRef(run: RunView): { readonly kind: TrialKind; readonly id: string } | null {
   const { lab, drill, proof, experiment } = run;

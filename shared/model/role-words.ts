@@ -27,8 +27,8 @@ export type DatabaseWithRoleNames = Pick<DatabaseInfo, 'id' | 'traits'>;
 export interface ParsedRole<D> {
   readonly role: SelectableRole;
   /**
-   * The database that the word names, as in `leader-nb`, or those that use this name for the role. Empty if it fits
-   * any.
+   * The databases that the word refers to. For `leader-nb`, that is `nb`. For a product's own name such as `primary`,
+   * these are the databases that use that name. Empty if the word fits any database.
    */
   readonly databases: readonly D[];
 }
@@ -46,6 +46,7 @@ export function parseRoleName<D extends DatabaseWithRoleNames>(
 ): ParsedRole<D> | undefined {
   const unqualified = parseUnqualified(word, databases);
   if (unqualified !== undefined) return unqualified;
+  // Otherwise, try the word as a role followed by `-` and the id of a database.
   for (const database of databases.filter(({ id }) => word.endsWith(`-${id}`))) {
     const role = parseUnqualified(word.slice(0, -database.id.length - 1), [database])?.role;
     if (role === 'leader' || role === 'follower') return { role, databases: [database] };

@@ -45,13 +45,13 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
   const connectedPortIds = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
   const unconnected = <T extends { readonly id: string }>(ownPorts: readonly T[]) =>
     ownPorts.filter(({ id }) => !connectedPortIds.has(id));
-  const switches = network.switches.map((one) => ({
-    id: one.id,
+  const switches = network.switches.map((logicalSwitch) => ({
+    id: logicalSwitch.id,
     kind: 'switch' as const,
-    name: getRowTitle(one),
-    subnets: one.subnets,
+    name: getRowTitle(logicalSwitch),
+    subnets: logicalSwitch.subnets,
     faults: [],
-    ports: unconnected(one.ports).map((port) => ({
+    ports: unconnected(logicalSwitch.ports).map((port) => ({
       name: port.name,
       type: port.type,
       state: port.state,
@@ -61,13 +61,13 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
       inTrunk: port.trunk === undefined ? '' : `VLAN ${port.trunk.tag} of ${portTitle(ports, port.trunk.parent)}`,
     })),
   }));
-  const routers = network.routers.map((one) => ({
-    id: one.id,
+  const routers = network.routers.map((router) => ({
+    id: router.id,
     kind: 'router' as const,
-    name: getRowTitle(one),
+    name: getRowTitle(router),
     subnets: [],
-    faults: [...(one.enabled ? [] : ['disabled']), ...chassisFaults(one.pinnedTo)],
-    ports: unconnected(one.ports).map(({ name, networks, enabled }) => ({
+    faults: [...(router.enabled ? [] : ['disabled']), ...chassisFaults(router.pinnedTo)],
+    ports: unconnected(router.ports).map(({ name, networks, enabled }) => ({
       name,
       type: '',
       state: enabled ? null : ('disabled' as const),
@@ -83,15 +83,18 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
   };
 }
 
+/** Returns e.g. `node-2 down` if the node of this chassis does not run. */
 const chassisFaults = (place: ChassisPlace | null) =>
   place?.runs === false ? [`${place.node ?? place.chassis} down`] : [];
 
+/** Says why a distributed gateway port does not work. Empty if it works, and for any other port. */
 function gatewayFaults({ gateways, activeOn }: RouterPort, southboundAnswers: boolean): readonly string[] {
   if (gateways.length === 0) return [];
   if (!southboundAnswers) return ['gateway unknown'];
   return activeOn === null ? ['no gateway'] : chassisFaults(activeOn).map((fault) => `gateway ${fault}`);
 }
 
+/** Describes the connection of two ports. Its addresses and its gateway come from the ends that are router ports. */
 function toGraphConnection({ a, b }: PortConnection, southboundAnswers: boolean): NetworkGraph['connections'][number] {
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? [one.port] : []));
   return {
@@ -109,12 +112,13 @@ function toGraphConnection({ a, b }: PortConnection, southboundAnswers: boolean)
 }
 
 /**
- * Whether a port is of a kind that should be connected to another port. Connected ports are not listed in a box, so
- * such a port in a box is dangling.
+ * Whether a port in a box is dangling: it should be connected to another port, but is not. A box only lists unconnected
+ * ports, so every port there whose kind needs a peer is dangling.
  */
 const isDangling = (kind: 'switch' | 'router', { type }: GraphPort) =>
   kind === 'router' || type === 'router' || type === 'switch';
 
+/** The text in a box: its name and subnets, its faults, and a line for each port. */
 const boxLines = ({ kind, name, subnets, faults, ports }: NetworkGraph['boxes'][number]) => [
   [name, ...subnets].join(' '),
   ...faults,
@@ -167,15 +171,20 @@ export function renderDot({ boxes, connections }: NetworkGraph): string {
  */
 export function renderMermaid({ boxes, connections }: NetworkGraph): string {
   const escape = (text: string) =>
-    text.replace(/[^\p{L}\p{N} ./-]/gu, (one) => `#${/\p{Cc}/u.test(one) ? 32 : one.codePointAt(0)};`);
+    text.replace(
+      /[^\p{L}\p{N} ./-]/gu,
+      (connection) => `#${/\p{Cc}/u.test(connection) ? 32 : connection.codePointAt(0)};`,
+    );
   const label = (lines: readonly string[]) => `"${lines.map(escape).join('<br>')}"`;
   const mermaidIds = new Map(boxes.map(({ id, kind }, index) => [id, `${kind}${index + 1}`]));
   return [
     'flowchart TB',
-    ...boxes.map(
-      (box) =>
-        `  ${mermaidIds.get(box.id)}${box.kind === 'router' ? `([${label(boxLines(box))}])` : `[${label(boxLines(box))}]`}`,
-    ),
+    ...boxes.map((box) => {
+      const boxLabel = label(boxLines(box));
+      // `([…])` is a rounded box, and `[…]` a square one.
+      const shape = box.kind === 'router' ? `([${boxLabel}])` : `[${boxLabel}]`;
+      return `  ${mermaidIds.get(box.id)}${shape}`;
+    }),
     ...connections.map((one) => {
       const lines = connectionLines(one);
       return `  ${mermaidIds.get(one.from)} ---${lines.length === 0 ? '' : `|${label(lines)}|`} ${mermaidIds.get(one.to)}`;

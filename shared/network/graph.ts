@@ -39,11 +39,13 @@ export function listPortConnections(network: LogicalNetwork): readonly PortConne
   const ports = indexPortsByName(network);
   const connections = new Map<string, PortConnection>();
   for (const owned of ports.values()) {
-    const other = ports.get(owned.port.peer ?? '');
-    if (owned.port.peer === null || other === undefined || other === owned || other.kind !== peerKind(owned)) continue;
+    const peer = ports.get(owned.port.peer ?? '');
+    if (owned.port.peer === null || peer === undefined) continue;
+    const isValidPeer = peer !== owned && peer.kind === peerKind(owned);
+    if (!isValidPeer) continue;
     // Order the two ends, so that both give the same id: a router's port first, and otherwise by name.
-    const isFirst = owned.kind === other.kind ? owned.port.name < other.port.name : owned.kind === 'router';
-    const [a, b] = isFirst ? [owned, other] : [other, owned];
+    const isFirst = owned.kind === peer.kind ? owned.port.name < peer.port.name : owned.kind === 'router';
+    const [a, b] = isFirst ? [owned, peer] : [peer, owned];
     const id = `${a.port.id} ${b.port.id}`;
     connections.set(id, { id, a, b });
   }

@@ -64,6 +64,7 @@ export function applyRowDiff(row: OvsdbRow, change: OvsdbRow, sets: readonly str
   return updated;
 }
 
+/** Toggles each element of `change`: removes the element if the set has it, and adds it otherwise. */
 function applySetDiff(before: Json | undefined, change: Json): Json {
   const old = readSetColumn(before);
   const toggled = readSetColumn(change);
@@ -74,6 +75,7 @@ function applySetDiff(before: Json | undefined, change: Json): Json {
   return ['set', result];
 }
 
+/** Removes each pair of `change` that the map already has, and sets each other pair. */
 function applyMapDiff(before: readonly (readonly [Json, Json])[], change: readonly (readonly [Json, Json])[]): Json {
   const result = new Map(before.map(([key, value]) => [JSON.stringify(key), [key, value] as const]));
   for (const [key, value] of change) {
@@ -85,6 +87,7 @@ function applyMapDiff(before: readonly (readonly [Json, Json])[], change: readon
   return [...result.values()];
 }
 
+/** Whether a value has OVSDB's form `[tag, contents]`, e.g. `["set", [1, 2]]`. */
 function isTagged(value: Json | undefined, tag: 'set' | 'map' | 'uuid'): value is readonly [string, Json] {
   return Array.isArray(value) && value.length === 2 && value[0] === tag;
 }

@@ -74,11 +74,11 @@ export class JsonRpcSession {
         return;
       }
       const id = this.#nextId++;
-      const stop = this.timers.after(timeoutMs, () => {
+      const cancelTimeout = this.timers.after(timeoutMs, () => {
         this.#pendingCalls.delete(id);
         reject(new LabError('source/silent', `${this.name} did not respond to ${method} within ${timeoutMs} ms`));
       });
-      this.#pendingCalls.set(id, { resolve, reject, cancelTimeout: stop });
+      this.#pendingCalls.set(id, { resolve, reject, cancelTimeout: cancelTimeout });
       this.stream.write(JSON.stringify({ method, params, id }));
     });
   }
@@ -101,13 +101,14 @@ export class JsonRpcSession {
       this.#handle(message as { id?: Json; method?: string; params?: Json; result?: Json; error?: Json });
   }
 
+  /** Handles one message from the server: an `echo` request, a notification, or the response to a call. */
   #handle(message: { id?: Json; method?: string; params?: Json; result?: Json; error?: Json }): void {
     if (message.method === 'echo' && message.id !== null && message.id !== undefined) {
       this.stream.write(JSON.stringify({ id: message.id, result: message.params ?? [], error: null }));
     } else if (message.method !== undefined) this.#onNotify(message.method, message.params ?? []);
     else if (typeof message.id === 'number') {
       const pendingCall = this.#pendingCalls.get(message.id);
-      if (pendingCall === undefined) return;
+      if (pendingCall === undefined) return; // The call has timed out.
       this.#pendingCalls.delete(message.id);
       pendingCall.cancelTimeout();
       if (message.error === null || message.error === undefined) pendingCall.resolve(message.result ?? null);
@@ -118,6 +119,7 @@ export class JsonRpcSession {
     }
   }
 
+  /** Marks the session as closed, rejects all pending calls and notifies the listeners. Only the first call counts. */
   #end(reason: string): void {
     if (this.closed) return;
     this.#closeReason = reason;
