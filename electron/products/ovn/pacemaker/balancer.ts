@@ -53,7 +53,7 @@ const balancerKind = (image: string): NodeKind => ({
   labels: { [labelKeys.role]: balancerNode },
   networks: ovnNetworks.filter(({ role }) => role === 'mgmt'),
 });
-const memoryMiB = 128;
+const balancerMemoryMiB = 128;
 
 /**
  * Builds the node specification of the balancer. It has the address that clients and backups connect to.
@@ -61,7 +61,7 @@ const memoryMiB = 128;
  */
 export function balancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
   const labNode = { node: balancerNode, number: 0, address: { mgmt: getMasterIp(lab.subnets, settings) } };
-  return { ...nodeSpec(lab.request, labNode, balancerKind(getBalancerTag(lab))), memoryMiB };
+  return { ...nodeSpec(lab.request, labNode, balancerKind(getBalancerTag(lab))), memoryMiB: balancerMemoryMiB };
 }
 
 export function getBalancerTag({ otherImages }: Pick<LabContext, 'otherImages'>): string {
@@ -74,8 +74,9 @@ const configFile = '/etc/haproxy/haproxy.cfg';
 
 /**
  * A step that writes HAProxy's configuration with these nodes as servers.
- * @param options `reload`: whether HAProxy is running and must reload; it keeps its current connections for 5 s.
- *   `before`: the nodes of the configuration that a rollback restores
+ * @param options.check the health check by which HAProxy finds the active server
+ * @param options.reload whether HAProxy is running and must reload; it keeps its current connections for 5 s
+ * @param options.before the nodes of the configuration that a rollback restores
  */
 export function configureHaproxyStep(
   title: string,
@@ -117,6 +118,7 @@ const buildInstallCommands = (
   ...(reload ? [on(balancerNode, 'sv', '2', 'haproxy')] : []),
 ];
 
+/** What the user is told about each health check. */
 const checkNotes: Readonly<Record<ServerCheck, string>> = {
   transact:
     'The documentation of OVN says that backups do not listen. They do if they were started before any server was promoted. HAProxy therefore sends each server a delete that matches nothing: the active one returns 0, a backup refuses.',

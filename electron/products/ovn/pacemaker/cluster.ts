@@ -8,16 +8,17 @@ import type { PacemakerSettings } from './settings.ts';
 
 const corosyncConf = '/etc/corosync/corosync.conf';
 /**
- * The file with the token by which pcs on one node authenticates to pcsd on another. pcs sends it in base64. It has 36
- * characters, because pcsd's Ruby half does not pass on `=`, `+` or `/` intact.
+ * The file with the token by which pcs on one node authenticates to pcsd on another. pcs sends the token in base64, and
+ * pcsd's Ruby half does not pass on `=`, `+` or `/` intact. So the token is a UUID of 36 characters, whose base64 has
+ * none of those.
  */
 const tokenFile = '/var/lib/pcsd/token';
 const keyFiles = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/lib/pcsd/pcs_users.conf'];
 
 /**
  * Plans the creation of a new cluster's keys on one node, and their copying to the others: Corosync's key, and one
- * token that lets pcs on any node control all nodes. With a password, pcs would request a token from pcsd on every
- * node, and starting pcsd takes 3 s of processor time each.
+ * token that lets pcs on any node control all nodes. The usual password is avoided because it is slow: pcs would start
+ * pcsd on every node to request a token, at 3 s of processor time each.
  */
 function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]): readonly Step[] {
   const hosts = labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]);
@@ -49,6 +50,7 @@ function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]):
   ];
 }
 
+/** Returns a step that copies files from one node to all other listed nodes, or no step if there are no others. */
 function copySteps(
   id: string,
   what: string,
@@ -122,6 +124,7 @@ export function listNodesWithoutCorosyncConf(
   { view }: CurrentLabState,
   configured: ReadonlySet<string>,
 ): readonly string[] {
+  // A node's `servers` are the members in its own Corosync configuration.
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   return replicas
     .filter(({ node, servers }) => configured.has(node) && servers.length === 0)
@@ -160,12 +163,12 @@ export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'>
  */
 export function clusterPropertiesStep(executingNode: string, { noQuorumPolicy }: PacemakerSettings): Step {
   const properties = { 'dc-deadtime': '2s', 'stonith-enabled': 'false', 'no-quorum-policy': noQuorumPolicy };
-  const set = ([name, value]: readonly [string, string]) =>
+  const buildSetCommand = ([name, value]: readonly [string, string]) =>
     on(executingNode, 'crm_attribute', '--type', 'crm_config', '--name', name, '--update', value);
   return commandsStep(
     'properties',
     'Set the properties of the cluster',
-    [[waitForCib(executingNode), ...Object.entries(properties).map(set)]],
+    [[waitForCib(executingNode), ...Object.entries(properties).map(buildSetCommand)]],
     {
       note: 'The nodes wait 2 s for a DC instead of 20 s. Fencing is off, because a lab has no fence device and nothing would start. `pcs property set` does the same.',
     },

@@ -40,8 +40,13 @@ import { noConsent } from '../../../core/recipes/losses.ts';
 import { pacemakerTlsSteps } from './tls.ts';
 
 /**
- * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted one. Existing
- * configuration is kept.
+ * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted deploy.
+ * Existing configuration is kept. The phases:
+ * 1. Prepare the images and networks, and start the nodes.
+ * 2. Form the Corosync cluster. A new cluster is set up on all nodes at once. An existing one is started, and the
+ *    remaining nodes join it.
+ * 3. Configure HAProxy if there is one, push the resources to Pacemaker, and wait for a promotion.
+ * 4. Start OVN's daemons, and wait until everything works.
  */
 export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
@@ -51,6 +56,7 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   );
   const corosyncNodes = listCorosyncNodes(lab);
   const nodesWithoutConf = listNodesWithoutCorosyncConf(lab, corosyncNodes);
+  // The node that runs `pcs`: a fully configured member if there is one.
   const executingNode =
     labNodes.find(({ node }) => corosyncNodes.has(node) && !nodesWithoutConf.includes(node)) ?? labNodes[0];
   if (executingNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
@@ -167,13 +173,17 @@ export function startOvnClientsStep(
   ip: string,
   settings: PacemakerSettings,
 ): Step {
-  const [first] = labNodes;
+  // The demo's logical ports are created only once, on the first node.
+  const [firstNode] = labNodes;
   const demoCommands = (labNode: OvnNodeAddresses): readonly NodeCommand[] =>
     settings.demo
-      ? [on(labNode.node, 'workload-ports'), ...(labNode === first ? [createLogicalPorts(labNode.node, labNodes)] : [])]
+      ? [
+          on(labNode.node, 'workload-ports'),
+          ...(labNode === firstNode ? [createLogicalPorts(labNode.node, labNodes)] : []),
+        ]
       : [];
   return commandsStep(
-    labNodes.length === 1 ? `clients:${first?.node}` : 'clients',
+    labNodes.length === 1 ? `clients:${firstNode?.node}` : 'clients',
     "Start OVN's daemons",
     labNodes.map((labNode) => [
       on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),

@@ -104,6 +104,7 @@ export function describeMissingPacemakerHealth(view: LabView, nodes: readonly st
 
 /** Lists the nodes on which the databases are promoted, as each node itself reports. */
 export function listPromotedNodes(view: LabView): readonly string[] {
+  // An entity is a Pacemaker resource, and `on` lists its state on each node.
   const entity = view.entities?.entities.find(({ name }) => name === ovndbResource);
   return (entity?.on ?? []).filter(({ state }) => state === 'Promoted').map(({ node }) => node);
 }
@@ -147,6 +148,7 @@ function describeWrongBalancing(view: LabView, promoted: string): string | null 
  */
 export function describeUnsyncedServers(view: LabView, nodes: readonly string[]): string | null {
   const promoted = listPromotedNodes(view)[0];
+  // The protocol `ovsdb-sync` selects OVN's active-backup databases, and leaves out Corosync.
   for (const database of view.databases.filter(({ protocol }) => protocol === 'ovsdb-sync')) {
     for (const node of nodes) {
       const replica = database.replicas.find((one) => one.node === node);

@@ -104,7 +104,7 @@ const canary: CanarySpec = {
   killServer: (node) => on(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 
-/** Observes Pacemaker and, within it, OVN's databases that Pacemaker manages. */
+/** Observes Pacemaker, together with the OVN databases and the northd that it manages. */
 const watchCluster: OpenWatch = (lab) =>
   watchPacemaker(lab, {
     resource: ovndbResource,

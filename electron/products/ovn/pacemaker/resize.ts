@@ -35,8 +35,10 @@ import { chassisOptionsStep } from '../chassis-options.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 
 /**
- * Plans the addition of a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all
- * nodes and starts the new one.
+ * Plans the addition of a node to a running cluster. It starts the node, joins it, adds it to HAProxy if there is one,
+ * and starts OVN's daemons. To join it, an existing member (the peer) runs `pcs cluster node add`, which changes
+ * Corosync's configuration on all nodes. If an interrupted run has already added the node to that configuration, the
+ * node is only started.
  */
 export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
@@ -93,19 +95,20 @@ function assertMembersReachable(
   joining: string,
 ): void {
   const isReachable = (member: string) =>
-    found.nodes.some(({ node: unreachableMember, state }) => unreachableMember === member && state === 'running') &&
+    found.nodes.some(({ node: name, state }) => name === member && state === 'running') &&
     view?.nodes.find(({ name }) => name === member)?.cut !== true;
-  const node = [...corosyncNodes].find((member) => member !== joining && !isReachable(member));
-  if (node === undefined) return;
-  throw new LabError('input/invalid', `No node can join, because pcs cannot reach ${node}.`, {
+  const unreachableMember = [...corosyncNodes].find((member) => member !== joining && !isReachable(member));
+  if (unreachableMember === undefined) return;
+  throw new LabError('input/invalid', `No node can join, because pcs cannot reach ${unreachableMember}.`, {
     field: 'node',
-    fix: `Bring ${node} back first, or remove it: ${quoteRemedy(request.name, { do: 'remove-member', node })}`,
+    fix: `Bring ${unreachableMember} back first, or remove it: ${quoteRemedy(request.name, { do: 'remove-member', node: unreachableMember })}`,
   });
 }
 
 /**
- * Plans the removal of a node with `pcs cluster node remove`, which also deletes the cluster's files there, and makes
- * the others forget it. The container is removed last, so that an interrupted removal is visible and can be repeated.
+ * Plans the removal of a node. After the guard, another member (the peer) runs `pcs cluster node remove`, which also
+ * deletes the cluster's files on the node. Then Pacemaker, HAProxy and OVN forget the node. The container is removed
+ * last, so that an interrupted removal is visible and can be repeated.
  * @throws LabError 'input/invalid' if the cluster would lose its quorum
  */
 export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly Step[] {
@@ -125,8 +128,8 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
   assertClusterStateKnown(lab);
   const corosyncNodes = listCorosyncNodes(lab);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
-  if (corosyncNodes.has(node) || excludeBalancer(lab.found).nodes.length <= 1)
-    refuseQuorumLoss(view, node, ['corosync']);
+  const isLastNode = excludeBalancer(lab.found).nodes.length <= 1;
+  if (corosyncNodes.has(node) || isLastNode) refuseQuorumLoss(view, node, ['corosync']);
   const peer = choosePacemakerPeer(lab, corosyncNodes, node);
   const settings = getPacemakerSettings(request);
   const { demo } = settings;

@@ -13,9 +13,12 @@ const [originalCibFile, preparedCibFile] = ['/root/cluster-before.xml', '/root/c
  * Longer timeouts for starting and stopping resources. The agents' defaults of 20 to 30 s are too short for a busy
  * machine.
  */
-const operations = 'op start timeout=90s op stop timeout=60s';
+const operationTimeouts = 'op start timeout=90s op stop timeout=60s';
 const operationsNote =
   'The longer timeouts are for busy machines, because Pacemaker does not repeat a start or stop that took too long.';
+
+/** The value of `isDone` for a step that is always planned. */
+const neverDone = false;
 
 /**
  * Plans the creation of the Pacemaker resources from OVN's documentation (for pcs 0.9), in the syntax of pcs 0.11. The
@@ -38,14 +41,16 @@ export function prepareResourcesSteps(
     entities.find((one) => one.name === name)?.facts.find((fact) => fact.id === id);
   const addressConstraints = findFact(virtualIpResource, 'constraints')?.parts ?? {};
   const { monitor } = settings;
+  // Returns a step that runs a `pcs` line against the prepared file, or no step if the cluster already has that change.
   const stepUnlessDone = (isDone: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
     isDone ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${line}`)]], { note })];
+  // Create the virtual IP address, and tie it to the promoted server. A lab with a load balancer needs neither.
   const addressSteps = () => [
     ...stepUnlessDone(
       exists(virtualIpResource),
       'address',
       'Create the resource for the address',
-      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${ip} ${operations} op monitor interval=${monitor.address}s`,
+      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${ip} ${operationTimeouts} op monitor interval=${monitor.address}s`,
       `In the documentation: op monitor interval=30s. ${operationsNote}`,
     ),
     ...stepUnlessDone(
@@ -78,13 +83,13 @@ export function prepareResourcesSteps(
     ...(exists(ovndbResource)
       ? repairSteps(stepUnlessDone, findFact(ovndbResource, 'clone')?.value === ovndbClone)
       : stepUnlessDone(
-          false,
+          neverDone,
           'resource',
           'Create the promotable resource for the databases',
           [
             `resource create ${ovndbResource} ocf:ovn:ovndb-servers`,
             ...agentParameters(ip, settings),
-            operations,
+            operationTimeouts,
             `op monitor interval=${monitor.unpromoted}s`,
             `op monitor role=Promoted interval=${monitor.promoted}s`,
             `promotable ${ovndbClone} notify=true`,
@@ -113,17 +118,17 @@ export const pushCibStep = (executingNode: string): Step =>
  */
 const repairSteps = (
   stepUnlessDone: (isDone: boolean, id: string, title: string, line: string, note: string) => readonly Step[],
-  promotable: boolean,
+  isPromotable: boolean,
 ): readonly Step[] => [
   ...stepUnlessDone(
-    promotable,
+    isPromotable,
     'promotable',
     'Make it promotable',
     `resource promotable ${ovndbResource} ${ovndbClone} meta notify=true`,
     `In the documentation: pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". The command no longer exists, and the order of the arguments has changed.`,
   ),
   ...stepUnlessDone(
-    false,
+    neverDone,
     'enable',
     'Enable it',
     `resource enable ${ovndbResource}`,

@@ -26,7 +26,7 @@ export interface PacemakerSettings {
   readonly demo: boolean;
 }
 
-const integer = (
+const integerParameter = (
   key: string,
   title: string,
   help: string,
@@ -39,7 +39,7 @@ const integer = (
   ...range,
 });
 
-const protocol = (key: string, databaseTitle: string): Parameter => ({
+const protocolParameter = (key: string, databaseTitle: string): Parameter => ({
   key,
   title: `${databaseTitle} protocol`,
   help: `Protocol between the ${databaseTitle} server and its clients and backups (${key}). With ssl, every node gets a certificate, issued by ovs-pki on node-1.`,
@@ -56,7 +56,7 @@ const protocol = (key: string, databaseTitle: string): Parameter => ({
  * original names.
  */
 const allParameters: readonly Parameter[] = [
-  integer(
+  integerParameter(
     'token',
     'Token timeout',
     'If a node does not respond for this long, Corosync considers it lost. The third node adds 650 ms. The default of Corosync is 3000 ms.',
@@ -67,7 +67,7 @@ const allParameters: readonly Parameter[] = [
       unit: 'ms',
     },
   ),
-  integer(
+  integerParameter(
     'master_ip',
     'Last number of the shared address',
     'The address that clients and backups connect to, in the management network (master_ip). It moves with the promoted server, or belongs to the load balancer.',
@@ -98,7 +98,7 @@ const allParameters: readonly Parameter[] = [
     max: 200,
     required: true,
   },
-  integer(
+  integerParameter(
     'nb_master_port',
     'Northbound port',
     'The port on which clients and backups reach the Northbound server (nb_master_port).',
@@ -109,8 +109,8 @@ const allParameters: readonly Parameter[] = [
       unit: '',
     },
   ),
-  protocol('nb_master_protocol', 'Northbound'),
-  integer(
+  protocolParameter('nb_master_protocol', 'Northbound'),
+  integerParameter(
     'sb_master_port',
     'Southbound port',
     'The port on which clients and backups reach the Southbound server (sb_master_port).',
@@ -121,7 +121,7 @@ const allParameters: readonly Parameter[] = [
       unit: '',
     },
   ),
-  protocol('sb_master_protocol', 'Southbound'),
+  protocolParameter('sb_master_protocol', 'Southbound'),
   {
     key: 'manage_northd',
     title: 'Let Pacemaker run ovn-northd',
@@ -129,7 +129,7 @@ const allParameters: readonly Parameter[] = [
     type: 'boolean',
     default: false,
   },
-  integer(
+  integerParameter(
     'inactive_probe_interval',
     'Probe interval for idle clients',
     'After this time without a message, the servers check whether a client still responds (inactive_probe_interval).',
@@ -140,13 +140,13 @@ const allParameters: readonly Parameter[] = [
       unit: 'ms',
     },
   ),
-  integer('monitorInterval', 'Monitor interval, backups', 'How often Pacemaker checks the backup servers.', {
+  integerParameter('monitorInterval', 'Monitor interval, backups', 'How often Pacemaker checks the backup servers.', {
     default: 10,
     min: 1,
     max: 600,
     unit: 's',
   }),
-  integer(
+  integerParameter(
     'monitorPromoted',
     'Monitor interval, promoted',
     'How often Pacemaker checks the promoted servers. It can take this long until it notices a killed server. The value must differ from that for backups.',
@@ -157,7 +157,7 @@ const allParameters: readonly Parameter[] = [
       unit: 's',
     },
   ),
-  integer(
+  integerParameter(
     'monitorAddress',
     'Monitor interval, address',
     'How often Pacemaker checks that the address is still on its node. It can take this long until a disconnected node notices that it lost it. If the network returns earlier, either of two promoted nodes can win.',
@@ -184,6 +184,7 @@ const allParameters: readonly Parameter[] = [
   demoParameter,
   namespacesParameter,
 ];
+/** The settings that are commonly changed. All others are marked as `rare`. */
 const commonKeys: readonly string[] = ['address', 'demo'];
 export const pacemakerParameters = allParameters.map((one): Parameter =>
   commonKeys.includes(one.key) ? one : { ...one, rare: true },

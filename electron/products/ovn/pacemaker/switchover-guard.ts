@@ -21,8 +21,8 @@ const serverFunction = (id: string) =>
 /**
  * Plans the guard steps of an action that makes Pacemaker promote another node. Pacemaker only checks that a server
  * runs, and the former active server then replicates from the new one. So promoting a backup that lacks rows, even only
- * the last writes, would erase them everywhere. The steps compare the rows, shut clients out of the active server (the
- * hold), and compare again.
+ * the last writes, would erase those rows everywhere.
+ * The steps compare the rows, start a *hold* that shuts clients out of the active server, and compare again.
  * @param move either `from` a node that gives up its roles to any other, or `to` one node
  */
 export function pacemakerSwitchoverGuardSteps(
@@ -41,12 +41,14 @@ export function pacemakerSwitchoverGuardSteps(
     database,
     ...('to' in move ? { candidate: move.to } : {}),
   }));
+  // The advice that the guard gives when it refuses.
   const instead = 'Repair its replication, or put that node in standby so that it is not promoted.';
   const title = 'Check that the next active server has every write';
   const guardInput = { changes, copies: ovsdbReplicaComparer, consent, instead };
   const activeNodeNames = formatList([...new Set(movedDatabases.map(({ active }) => active))]);
   const holdCommands = movedDatabases.map(({ active, database }) => holdWrites(active, database.id));
   const releaseCommands = movedDatabases.map(({ active, database }) => releaseWrites(active, database.id));
+  // Compares the rows during the hold, and returns the step's result text.
   const compareHeld = async (operator: Operator, retriesLeft = maxRetries): Promise<string> => {
     try {
       return (await runGuard(operator, { ...guardInput, copies: comparerDuringHold })) ?? 'No write is at risk.';
@@ -85,6 +87,7 @@ const comparerAfterRelease: ReplicaComparer = {
     describeUnreplicatedWrites(operator, database, source, survivor, { timeout: 8000 + backupCatchUp.limit }),
 };
 
+/** Compares during the hold, when the active server can only be read through its held socket. */
 const comparerDuringHold: ReplicaComparer = {
   findMissingWrites: (operator, { database, source, survivor }) =>
     describeUnreplicatedWrites(operator, database, source, survivor, {
@@ -94,10 +97,14 @@ const comparerDuringHold: ReplicaComparer = {
 };
 
 /**
- * Builds a command that stops writes by closing all listeners and connections of an active server. Making it a backup
- * would stop writes too, but Pacemaker's monitor would take that for a failure. The node reopens the listeners by
- * itself, even if Quorate is killed: once the server is a backup, or after two minutes. The local socket (`punix:`) is
- * closed first, so that the backups still get what was written to it.
+ * Builds a command that starts the hold: it stops writes by closing all listeners (remotes) of an active server. Making
+ * the server a backup would stop writes too, but Pacemaker's monitor would take that for a failure. The script has
+ * three parts.
+ * 1. It saves the list of listeners, and opens the held socket, through which the rows are compared.
+ * 2. It starts `reopen` in the background, so that the hold ends even if Quorate is killed. That function restores the
+ *    listeners once the server is a backup, the held socket is deleted, or two minutes have passed.
+ * 3. It closes the listeners. `sort -r` puts the local socket (`punix:`) first, so that the backups still get what was
+ *    written to it.
  */
 function holdWrites(node: string, id: string): NodeCommand {
   const socket = heldSocket(id);

@@ -46,9 +46,10 @@ export function findPromotingConstraints(text: string, node: string, active: str
 }
 
 /**
- * Extends the OVSDB replica comparer with a check of Pacemaker's constraints. Pacemaker promotes the node that a
- * constraint prefers as soon as its servers run, before they have replicated anything, which erases the writes that the
- * node has missed.
+ * Extends the OVSDB replica comparer with a check of Pacemaker's constraints. If a constraint prefers a node, Pacemaker
+ * promotes that node as soon as its servers run, before they have replicated anything. That erases the writes that the
+ * node has missed. In `findTakeoverLoss`, `source` is the active node, and `survivor` is the node whose servers are
+ * about to start.
  */
 export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
   ...ovsdbReplicaComparer,
@@ -59,6 +60,7 @@ export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
   },
   findTakeoverLoss: async (operator, { source, survivor }) => {
     const text = await tryReadNodeFile(operator, source, cibFile);
+    // Null means that there is no such file, and undefined that it could not be read.
     if (text === null) return null;
     if (text === undefined)
       return {

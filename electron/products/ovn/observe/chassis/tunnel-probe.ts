@@ -20,6 +20,7 @@ export interface ProbedTunnel {
   readonly timeoutFactor: number;
 }
 
+/** How many packets each of the two ends has received, in the order of `ProbedTunnel.ends`. */
 type Counters = readonly number[];
 
 interface TunnelTest {
@@ -62,6 +63,9 @@ const firstTestBatch = { maxSize: 45, msPerTest: 50 };
  * Tests tunnels with packets. Each end sends an empty frame into OVN's own tunnel port, and the port of the other end
  * must count it. The frame belongs to no logical switch, so it is dropped there. This needs no workload and changes no
  * configuration.
+ * One timer starts a round with all tests that are due. A new tunnel waits for a batch of first tests. A working tunnel
+ * is tested again every few seconds. After a lost packet, a tunnel is retried quickly until a packet crosses or the
+ * tunnel counts as down.
  */
 export class TunnelProbe {
   #tests = new Map<string, TunnelTest>();
@@ -118,6 +122,7 @@ export class TunnelProbe {
     this.set([]);
   }
 
+  /** Sets the timer for the earliest test that is not running at present. */
   #schedule(): void {
     this.#stopTimer();
     const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
@@ -126,6 +131,7 @@ export class TunnelProbe {
     this.#stopTimer = nodeTimers.after(Math.max(0, nextDueAt - this.now()), () => void this.#runDueTests());
   }
 
+  /** Runs one round: the next batch of first tests, together with the repeated tests that are due. */
   async #runDueTests(): Promise<void> {
     const startedAt = this.now();
     const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
@@ -152,7 +158,8 @@ export class TunnelProbe {
   #record(test: TunnelTest, counts: Counts | null, startedAt: Millis): boolean {
     const { crosses: previousResult, lost: previousLosses, counters: baseline } = test;
     // True if the counters of both ends have risen, false if a packet was lost, and null if an end did not respond.
-    const crossed = counts?.after.every((count, end) => count > ((baseline ?? counts.before)[end] ?? count)) ?? null;
+    const countersBefore = baseline ?? counts?.before;
+    const crossed = counts?.after.every((count, endIndex) => count > (countersBefore?.[endIndex] ?? count)) ?? null;
     test.counters = crossed === false ? (counts?.before ?? null) : null;
     const now = this.now();
     test.busy = false;
@@ -164,12 +171,13 @@ export class TunnelProbe {
     // A lost packet leaves the earlier result in place until the tunnel counts as down.
     if (crossed !== false || isDown) test.crosses = crossed;
     test.dueAt = this.#scheduleNextTest(test, now);
-    if (previousResult !== false && test.crosses === false)
-      for (const { node } of test.tunnel.ends) this.#retestNodeTunnels(node, now);
+    const hasJustGoneDown = previousResult !== false && test.crosses === false;
+    if (hasJustGoneDown) for (const { node } of test.tunnel.ends) this.#retestNodeTunnels(node, now);
     const wasUndecided = previousLosses > 0 || previousResult === null;
     return test.crosses !== previousResult || (crossed !== false && wasUndecided);
   }
 
+  /** Returns when a tunnel is next tested, depending on whether it works, has begun to lose packets, or is broken. */
   #scheduleNextTest({ crosses, lost }: TunnelTest, now: Millis): Millis {
     if (crosses === true && lost === 0) {
       this.#lastScheduledAt = Math.max(now + testIntervalMs.working, this.#lastScheduledAt + testIntervalMs.perTunnel);
@@ -205,15 +213,18 @@ async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly 
   const ports = new Map<ProbeBridge, number[]>();
   for (const { bridge, port } of tunnels.flatMap(({ ends }) => ends))
     ports.set(bridge, [...(ports.get(bridge) ?? []), port]);
-  const onEach = async <T>(
+  // Sends a request to each bridge in parallel, for all of its tested ports, and returns the responses by bridge.
+  const requestFromEach = async <T>(
     bridges: readonly ProbeBridge[],
     request: (bridge: ProbeBridge, ports: number[]) => Promise<T>,
   ) => new Map(await Promise.all(bridges.map(async (one) => [one, await request(one, ports.get(one) ?? [])] as const)));
 
-  const before = await onEach([...ports.keys()], (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
+  const before = await requestFromEach([...ports.keys()], (bridge, bridgePorts) =>
+    bridge.readReceivedCounts(bridgePorts),
+  );
   const responding = [...ports.keys()].filter((bridge) => before.get(bridge) !== null);
-  const sent = await onEach(responding, (bridge, bridgePorts) => bridge.send(bridgePorts));
-  const after = await onEach(responding, (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
+  const sent = await requestFromEach(responding, (bridge, bridgePorts) => bridge.send(bridgePorts));
+  const after = await requestFromEach(responding, (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
   return tunnels.map(({ ends }) => {
     const selectCounters = (counts: typeof before) =>
       ends.flatMap(({ bridge, port }) => counts.get(bridge)?.get(port) ?? []);

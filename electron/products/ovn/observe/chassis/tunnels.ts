@@ -82,7 +82,8 @@ export function listTunnelPairs(
       const [from, to] = end.node < peer.node ? [end, peer] : [peer, end];
       const key = `${from.node} ${to.node}`;
       const pair = pairs.get(key) ?? { from, to, reports: [] };
-      if (pair.reports.every(({ by }) => by !== end.node)) pair.reports.push({ ...remote, by: end.node });
+      const isFirstPortOfNode = pair.reports.every(({ by }) => by !== end.node);
+      if (isFirstPortOfNode) pair.reports.push({ ...remote, by: end.node });
       pairs.set(key, pair);
     }
   return [...pairs.values()].toSorted(
@@ -98,6 +99,7 @@ export function buildTunnelView(pair: TunnelPair, crosses: boolean | null): Tunn
   return { from: pair.from.node, to: pair.to.node, type: 'geneve', state: tunnelState(pair, crosses) };
 }
 
+/** Derives a tunnel's state from its nodes, then from its two ports, and only then from the test with packets. */
 function tunnelState({ from, to, reports }: TunnelPair, crosses: boolean | null): TunnelView['state'] {
   const isCut = reports.some(({ address }) => from.detached.includes(address) || to.detached.includes(address));
   if (!from.runs || !to.runs || isCut) return 'down';

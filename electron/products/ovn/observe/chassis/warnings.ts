@@ -28,7 +28,7 @@ export interface ChassisWarningInputs extends ChassisContext {
 
 /**
  * Returns the warnings about nodes that do not work as a chassis, and about tunnels that are down between nodes that
- * do.
+ * do. A tunnel to a broken chassis gets no warning, since the warning about the chassis explains it.
  * @param isDue debounces a problem: it tells whether the problem has persisted long enough to be reported
  */
 export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue): readonly Warning[] {
@@ -42,14 +42,16 @@ export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue):
       return [];
     }
     const kind = getDebounceKind(problem);
-    // For a lagging chassis, the debounce key includes the `nb_cfg` that it has confirmed. Progress thus restarts the
-    // delay, because such a chassis is only slow.
+    // The problem `behind` means that a chassis has not applied the latest configuration, and `has` is the sequence
+    // number (`nb_cfg`) that it has confirmed. That number is part of the debounce key, so a chassis that is slow but
+    // makes progress restarts the delay.
     const debounceKey = `${facts.node} ${problem.is === 'behind' ? problem.has : kind}`;
     const isBacklog = problem.is === 'behind';
     if (!isDue(debounceKey, kind, [facts], isBacklog)) {
       if (isBacklog) workingChassis.set(facts.node, facts);
       return [];
     }
+    // An empty `peers` list leaves the warning out while the node's link to a leader is cut, which explains it.
     const peers = needsSouthbound ? { peers: [] } : {};
     return [{ code: 'chassis/not-working', ...explainChassis(inputs, facts, problem), node: facts.node, ...peers }];
   });
@@ -70,8 +72,9 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
   const quote = findVersionMismatchLine(context, chassis);
   if (quote !== null) return { is: 'other-version', quote };
   if (isOlderThanNorthd(context, chassis)) return { is: 'older' };
-  if (settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? '')))
-    return { is: 'unconfigured' };
+  const lacksTunnelSettings =
+    settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? ''));
+  if (lacksTunnelSettings) return { is: 'unconfigured' };
   if ((settings?.get('ovn-bridge') ?? 'br-int') !== 'br-int') return { is: 'other-bridge' };
   if (!registered) return { is: 'unregistered' };
   return lag === null ? null : { is: 'behind', has: lag };

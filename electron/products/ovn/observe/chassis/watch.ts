@@ -26,6 +26,7 @@ export interface ChassisRegistry {
   readonly lags: ReadonlyMap<string, ChassisFacts['lag']>;
   readonly southboundWorks: boolean;
   readonly northdVersion: string | null;
+  /** The addresses of the Southbound to which a chassis should connect, or null if they are unknown. */
   readonly remotes: string | null;
   /** Returns false if the product reports that the node is not a chassis. */
   readonly isEnabled: (node: string) => boolean;
@@ -102,8 +103,10 @@ export class ChassisWatch implements ObserverPart {
   }
 
   /**
-   * Returns the current tunnels and the warnings about chassis. It also selects which tunnels and chassis are tested
-   * from then on.
+   * Returns the current tunnels and the warnings about chassis. It pairs the tunnel ports of all nodes, hands the
+   * testable pairs to the probe, combines them with the probe's latest results, and collects the facts about each
+   * chassis for the warnings. As a side effect, this selects which tunnels are tested and which chassis are polled from
+   * then on.
    */
   evaluate(
     registry: ChassisRegistry,
@@ -158,8 +161,8 @@ export class ChassisWatch implements ObserverPart {
   }
 
   /**
-   * Collects the facts about a node's chassis, or returns null if the node should not work as a chassis at present.
-   * Polling of its daemons is enabled only if it should.
+   * Collects the facts about a node's chassis. Returns null if the node is not a chassis, does not run, or is cut. In
+   * those cases, it also stops polling the node's daemons.
    */
   #collectFacts(foundNode: FoundNode, { listChassisNames, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
@@ -192,6 +195,7 @@ export class ChassisWatch implements ObserverPart {
     return this.lab.links.isCut(a, b, geneveTraffic);
   }
 
+  /** Whether packets cross a tunnel. Null if the tunnel is not tested, or has no result yet. */
   #crosses(tunnel: ProbedTunnel | null): boolean | null {
     if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
     // An end whose bridge is absent cannot be queried, but it certainly passes no packets.
@@ -200,8 +204,8 @@ export class ChassisWatch implements ObserverPart {
   }
 
   /**
-   * Returns the tunnel to test for a pair of nodes, or null if its state is known without packets or they cannot be
-   * sent.
+   * Returns the tunnel to test for a pair of nodes. Returns null if the tunnel's state is known without a test, or if
+   * an end has no port to send from.
    */
   #buildProbedTunnel(
     pair: TunnelPair,

@@ -27,6 +27,7 @@ export const connectionLogPatterns = [
  * they are not restricted.
  */
 export function restrictConnectionPatterns(addresses: readonly string[]): readonly RegExp[] {
+  // A lookahead for any of the addresses, e.g. `^(?=.*(?:10\.0\.0\.2|6642)\b).*`.
   const prefixPattern = addresses.length === 0 ? '' : `^(?=.*(?:${addresses.join('|').replaceAll('.', '\\.')})\\b).*`;
   return connectionLogPatterns.map(({ source }) => new RegExp(`${prefixPattern}(?:${source})`));
 }

@@ -45,8 +45,8 @@ export class DaemonLink {
   /** The arguments of the daemon's command line. Empty until its process has been found. */
   argv: readonly string[] = [];
   /**
-   * Whether the daemon is known to have run: it has responded, or it was killed or its service stopped before the
-   * initial poll. If not, its first start may still be to come.
+   * Whether the daemon is known to have run at some time. The evidence is a response, a leftover pid file, or a service
+   * that had been stopped before the initial poll. If false, the daemon's first start may still be to come.
    */
   hasRun = false;
   #session: JsonRpcSession | null = null;
@@ -112,6 +112,7 @@ export class DaemonLink {
     session?.close();
   }
 
+  /** Finds the daemon's process, opens its socket, and reads its version. Without a running process, returns why. */
   async #connect(): Promise<JsonRpcSession | UnresponsiveReason> {
     const { program, run } = this.daemon;
     const pid = await this.#findProcess();

@@ -3,14 +3,15 @@ import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.t
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 
 /**
- * `start`: how long a node may take to start its daemons. `initialPoll`: a problem that appears this soon after the
- * first responses probably existed before.
+ * Two time windows. `start` is how long a node may take to start its daemons. `initialPoll` begins with the observer's
+ * first responses; a problem that appears within it counts as preexisting.
  */
 const windowsMs = { start: 15_000, initialPoll: 5000 };
 /**
- * How long each kind of problem must persist before it is reported. `found` applies if the problem already existed at
- * the initial poll, and `inspect` waits for that delay. `begun` applies if the problem was seen to begin, e.g. during a
- * run.
+ * How long each kind of problem must persist before it is reported.
+ * `found` applies to a preexisting problem: one that was already there at the initial poll. `quorate inspect` waits for
+ * this delay, so it is short.
+ * `begun` applies to a problem that was seen to begin, e.g. during a run.
  */
 const debounceMs = {
   /** A state that only a person causes, e.g. a paused daemon. */
@@ -91,14 +92,23 @@ export class FaultDelays {
     this.#debouncer.close();
   }
 
-  /** Runs one evaluation. Problems that `check` does not report again are forgotten (see `ProblemDebouncer.round`). */
+  /**
+   * Runs one evaluation, in which `check` reports each present problem through `isDue`. Problems that it does not
+   * report again are forgotten. A problem is due in these cases:
+   * - It is a remembered backlog, which was due before.
+   * - It is preexisting, and has persisted for its `found` delay.
+   * - It is new, and has persisted for its `begun` delay, or for the startup window if that is longer and a node is
+   *   still starting.
+   */
   round<T>(check: (isDue: IsDue) => T): T {
     const now = this.lab.now();
     const previousProblems = this.#problems;
     this.#problems = new Map();
     this.#waiting = false;
-    for (const [backlogKey, at] of this.#backlogs)
-      if (at < this.#lastRoundAt && now - at > maxHiddenBacklogMs) this.#backlogs.delete(backlogKey);
+    for (const [backlogKey, lastSeenAt] of this.#backlogs) {
+      const wasHiddenInLastRound = lastSeenAt < this.#lastRoundAt;
+      if (wasHiddenInLastRound && now - lastSeenAt > maxHiddenBacklogMs) this.#backlogs.delete(backlogKey);
+    }
     this.#lastRoundAt = now;
     return this.#debouncer.round(now, (hasPersisted) =>
       check((key, kind, nodes, isBacklog = false) => {
@@ -113,6 +123,7 @@ export class FaultDelays {
           kind === 'certain' ||
           kind === 'ended' ||
           nodes.every(({ since }) => at - (since ?? 0) >= windowsMs.start * timeoutFactor);
+        // This is decided when a problem first appears, and then carried from round to round.
         const isPreexisting =
           previousProblems.get(key) ??
           (isPastStartup(this.#openedAt) && this.lab.settledFor() < windowsMs.initialPoll * timeoutFactor);

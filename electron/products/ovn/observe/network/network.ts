@@ -34,6 +34,7 @@ export function readNetwork(
       direction: readStringColumn(row['direction']),
       priority: readIntegerColumn(row['priority']),
       tier: readIntegerColumn(row['tier']),
+      // Whether the ACL is applied after load balancing, which only an ingress (`from-lport`) ACL can ask for.
       afterLb:
         readStringColumn(row['direction']) === 'from-lport' &&
         readMapColumn(row['options']).get('apply-after-lb')?.toLowerCase() === 'true',

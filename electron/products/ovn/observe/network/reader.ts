@@ -15,7 +15,9 @@ interface Contents {
 /** Everything that is derived from the rows of the Northbound and the Southbound. */
 interface DerivedNetwork {
   readonly network: LogicalNetwork;
+  /** A change that northd has not applied to the Southbound. Null if there is none, or a database does not respond. */
   readonly backlog: ReturnType<typeof findNorthdBacklog>;
+  /** The chassis that have not confirmed the latest configuration. */
   readonly lags: ReturnType<typeof findLaggingChassis>;
   readonly northdVersion: string | null;
 }
@@ -41,11 +43,13 @@ export class NetworkReader {
   read(nodes: readonly string[]): DerivedNetwork & { readonly logical: LogicalView } {
     const { nb, sb, facts } = this;
     const sources = { northbound: describeSource(nb), southbound: describeSource(sb) };
+    // The cache key: the tables of both databases with their revisions, and the facts that come from elsewhere.
     const inputs = [
       ...[nb, sb].flatMap(({ watch }) => [watch.tables, watch.tables.revision]),
       JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
     ];
-    if (this.#cached === null || inputs.some((input, index) => input !== this.#inputs[index])) {
+    const haveInputsChanged = inputs.some((input, index) => input !== this.#inputs[index]);
+    if (this.#cached === null || haveInputsChanged) {
       const southboundIndex = new SouthboundIndex(sb.watch.tables, facts);
       this.#inputs = inputs;
       const network = readNetwork(nb.watch.tables, southboundIndex, sources);
@@ -77,11 +81,8 @@ function summariseGateways({ routers }: LogicalNetwork): Pick<LogicalView, 'gate
     .flatMap(({ ports }) => ports.filter((port) => port.gateways.length > 0))
     .map(({ name, activeOn, gateways: gatewayChassis }) => {
       const node = activeOn?.runs === true ? activeOn.node : null;
-      return {
-        port: name,
-        node,
-        standby: gatewayChassis.flatMap((one) => (one.runs && one.node !== node ? (one.node ?? []) : [])),
-      };
+      const otherRunningChassis = gatewayChassis.filter((chassis) => chassis.runs && chassis.node !== node);
+      return { port: name, node, standby: otherRunningChassis.flatMap((chassis) => chassis.node ?? []) };
     });
   return gateways.length === 0 ? {} : { gateways };
 }

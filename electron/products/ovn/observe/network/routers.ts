@@ -22,7 +22,7 @@ export function readRouters(northbound: OvsdbTables, southboundIndex: Southbound
       const ports = sortRowsByName(
         rows('Logical_Router_Port', 'ports').map((port) => readPort(port, northbound, southboundIndex)),
       );
-      const chassis = readMapColumn(row['options']).get('chassis');
+      const pinnedChassis = readMapColumn(row['options']).get('chassis');
       const routes = rows('Logical_Router_Static_Route', 'static_routes').map(readRoute);
       const policies = rows('Logical_Router_Policy', 'policies').map(([uuid, policy]) => ({
         id: uuid,
@@ -43,7 +43,7 @@ export function readRouters(northbound: OvsdbTables, southboundIndex: Southbound
         name: readStringColumn(row['name']),
         ...readRowAlias('Logical_Router', row),
         enabled: readBooleanColumn(row['enabled']) !== false,
-        pinnedTo: chassis === undefined ? null : southboundIndex.locateChassis(chassis),
+        pinnedTo: pinnedChassis === undefined ? null : southboundIndex.locateChassis(pinnedChassis),
         ports,
         routes: [...ports.flatMap(connectedRoutes), ...routes.toSorted((a, b) => compareNames(a.prefix, b.prefix))],
         policies: sortRowsByPriority(policies),
@@ -54,6 +54,7 @@ export function readRouters(northbound: OvsdbTables, southboundIndex: Southbound
   );
 }
 
+/** Converts a router port. Its `gateways` are the chassis on which it can be active, highest priority first. */
 function readPort(
   [id, row]: readonly [string, OvsdbRow],
   northbound: OvsdbTables,
@@ -62,7 +63,7 @@ function readPort(
   const name = readStringColumn(row['name']);
   // If a port has an HA chassis group, ovn-northd ignores its `gateway_chassis`.
   const [group] = resolveReferences(northbound, 'HA_Chassis_Group', row['ha_chassis_group']);
-  const chassis =
+  const gatewayRows =
     group === undefined
       ? resolveReferences(northbound, 'Gateway_Chassis', row['gateway_chassis'])
       : resolveReferences(northbound, 'HA_Chassis', group[1]['ha_chassis']);
@@ -73,9 +74,12 @@ function readPort(
     mac: readStringColumn(row['mac']),
     networks: readStringsColumn(row['networks']),
     peer: readStringColumn(row['peer']) || null,
-    gateways: chassis
-      .map(([, one]) =>
-        southboundIndex.gateway(readStringColumn(one['chassis_name']), readIntegerColumn(one['priority'])),
+    gateways: gatewayRows
+      .map(([, gatewayRow]) =>
+        southboundIndex.gateway(
+          readStringColumn(gatewayRow['chassis_name']),
+          readIntegerColumn(gatewayRow['priority']),
+        ),
       )
       .toSorted((a, b) => b.priority - a.priority || compareNames(a.chassis, b.chassis)),
     // The gateway is active where its chassis-redirect port `cr-NAME` is bound.
@@ -83,6 +87,7 @@ function readPort(
   };
 }
 
+/** Returns the implicit routes of a router port: one to each subnet in which the port has an address. */
 function connectedRoutes({ id, name, networks }: RouterPort): readonly Route[] {
   const subnets = networks.map(getSubnet).filter((subnet) => subnet !== null);
   return subnets.map((prefix) => ({

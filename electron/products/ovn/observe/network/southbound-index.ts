@@ -17,7 +17,10 @@ export interface ChassisNodeFacts {
   readonly bfdOf: (node: string) => GatewayChassis['bfd'];
 }
 
-/** A row of `Port_Binding`: the chassis to which a port is bound, and whether it is up. */
+/**
+ * A row of `Port_Binding`. `place` is the chassis to which the port is bound, with that chassis's node; it is null for
+ * an unbound port.
+ */
 export interface PortBindingState {
   readonly place: ChassisPlace | null;
   readonly up: boolean | null;
@@ -28,6 +31,7 @@ export class SouthboundIndex {
   readonly chassis: readonly ChassisView[];
   readonly #byName: ReadonlyMap<string, ChassisPlace>;
   readonly #bindings: ReadonlyMap<string, PortBindingState>;
+  /** Which node is connected to which physical network. */
   readonly #mappings: readonly { readonly network: string; readonly node: string }[];
 
   constructor(
@@ -45,6 +49,7 @@ export class SouthboundIndex {
     this.#byName = new Map([...byId.values()].map((place) => [place.chassis, place]));
     this.#mappings = [...southbound.table('Chassis')].flatMap(([id, row]) => {
       const node = byId.get(id)?.node ?? null;
+      // The setting pairs physical networks with bridges, e.g. `physnet1:br-ex,physnet2:br-vlan`.
       const pairs = readMapColumn(row['other_config']).get('ovn-bridge-mappings')?.split(',') ?? [];
       return node === null ? [] : pairs.map((pair) => ({ network: pair.replace(/:.*/, ''), node }));
     });
@@ -64,6 +69,7 @@ export class SouthboundIndex {
     return this.#byName.get(chassis) ?? { chassis, node: null, runs: false };
   }
 
+  /** Describes a chassis as a candidate for a gateway port: its location, its priority, and its BFD state. */
   gateway(chassis: string, priority: number): GatewayChassis {
     const place = this.locateChassis(chassis);
     return { ...place, priority, bfd: place.node === null ? null : this.nodes.bfdOf(place.node) };
@@ -79,6 +85,7 @@ export class SouthboundIndex {
   }
 }
 
+/** Returns each chassis by its UUID, with the first of its tunnel encapsulations. */
 function readChassis(southbound: OvsdbTables): ReadonlyMap<string, ChassisView> {
   const encaps = southbound.table('Encap');
   return new Map(

@@ -21,7 +21,10 @@ import { readRowAlias } from './aliases.ts';
 import type { PortBindingState, SouthboundIndex } from './southbound-index.ts';
 import { sortRowsByName, listLoadBalancerIds, resolveReferences } from './rows.ts';
 
-/** The types of switch ports that are bound to a single chassis (ovn-nb(5), `Logical_Switch_Port`). */
+/**
+ * The types of switch ports that are bound to a single chassis (ovn-nb(5), `Logical_Switch_Port`). The empty type is an
+ * ordinary port of a workload.
+ */
 const boundTypes: ReadonlySet<string> = new Set(['', 'virtual', 'external', 'l2gateway', 'vtep', 'remote']);
 
 /** What is needed besides the Northbound's tables to convert its switches. */
@@ -49,18 +52,13 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
       const configuredSubnet = readMapColumn(row['other_config']).get('subnet');
       const routerNetworks = ports.flatMap(({ peer }) => routerPorts.get(peer ?? '')?.networks ?? []);
       const rowsWithAcls = new Set([row, ...ports.flatMap((port) => groups.get(port.id) ?? [])]);
-      const acls = new Set([...rowsWithAcls].flatMap((one) => readUuidColumn(one['acls'])));
+      const acls = new Set([...rowsWithAcls].flatMap((switchOrGroup) => readUuidColumn(switchOrGroup['acls'])));
+      const networks = configuredSubnet === undefined ? routerNetworks : [configuredSubnet];
       return {
         id,
         name: readStringColumn(row['name']),
         ...readRowAlias('Logical_Switch', row),
-        subnets: [
-          ...new Set(
-            (configuredSubnet === undefined ? routerNetworks : [configuredSubnet]).flatMap(
-              (one) => getSubnet(one) ?? [],
-            ),
-          ),
-        ],
+        subnets: [...new Set(networks.flatMap((network) => getSubnet(network) ?? []))],
         ports,
         acls: [...acls].toSorted((a, b) => (aclOrder.get(a) ?? 0) - (aclOrder.get(b) ?? 0)),
         loadBalancers: listLoadBalancerIds(northbound, row),
@@ -69,6 +67,7 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
   );
 }
 
+/** Returns the port groups that contain each port, by the port's UUID. */
 function groupsByPort(northbound: OvsdbTables): ReadonlyMap<string, readonly OvsdbRow[]> {
   const groups = new Map<string, OvsdbRow[]>();
   for (const group of northbound.table('Port_Group').values())
@@ -76,16 +75,18 @@ function groupsByPort(northbound: OvsdbTables): ReadonlyMap<string, readonly Ovs
   return groups;
 }
 
+/** Converts a switch port. A port of a type that is never bound to a chassis has no `state`, unless it is disabled. */
 function readPort(
   [id, row]: readonly [string, OvsdbRow],
   { southboundIndex, southboundAnswers }: SwitchReadContext,
 ): SwitchPort {
-  const [name, type, addresses] = [
-    readStringColumn(row['name']),
-    readStringColumn(row['type']),
-    readStringsColumn(row['addresses']),
-  ];
-  const [options, parent] = [readMapColumn(row['options']), readStringColumn(row['parent_name'])];
+  const name = readStringColumn(row['name']);
+  const type = readStringColumn(row['type']);
+  const addresses = readStringsColumn(row['addresses']);
+  const options = readMapColumn(row['options']);
+  const parent = readStringColumn(row['parent_name']);
+  const isDisabled = readBooleanColumn(row['enabled']) === false;
+  // An address entry mixes a MAC with IP addresses, e.g. `0a:00:00:00:00:01 10.0.0.5`.
   const addressTokens = [...addresses, readStringColumn(row['dynamic_addresses'])].flatMap((one) =>
     one.split(/[\s,]+/),
   );
@@ -107,11 +108,11 @@ function readPort(
     ...(parent === '' ? {} : { trunk: { parent, tag: readIntegerColumn(row['tag']) } }),
     ...(type === 'localnet' && { mappedOn: southboundIndex.listMappedNodes(options.get('network_name') ?? '') }),
     boundTo: binding?.place ?? null,
-    state:
-      readBooleanColumn(row['enabled']) === false ? 'disabled' : binding && getPortState(binding, southboundAnswers),
+    state: isDisabled ? 'disabled' : binding && getPortState(binding, southboundAnswers),
   };
 }
 
+/** Returns the state of a port's binding. A node that is down takes precedence over what the Southbound reports. */
 function getPortState({ place, up }: PortBindingState, southboundAnswers: boolean): PortState {
   if (place !== null && place.node !== null && !place.runs) return 'node-down';
   if (!southboundAnswers) return 'unknown';

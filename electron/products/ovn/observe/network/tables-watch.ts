@@ -21,8 +21,8 @@ export interface ContentSource {
 
 /**
  * Monitors the contents of one replicated database on a single node. It prefers the leader, then a replica that is in
- * sync, then any that responds. A replica of the last kind may be stale, so `observed` then reports no response. The
- * node only changes if necessary.
+ * sync, then any replica that responds. The monitor only moves to another node if the current replica is gone or may be
+ * stale.
  */
 export class TablesWatch {
   #tables = new OvsdbTables();
@@ -51,6 +51,10 @@ export class TablesWatch {
     return this.#loaded;
   }
 
+  /**
+   * Returns where the contents come from, and when they were last known to be true, which it also remembers. `answers` is
+   * false if the monitor does not run, or its replica may be stale.
+   */
   observed(): Observed {
     const isLive = this.#loaded && this.#source?.answers === true && this.#source.monitors === this.#monitors;
     if (isLive) this.#observedAt = this.#source?.lastAnswerAt ?? null;
@@ -68,10 +72,12 @@ export class TablesWatch {
     if (best === undefined) return;
     const current = this.#source;
     const isCurrentUsable = current !== null && serving.includes(current) && current.monitors === this.#monitors;
-    if (isCurrentUsable && (current.rank > 0 || best.rank === 0)) return;
+    const isCurrentGoodEnough = isCurrentUsable && (current.rank > 0 || best.rank === 0);
+    if (isCurrentGoodEnough) return;
     void this.#monitor(best);
   }
 
+  /** Moves the monitor to a replica. The old contents stay visible until the new ones have arrived. */
   async #monitor(source: ContentSource): Promise<void> {
     const monitors = source.monitors;
     if (monitors === null) return;
@@ -82,14 +88,14 @@ export class TablesWatch {
     this.#monitors = monitors;
     this.#loaded = false;
     const isStillCurrent = () => this.#monitors === monitors;
-    const changed = () => isStillCurrent() && this.onChange();
-    const ended = () => {
+    const onTablesChanged = () => isStillCurrent() && this.onChange();
+    const onMonitorEnded = () => {
       if (!isStillCurrent()) return;
       this.#monitors = null;
       this.onChange();
     };
     try {
-      const tables = await monitors.follow(this.name, this.requests, changed, monitorTimeoutMs, ended);
+      const tables = await monitors.follow(this.name, this.requests, onTablesChanged, monitorTimeoutMs, onMonitorEnded);
       if (!isStillCurrent()) return;
       this.#tables = tables;
       this.#loaded = true;

@@ -4,8 +4,8 @@ import type { TableRequests } from '../ovsdb/monitors.ts';
  * Builds the monitor request of a table from space-separated column names. Those in `sets` can hold several elements.
  */
 const table = (columns: string, sets = '') => {
-  const many = sets.split(' ').filter((column) => column !== '');
-  return { columns: [...columns.split(' '), ...many], sets: many };
+  const setColumns = sets.split(' ').filter((column) => column !== '');
+  return { columns: [...columns.split(' '), ...setColumns], sets: setColumns };
 };
 
 /**

@@ -39,6 +39,10 @@ function summariseParent(row: OvsdbRow): { name: string; ports: number } {
   return { name: readStringColumn(row['name']), ports: readUuidColumn(row['ports']).length };
 }
 
+/**
+ * Lists the ports of a switch or router (`parent`), each with the node on which it is bound. The Northbound reports
+ * whether a switch port is up. For a router port, only its binding in the Southbound does.
+ */
 function listPorts(
   parent: OvsdbRow,
   northbound: OvsdbTables,
@@ -60,12 +64,10 @@ function listPorts(
     const type = isSwitchPort ? readStringColumn(row['type']) : '';
     const peer = type === 'router' ? readMapColumn(row['options']).get('router-port') : undefined;
     const dynamic = readStringColumn(row['dynamic_addresses']);
-    const [requestedChassis, childOf] = [
-      readMapColumn(row['options']).get('requested-chassis'),
-      readStringColumn(row['parent_name']),
-    ];
+    const requestedChassis = readMapColumn(row['options']).get('requested-chassis');
+    const childOf = readStringColumn(row['parent_name']);
     const interfaceVersion = readMapColumn(row['options']).get('iface-id-ver');
-    const optional = {
+    const optionalFields = {
       ...(isSwitchPort && readRowAlias(table, row)),
       ...(dynamic !== '' && { dynamic }),
       ...(peer !== undefined && { peer }),
@@ -73,7 +75,7 @@ function listPorts(
       ...(interfaceVersion !== undefined && { interfaceVersion }),
       ...(childOf !== '' && { childOf }),
     };
-    return { name, parent: readStringColumn(parent['name']), type, addresses, ...optional, node, up };
+    return { name, parent: readStringColumn(parent['name']), type, addresses, ...optionalFields, node, up };
   });
 }
 

@@ -19,7 +19,8 @@ const readGlobalCounter = (tables: OvsdbTables, table: string, column: string) =
 
 /**
  * Finds a change that northd has not applied, by comparing the tables of both databases that are monitored anyway.
- * Returns null if there is none.
+ * Returns null if there is none. There are two signs: a row that is missing in one database, and the Northbound's
+ * counters. A client raises `nb_cfg` to request a sync, and northd copies that number to `sb_cfg` when it has done so.
  */
 export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
   const requestedSeqno = readGlobalCounter(northbound, 'NB_Global', 'nb_cfg');
@@ -33,6 +34,10 @@ export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTabl
   return findMissingRow(northbound, southbound) ?? counterBacklog;
 }
 
+/**
+ * Finds the first difference between the databases: a deleted switch that the Southbound still has, or a switch or port
+ * that it lacks. In the descriptions, `there` means the Southbound.
+ */
 function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
   const switches = northbound.table('Logical_Switch');
   const southboundSwitchNames = new Map(
@@ -57,13 +62,13 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
     for (const id of readUuidColumn(row['ports'])) {
       const port = northbound.table('Logical_Switch_Port').get(id);
       const name = readStringColumn(port?.['name']);
-      // northd deliberately skips a port whose name is taken, and may skip one with a type or a parent whose
-      // counterpart is missing. So only plain ports are checked.
-      const isPlain =
+      // northd deliberately skips a port that has the name of a router port. It may also skip a port that has a type or
+      // a parent, if the port refers to something that is missing. So only ordinary ports are checked.
+      const isOrdinaryPort =
         readStringColumn(port?.['type']) === '' &&
         readStringColumn(port?.['parent_name']) === '' &&
         !routerPorts.has(name);
-      if (port !== undefined && isPlain && !southboundPorts.has(name))
+      if (port !== undefined && isOrdinaryPort && !southboundPorts.has(name))
         return { key: id, description: `the port ${name} is missing there` };
     }
   }

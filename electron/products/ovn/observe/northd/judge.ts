@@ -19,7 +19,10 @@ export interface NorthdFacts extends TimedNode {
   readonly hasRun: boolean;
   /** Whether the recipe runs a northd on this node. */
   readonly isExpected: boolean;
-  /** For each database, the nodes whose servers its remotes name. Null while that is unknown. */
+  /**
+   * For each database, the nodes whose servers northd is configured to connect to (its remotes). Null while that is
+   * unknown.
+   */
   readonly reaches: Readonly<Record<'nb' | 'sb', readonly string[] | null>>;
 }
 
@@ -47,7 +50,10 @@ export interface FaultyNorthd {
   readonly description: string;
 }
 
-/** The health of ovn-northd across a lab. `part` lists the nodes on which it works, for the lab's headline. */
+/**
+ * The health of ovn-northd across a lab. `part` describes northd as something that the Northbound needs: it lists the
+ * nodes on which northd works, for the lab's headline.
+ */
 export interface NorthdJudgement {
   readonly part: NeededPart;
   /** The node losses after which no northd would reach a database. */
@@ -60,6 +66,8 @@ export interface NorthdJudgement {
 /**
  * Determines on which nodes ovn-northd works or could take over, and why it does not on the others. Only the northd
  * that holds a lock in the Southbound is active, and the others are standbys.
+ * First, each instance is classed as working, faulty or undecided. Then, if only standbys work and none gets the lock,
+ * northd is blocked and counts as working nowhere. Last, it predicts which node losses would leave no northd working.
  * @param isDue debounces a fault: it tells whether the fault has persisted long enough to be reported
  */
 export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement {
@@ -88,8 +96,13 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
     }
     if (fault.is === 'stopped' && !isExpected) continue;
     const isBacklog = fault.is === 'stuck';
-    if (isDue(`${node} ${getDebounceKey(fault)}`, getDebounceKind(fault, hasRun), [instance], isBacklog))
-      faulty.push({ node, fault, description: describeFault(fault, databases) });
+    const hasPersisted = isDue(
+      `${node} ${getDebounceKey(fault)}`,
+      getDebounceKind(fault, hasRun),
+      [instance],
+      isBacklog,
+    );
+    if (hasPersisted) faulty.push({ node, fault, description: describeFault(fault, databases) });
     else {
       isSettled = false;
       // northd recovers from these faults by itself, e.g. after an election, so it counts as working until they
@@ -106,6 +119,9 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
   const workingNodes = isBlocked ? [] : working.map(({ node }) => node);
   const why = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
   const expectedCount = instances.filter(({ isExpected }) => isExpected).length;
+  const canPredict = !isUndecided && workingNodes.length > 0;
+  const hasSpareInstance = workingNodes.length >= 2;
+  const isWaitingForLock = isBlocked && faulty.every(({ fault }) => fault.is !== 'stuck');
   return {
     part: {
       name: 'northd',
@@ -114,15 +130,14 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
       // `asking` means that the result is not known yet. Two working instances are enough to survive a loss anyway.
       ...(isUndecided && workingNodes.length < Math.min(2, expectedCount) ? { asking: true } : {}),
     },
-    predictions:
-      isUndecided || workingNodes.length === 0
-        ? []
-        : [
-            ...(workingNodes.length < 2 ? [] : predictSingleRemoteFailures(working, databases)),
-            ...predictLockTakeovers(inputs, faulty),
-          ],
+    predictions: canPredict
+      ? [
+          ...(hasSpareInstance ? predictSingleRemoteFailures(working, databases) : []),
+          ...predictLockTakeovers(inputs, faulty),
+        ]
+      : [],
     faulty,
-    waiting: isBlocked && faulty.every(({ fault }) => fault.is !== 'stuck') ? standbys.map(({ node }) => node) : [],
+    waiting: isWaitingForLock ? standbys.map(({ node }) => node) : [],
   };
 }
 
@@ -225,6 +240,7 @@ function predictLockTakeovers(
     instances.flatMap(({ node, state }) =>
       typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],
     );
+  // The nodes whose loss makes the Southbound grant the lock anew.
   const losses = new Set([listNodesInRole('active'), getQuorum(databases.sb).leader ?? []].flat());
   return faulty
     .filter(({ node, fault }) => 'from' in fault && fault.from === 'nb' && listNodesInRole('standby').includes(node))

@@ -44,31 +44,34 @@ export interface NorthdContext {
   readonly getCorrectRemotes?: (id: 'nb' | 'sb') => string | null;
 }
 
-const effect = 'Changes in OVN NB do not reach OVN SB.';
+const outageEffectText = 'Changes in OVN NB do not reach OVN SB.';
 
 /** Returns one warning for each node on which ovn-northd does not work, and one more if no standby takes over. */
 export function listNorthdWarnings(
   { part, faulty, waiting }: NorthdJudgement,
   context: NorthdContext,
 ): readonly Warning[] {
+  // `part.nodes` are the nodes on which northd works, and `part.asking` is true while that is not known yet.
   const isDownEverywhere = part.nodes.length === 0 && part.asking !== true;
-  const isAbsent = isDownEverywhere && faulty.every(({ fault }) => fault.is === 'stopped');
-  const nodeWarnings = faulty.map((one): Warning => {
-    const { node, fault, description } = one;
+  const isStoppedEverywhere = isDownEverywhere && faulty.every(({ fault }) => fault.is === 'stopped');
+  const nodeWarnings = faulty.map((faultyNorthd): Warning => {
+    const { node, fault, description } = faultyNorthd;
     let detail = '.';
     if (fault.is === 'stuck') detail = `: ${fault.backlog.description}.`;
-    else if (isDownEverywhere) detail = `. ${effect}`;
+    else if (isDownEverywhere) detail = `. ${outageEffectText}`;
     return {
-      code: isAbsent ? 'northd/absent' : 'northd/not-working',
+      code: isStoppedEverywhere ? 'northd/absent' : 'northd/not-working',
       message: `ovn-northd on ${node} ${description}${detail}`,
-      ...suggestRepair(one, context),
+      ...suggestRepair(faultyNorthd, context),
       node,
+      // An empty `peers` list leaves the warning out while the node's link to a leader is cut, which explains it.
       ...(fault.is === 'disconnected' || fault.is === 'stuck' ? { peers: [] } : {}),
       database: 'nb',
     };
   });
+  // `waiting` lists the standbys, if none of them has got the Southbound lock for a long time.
   if (waiting.length === 0) return nodeWarnings;
-  const message = `No ovn-northd is active: on ${formatList(waiting)} it waits for the lock in OVN SB, which another client holds. ${effect}`;
+  const message = `No ovn-northd is active: on ${formatList(waiting)} it waits for the lock in OVN SB, which another client holds. ${outageEffectText}`;
   const possibleLockHolder = faulty.find(({ fault }) => fault.is === 'frozen' || fault.is === 'silent');
   const advice =
     possibleLockHolder === undefined
@@ -77,14 +80,15 @@ export function listNorthdWarnings(
   return [...nodeWarnings, { code: 'northd/none-active', message, ...advice, database: 'nb' }];
 }
 
+/** Returns the advice for one faulty northd: a repair if one is known, otherwise a quote from its log. */
 function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, getCorrectRemotes }: NorthdContext): Advice {
   const quote = (patterns: readonly RegExp[]) => find(node, setup.log, patterns);
-  const isByUser = setup.startedBy === 'user';
+  const isStartedByUser = setup.startedBy === 'user';
   switch (fault.is) {
     case 'paused':
       return advise(lab, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-northd resume' });
     case 'misdirected': {
-      if (isByUser)
+      if (isStartedByUser)
         return advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'));
       const correctRemotes = getCorrectRemotes?.(fault.from) ?? null;
       if (correctRemotes === null) return { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
@@ -102,7 +106,7 @@ function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, getCor
     case 'failing':
     case 'frozen':
     case 'silent':
-      if (fault.is === 'stopped' && isByUser) return advise(lab, '', actionRemedy('start-northd'));
+      if (fault.is === 'stopped' && isStartedByUser) return advise(lab, '', actionRemedy('start-northd'));
       return adviseUnresponsiveDaemon({ lab, node, daemon: northdDaemon(setup), quote }, fault.is);
   }
 }

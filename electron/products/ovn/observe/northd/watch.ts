@@ -79,8 +79,11 @@ export class NorthdWatch implements ObserverPart {
   }
 
   /**
-   * Judges the health of northd. Returns its warnings, and the databases with its effect on fault tolerance added.
-   * @param contents the change that northd has not applied, if any, and a `revision` that changes with the databases
+   * Judges the health of northd. It collects the state of each node's northd, determines the backlog (a change that
+   * northd has not applied), and passes both to `judgeNorthd`. Returns the warnings, and the databases with northd's
+   * effect on fault tolerance added to the Northbound.
+   * @param contents the backlog that a comparison of the two databases shows, if any, and a `revision` that changes
+   *   with the databases
    */
   evaluate(
     databases: readonly DatabaseView[],
@@ -95,8 +98,8 @@ export class NorthdWatch implements ObserverPart {
     const findInActiveLog = (patterns: readonly RegExp[]) =>
       activeNode === undefined ? null : find(activeNode, this.ovn.northd.log, patterns);
     const failedCommits = this.#commits.check(this.lab.now(), contents.revision, findInActiveLog);
-    // While commits fail, the missing row changes with every write, which is not progress. So the backlog gets the
-    // constant key of the failure.
+    // While commits fail, the key of the compared backlog changes with every write, which would look like progress. So
+    // the backlog then gets the constant key of the failed commits.
     const backlog =
       failedCommits === null ? contents.backlog : { ...(contents.backlog ?? failedCommits), key: failedCommits.key };
     const inputs = { instances, databases: { nb, sb }, backlog };
@@ -111,12 +114,15 @@ export class NorthdWatch implements ObserverPart {
     // work).
     const followsPromotion = setup.startedBy !== 'runit' && part.nodes.includes(getQuorum(nb).leader ?? '');
     // `initial` marks a northd that has not run on any node yet.
+    const northdPart = { ...part, ...(this.#hasRunAnywhere ? {} : { initial: true as const }) };
     const northboundWithNorthd: DatabaseView = {
       ...nb,
-      ...(followsPromotion ? {} : { parts: [{ ...part, ...(this.#hasRunAnywhere ? {} : { initial: true }) }] }),
+      ...(followsPromotion ? {} : { parts: [northdPart] }),
       ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
     };
     const { clients } = this.ovn;
+    // With `usesOvnNb`, northd takes its remotes from the settings of Open vSwitch, so a warning can advise the right
+    // ones.
     const getCorrectRemotes = (id: 'nb' | 'sb') =>
       clients?.usesOvnNb === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
     const hasNeverRun = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
@@ -135,16 +141,21 @@ export class NorthdWatch implements ObserverPart {
     this.#delays.close();
   }
 
+  /** Polls every northd at once when a database has a new leader, because another northd may then become active. */
   #pollOnLeaderChange(...databases: readonly DatabaseView[]): void {
     const leaders = databases.map((one) => getQuorum(one).leader).join();
     if (leaders !== this.#leaders) for (const source of this.#sources.all) source.pollNow();
     this.#leaders = leaders;
   }
 
+  /**
+   * Collects the facts about northd on each node that runs and is not cut. With runit, a northd is expected on every
+   * member. Otherwise it is only expected beside the leader of the Northbound.
+   */
   #collectInstances(nb: DatabaseView): readonly NorthdFacts[] {
     const { nodes } = this.lab;
     const { leader, members } = getQuorum(nb);
-    const isEverywhere = this.ovn.northd.startedBy === 'runit';
+    const runsOnEveryMember = this.ovn.northd.startedBy === 'runit';
     return nodes.all.flatMap((foundNode): readonly NorthdFacts[] => {
       const { node, since, timeoutFactor = 1 } = foundNode;
       const source = this.#sources.of(node);
@@ -161,7 +172,7 @@ export class NorthdWatch implements ObserverPart {
           hasSharedAddress,
         });
       };
-      const isExpected = isEverywhere ? members.includes(node) : node === leader;
+      const isExpected = runsOnEveryMember ? members.includes(node) : node === leader;
       return [
         {
           node,

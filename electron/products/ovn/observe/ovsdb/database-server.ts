@@ -63,7 +63,8 @@ export interface DatabaseServerOptions {
 /**
  * The inactivity probe for a database server. The headline must change within 2 s of a hang. At worst a server hangs
  * right after a response, and then counts as alive for another `idleMs + timeoutMs` = 1.8 s. Responses on the unixctl
- * socket also count as activity, so the leader of a Raft database, which is polled often, never gets an `echo`.
+ * socket also count as activity. So a Raft leader, which is polled often, is never idle long enough to be sent the
+ * probe's `echo` request.
  */
 export const serverInactivityProbe: InactivityProbe = { idleMs: 1000, timeoutMs: 800 };
 
@@ -74,8 +75,11 @@ export const serverInactivityProbe: InactivityProbe = { idleMs: 1000, timeoutMs:
 export const firstResponseTimeoutMs = 10_000;
 
 /**
- * The observer's connections to the ovsdb-server of one database on one node. It checks on the database socket whether
- * the server responds, and polls its status on the unixctl socket, at regular intervals and on demand.
+ * The observer's two connections to the ovsdb-server of one database on one node.
+ * - `#connection` goes to the database socket, and shows whether the server responds. Each time that it connects, a new
+ *   session begins, in which the caller sets up its monitors.
+ * - `#control` goes to the unixctl socket, and is opened once the first session has begun. The server's status is
+ *   polled there, at regular intervals and on demand.
  */
 export class DatabaseServer {
   readonly #connection: OvsdbConnection;
@@ -142,8 +146,7 @@ export class DatabaseServer {
   /** Polls at once, unless a poll is in flight. Resolves after the response or its timeout, and never rejects. */
   poll(): Promise<void> {
     const session = this.#controlSession;
-    // Without a session there is nothing to do, because the next session polls as soon as it opens. Waiting for that
-    // session would count as a poll in flight, and so suppress the session's own poll.
+    // Without a control session there is nothing to do, because the next control session polls as soon as it opens.
     if (session === null || session.closed || this.#closed) return Promise.resolve();
     this.#pollInFlight ??= this.#pollOnce(session).finally(() => {
       this.#pollInFlight = null;
@@ -180,6 +183,7 @@ export class DatabaseServer {
     this.#control?.close();
   }
 
+  /** Prepares a new session on the database socket, and lets the caller send its first requests. */
   async #begin(session: JsonRpcSession): Promise<void> {
     const { onSession, begin, onBegun } = this.options;
     const monitors = new OvsdbMonitors(session);
@@ -201,6 +205,7 @@ export class DatabaseServer {
     }
   }
 
+  /** Opens the connection to the unixctl socket, unless that was done before. */
   #openControl(): void {
     const { sockets, node, database, now, pollCommand } = this.options;
     if (this.#control !== null || this.#closed) return;

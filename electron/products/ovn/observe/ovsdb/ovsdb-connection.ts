@@ -38,8 +38,10 @@ const backoffMs = { first: 250, most: 4000 };
 const firstDataTimeoutMs = 3000;
 
 /**
- * A connection to an OVSDB or unixctl socket of a node, opened again whenever it breaks. It needs neither a published
- * port nor a route, so it also works while the node is cut off from its networks.
+ * A connection to an OVSDB or unixctl socket of a node, opened again with backoff whenever it breaks. It needs neither
+ * a published port nor a route, so it also works while the node is cut off from its networks.
+ * It also detects a process that hangs: after a time without data it sends an `echo` request, and the process counts as
+ * unresponsive if no data follows in time.
  */
 export class OvsdbConnection {
   #session: JsonRpcSession | null = null;
@@ -96,6 +98,7 @@ export class OvsdbConnection {
     this.#session = null;
   }
 
+  /** Opens the socket and starts a session on it. All incoming data passes through `#onText` first. */
   #open(): void {
     const { sockets, socket, name } = this.options;
     const stream = sockets.open(socket);
@@ -122,10 +125,12 @@ export class OvsdbConnection {
       this.#isOverdue = true;
       onChange();
     };
-    // The timer of 0 ms lets Quorate first read any data that waits in its input. Such data cancels that timer.
+    // `markOverdue` waits for one more timer of 0 ms. Data that has arrived but is still unread is processed first, and
+    // cancels that timer.
     this.#setTimer(firstDataTimeoutMs * sockets.timeoutFactor, () => this.#setTimer(0, markOverdue));
   }
 
+  /** Counts any incoming data as a response, and passes the data on to the session's `listener`. */
   #onText(text: string, listener: (text: string) => void): void {
     const startsResponding = !this.#answers;
     this.#noteActivity();
@@ -145,7 +150,11 @@ export class OvsdbConnection {
     if (isEchoResponse) this.#scheduleProbe();
   }
 
-  /** Sets a timer for when the next `echo` is due, or its response is overdue. */
+  /**
+   * Sets the timer for the next step of the inactivity probe. If no `echo` is outstanding, the timer sends one after
+   * the idle time. If one is outstanding, the timer reports its timeout. If data has arrived in the meantime, the timer
+   * is simply set again.
+   */
   #scheduleProbe(): void {
     const { probe, now, sockets } = this.options;
     if (probe === null || this.#closed) return;
@@ -169,6 +178,7 @@ export class OvsdbConnection {
     });
   }
 
+  /** Marks the process as unresponsive, unless its response has been read at the last moment. */
   #onProbeTimeout(): void {
     if (this.#echoSentAt === null) {
       this.#scheduleProbe();

@@ -59,6 +59,10 @@ export class ServerFiles {
     void this.#read();
   }
 
+  /**
+   * Reads the log, the database file, and the marker file that exists until the server's first start. Each is null if it
+   * does not exist. While the marker exists, no server has used the database file.
+   */
   async #read(): Promise<void> {
     const { file, log, unstarted } = this.database;
     const [lines, contents, unstartedMarker] = await Promise.all([
@@ -67,10 +71,10 @@ export class ServerFiles {
     ]);
     this.#reading = false;
     this.#readAt = this.now();
-    const before = JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error]);
+    const previousResults = JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error]);
     this.#hasDatabase = file === undefined ? null : contents !== null && unstartedMarker === null;
     this.#isUnstarted = unstartedMarker !== null;
     this.#error = lines == null ? null : findOvsdbLogError(lines);
-    if (before !== JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error])) this.onChange();
+    if (previousResults !== JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error])) this.onChange();
   }
 }

@@ -34,14 +34,14 @@ export function readServerRow(tables: OvsdbTables): ServerRow | null {
 }
 
 function readRow(row: OvsdbRow): ServerRow {
-  const short = (column: string) => readUuidColumn(row[column])[0]?.slice(0, 4) ?? null;
+  const readShortId = (column: string) => readUuidColumn(row[column])[0]?.slice(0, 4) ?? null;
   return {
     // Columns with a default value (false, empty sets) are not transmitted.
     model: readStringColumn(row['model']),
     connected: row['connected'] === true,
     leads: row['leader'] === true,
-    clusterId: short('cid'),
-    serverId: short('sid'),
+    clusterId: readShortId('cid'),
+    serverId: readShortId('sid'),
     index: typeof row['index'] === 'number' ? row['index'] : null,
   };
 }

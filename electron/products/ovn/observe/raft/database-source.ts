@@ -33,9 +33,12 @@ const roleChangeDelayMs = 150;
 const newEntryPollIntervalMs = 250;
 
 /**
- * Observes one Raft server, i.e. one clustered database on one node. The server pushes its `_Server` row.
- * `cluster/status` adds details, and is polled over the unixctl socket at regular intervals and after each change of
- * role.
+ * Observes one Raft server, i.e. one clustered database on one node, through two channels.
+ * - The row: the server pushes the database's row of its built-in database `_Server`, which says whether it leads and
+ *   is connected.
+ * - The status: `cluster/status` adds details such as the term. It is polled over the unixctl socket, at regular
+ *   intervals and after each change of role.
+ * So that both agree, a row with a new role is briefly held back until the matching status has been read.
  */
 export class DatabaseSource {
   readonly #server: DatabaseServer;
@@ -189,6 +192,10 @@ export class DatabaseSource {
     return this.#tables === null ? null : readServerRow(this.#tables);
   }
 
+  /**
+   * Handles a pushed row. If another row is being held back, the new one replaces it. A row with an unchanged role is
+   * reported at once. A row with a new role is held back.
+   */
   #rowChanged(row: ServerRow | null): void {
     if (row !== null && row.model !== 'clustered') this.#hasLeftCluster = false;
     if (this.#pendingRow !== null) {
@@ -217,19 +224,25 @@ export class DatabaseSource {
     void this.#server.pollFresh().then(report);
   }
 
+  /**
+   * Reads `cluster/status`, and reports what has changed. The error `unknown cluster` means that the server has left its
+   * cluster. After any other failed request, the previous status stays.
+   */
   async #pollStatus(session: JsonRpcSession): Promise<void> {
     const row = this.#pendingRow === null ? this.#row : this.#pendingRow.row;
     // A server that has left its cluster closes the database, so it has no row.
     const hasNoRow = this.#tables !== null && this.#readRow() === null;
-    if (!hasNoRow && row?.model !== 'clustered') return;
+    const isWorthPolling = hasNoRow || row?.model === 'clustered';
+    if (!isWorthPolling) return;
     try {
+      const timeoutMs = this.#statusAt === null ? firstResponseTimeoutMs : statusTimeoutMs;
       const response = await session.call(
         'cluster/status',
         [this.options.database.name],
-        (this.#statusAt === null ? firstResponseTimeoutMs : statusTimeoutMs) * this.options.sockets.timeoutFactor,
+        timeoutMs * this.options.sockets.timeoutFactor,
       );
       const previousStatus = this.#status;
-      const wasCurrent = this.#statusAt !== null && this.status !== null;
+      const wasPreviousStatusFresh = this.#statusAt !== null && this.status !== null;
       this.#status = parseRaftClusterStatus(typeof response === 'string' ? response : '');
       this.#statusAt = this.options.now();
       this.#hasLeftCluster = false;
@@ -240,7 +253,8 @@ export class DatabaseSource {
       const hasRoleChanged =
         term !== previousStatus?.term || role !== previousStatus.role || leader !== previousStatus.leader;
       if (hasRoleChanged) this.options.onChange('status');
-      else this.options.onChange(wasCurrent && isSameStatus(previousStatus, this.#status) ? 'same' : 'facts');
+      else
+        this.options.onChange(wasPreviousStatusFresh && isSameStatus(previousStatus, this.#status) ? 'same' : 'facts');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // oxlint-disable-next-line quorate/own-words -- the words of ovsdb-server

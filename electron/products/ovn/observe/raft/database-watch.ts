@@ -38,8 +38,9 @@ const pollIntervalMs = { stable: 3000, electing: 150, stalled: 1000 };
 const fastPollingDurationMs = 30_000;
 
 /**
- * Observes one clustered (Raft) OVSDB database across all nodes, and builds its `DatabaseView` from what each server
- * and the leader report.
+ * Observes one clustered (Raft) OVSDB database across all nodes, and builds its `DatabaseView`. Each node's server has
+ * a `DatabaseSource`. After each change of a source, this class determines the leader, records in `LeaderView` what the
+ * leader reports about the followers, adapts the polling if there is an election, and discards the cached view.
  */
 export class RaftDatabaseWatch {
   readonly #sources: NodeSources<DatabaseSource>;
@@ -132,6 +133,11 @@ export class RaftDatabaseWatch {
     this.#sources.close();
   }
 
+  /**
+   * Handles a change of one source. `row` means that a server has pushed a new role, or has started or stopped
+   * responding. `status` means that a poll shows a new role, term or leader. `same` means that a poll shows nothing
+   * new.
+   */
   #changed(change: SourceChange): void {
     this.#view = null;
     const hadNoProblems = this.#leaderView.hasNoProblems;
@@ -155,8 +161,8 @@ export class RaftDatabaseWatch {
     const foreignNodes =
       selfDeclaredLeaders.length < 2 ? [] : listForeignReplicas(this.#build()).map(({ node }) => node);
     const leadersOfOwnCluster = selfDeclaredLeaders.filter(({ node }) => !foreignNodes.includes(node));
-    // A leader that is cut off is ignored. It receives no messages until it steps down, which says nothing about the
-    // others.
+    // A leader that is cut off is ignored. It receives no messages from the followers, so it would report all of them
+    // as unreachable.
     const workingLeaders = leadersOfOwnCluster.filter(
       (source) => source.status?.status !== 'failed' && !this.#isCut(source),
     );
@@ -177,6 +183,7 @@ export class RaftDatabaseWatch {
     }
   }
 
+  /** Whether the engine has disconnected the server's node from the network that has its Raft address. */
   #isCut({ node, status }: DatabaseSource): boolean {
     const detached = this.#sources.nodes.find(({ name }) => name === node)?.detached ?? [];
     return status?.address != null && detached.includes(parseRaftHost(status.address));
@@ -194,8 +201,9 @@ export class RaftDatabaseWatch {
   }
 
   /**
-   * Adapts the polling to an election. Followers do not push the name of their new leader. So all servers are polled at
-   * each change of a row, and frequently while one has no leader or names a different one.
+   * Polls all servers frequently while an election is going on, because followers do not push the name of their new
+   * leader. The election is over when there is a leader, and every voter names that leader. Also records since when the
+   * database has had no leader.
    */
   #followElection(): void {
     const { now } = this.options;
@@ -204,9 +212,10 @@ export class RaftDatabaseWatch {
     this.#leaderless.record(quorum.leader !== null, now());
     if (previousLeaderlessSince !== this.#leaderless.since) this.#view = null;
 
+    const getNamedLeader = (replica: DatabaseView['replicas'][number]) =>
+      replica.leads ? replica.node : replica.leader;
     const hasVoterWithoutLeader = this.view().replicas.some(
-      (replica) =>
-        replica.answers && replica.votes === true && (replica.leads ? replica.node : replica.leader) === null,
+      (replica) => replica.answers && replica.votes === true && getNamedLeader(replica) === null,
     );
     const isElectionOver = quorum.leader !== null && quorum.disagreement === null && !hasVoterWithoutLeader;
     if (isElectionOver || quorum.state === 'unknown') {
@@ -230,15 +239,21 @@ export class RaftDatabaseWatch {
       source.setPollInterval(source === this.#leader ? Math.min(ms, this.#leaderView.nextPollDelayMs) : ms);
   }
 
+  /**
+   * Builds the view: one replica per node, with a diagnosis if it is impaired. Then it marks the replicas of foreign
+   * clusters, and adds the failures that broken links or a full disk on the leader will cause.
+   */
   #build(): DatabaseView {
     const { surroundings } = this.options;
     const { id, title, short, protocol, traits, ports } = this.database;
     const replicas = this.#sources.nodes.map((node) => {
       const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
-      // A node that is in no cluster ignores its source, whose values belong to a cluster that the node has left.
+      // For a node that is in no cluster, the source is ignored, because its values belong to a cluster that the node
+      // has left.
       const source = isUnjoined ? undefined : this.#sources.of(node.name);
-      const hangs = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
-      const answers = node.state === 'running' && source?.answers === true && !hangs;
+      const isHung = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
+      const answers = node.state === 'running' && source?.answers === true && !isHung;
+      // The id `cluster` is the product's own database, to which the service `central` does not apply.
       const isListedAsCentral = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
       return buildRaftReplica({
         node: node.name,

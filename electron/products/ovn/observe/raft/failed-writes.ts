@@ -56,8 +56,9 @@ export class FailedWriteDetector {
   async #read(): Promise<void> {
     const { file, log } = this.database;
     const lines = log === undefined ? null : await readLastLogLines(this.sockets, this.node, ovsLogFile(log));
-    const isSuspect = lines?.some(isFailure) === true;
-    const contents = isSuspect && file !== undefined ? await readNodeFileTail(this.sockets, file) : null;
+    // The database file is only read if the log has a failure, to see whether a later write has succeeded.
+    const hasLoggedFailure = lines?.some(isFailure) === true;
+    const contents = hasLoggedFailure && file !== undefined ? await readNodeFileTail(this.sockets, file) : null;
     this.#reading = false;
     this.#readAt = this.now();
     const reason = lines === null || contents === null ? null : findFailedWrite(lines, contents);

@@ -6,6 +6,7 @@ import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
 import { noSpaceReason, type LoggedError } from '../ovsdb/server-log.ts';
 
+/** Matches the reasons that a server logs when its database file is corrupt. */
 const damagePattern = /error reading record|unexpected file format|cannot identify file type|parse error/;
 
 /** The evidence about what may be wrong with one server of a Raft database. */
@@ -25,18 +26,22 @@ export interface ServerProblems {
 
 /**
  * Diagnoses why a Raft server cannot vote although it responds, or why it cannot start. Returns null if nothing is
- * wrong.
+ * wrong. The cases, in order:
+ * - The server does not respond: only a logged failure to open its database is a diagnosis.
+ * - The server reports itself as `failed`: it cannot write.
+ * - The leader reports no problem with this follower: only a full disk impairs it.
+ * - The leader reports a problem: a disk error explains it, otherwise the follower is unreachable or behind.
  */
 export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | null {
   const { node, database, leader, answers, status, problem, error, isDiskFull } = problems;
   const { short } = database;
   if (!answers) return error?.of === 'open' ? cannotStart(problems, error) : null;
   const writeError = error?.of === 'write' ? error : null;
-  const isFull = isDiskFull || writeError?.reason === noSpaceReason;
+  const isOutOfSpace = isDiskFull || writeError?.reason === noSpaceReason;
   const cannotWrite = (adviceIfFull: Advice): Impairment => ({
     cause: 'cannot-write',
-    message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
-    ...(isFull ? adviceIfFull : unknownCause()),
+    message: `${node} cannot write to ${short}${isOutOfSpace ? ': disk full' : ''}`,
+    ...(isOutOfSpace ? adviceIfFull : unknownCause()),
     ...(writeError === null ? {} : { quote: writeError.quote }),
   });
   if (status === 'failed')

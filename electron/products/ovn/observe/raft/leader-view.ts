@@ -16,9 +16,11 @@ const confirmationDelayMs: Readonly<Record<FollowerProblem, Millis>> = { unreach
  * The interval between two polls of the leader: while all is well, and while a problem is unconfirmed.
  *
  * The values let the headline change within 2 s after a follower fails. With an election timer of 1 s, a follower is
- * late after 0.4 s without a message, and unreachable after 1 s. If a poll finds it late, the next poll is timed for
- * the 1 s mark. At worst a poll just misses that, and the next one comes at 0.4 + 0.9 = 1.3 s. The problem is then
- * confirmed at 1.6 s. A longer election timer takes longer, but a server that hangs is still noticed in time, by
+ * *late* after 0.4 s without a message, and *unreachable* after 1 s. If a poll finds a follower late, the next poll is
+ * timed for the 1 s mark. In the worst case, a poll comes just before the follower is late, so the next poll comes at
+ * 0.4 + 0.9 = 1.3 s. The problem is then confirmed at 1.6 s.
+ *
+ * With a longer election timer, this takes longer. A server that hangs is still noticed in time, by
  * `serverInactivityProbe` in `database-server.ts`.
  */
 const leaderPollIntervalMs = { healthy: 900, unconfirmed: 320 };
@@ -36,15 +38,19 @@ interface ReportedProblem {
  * or the network drops its packets.
  */
 export class LeaderView {
+  /** The server id and term of the leader that made the reports. Empty if there is none. */
   #leadership = '';
+  /** When the last recorded status was read. */
   #seenAt: Millis = 0;
   #linkDelayMs = 0;
   #nextPollDelayMs = leaderPollIntervalMs.healthy;
   readonly #problemsByServer = new Map<string, ReportedProblem>();
 
   /**
-   * Records a status of the leader.
-   * @param readAt when it was read
+   * Records a status of the leader: updates the problem of each follower, and chooses when to poll the leader next. A
+   * problem's timer restarts if the kind of problem changes, or the follower's log grows. A status that was already
+   * recorded is ignored.
+   * @param readAt when the status was read
    * @param linkDelayMs the time that slow links add to a round trip
    */
   record(status: ClusterStatus, readAt: Millis, linkDelayMs = 0): void {
@@ -57,9 +63,9 @@ export class LeaderView {
     const followers = status.servers.filter(({ id }) => id !== status.serverId);
     for (const server of followers) {
       const problem = findProblem(server, status);
-      const before = this.#problemsByServer.get(server.id);
+      const previousReport = this.#problemsByServer.get(server.id);
       if (problem === null) this.#problemsByServer.delete(server.id);
-      else if (before?.problem !== problem || before.index !== server.matchIndex)
+      else if (previousReport?.problem !== problem || previousReport.index !== server.matchIndex)
         this.#problemsByServer.set(server.id, { problem, since: readAt, index: server.matchIndex });
     }
     const deadlinesMs = followers.map((server) => getTimeUntilUnreachableMs(server, status));
@@ -142,6 +148,10 @@ function getTimeUntilUnreachableMs(server: ListedServer, status: ClusterStatus):
     : Number.POSITIVE_INFINITY;
 }
 
+/**
+ * Returns a follower's problem according to one status of the leader, or null. `matchIndex` is the follower's last
+ * entry.
+ */
 function findProblem(server: ListedServer, status: ClusterStatus): FollowerProblem | null {
   if (getTimeSinceMessageMs(server, status) > getUnreachableThresholdMs(status)) return 'unreachable';
   const { matchIndex } = server;

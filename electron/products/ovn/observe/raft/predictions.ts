@@ -29,7 +29,7 @@ export const predictBrokenRaftLinks = (database: DatabaseView): DatabaseView =>
  * also required, because servers that have just joined have not tried to connect yet.
  */
 function areDisconnected(a: Replica, b: Replica): boolean {
-  const reaches = (one: Replica, other: Replica) => one.peers?.includes(other.serverId ?? '') !== false;
+  const reaches = (from: Replica, other: Replica) => from.peers?.includes(other.serverId ?? '') !== false;
   // `cluster/status` prints a broken outgoing connection as `(->03a5)`.
   const hasFailed = (one: Replica, other: Replica) => one.connections.includes(`(->${other.serverId})`);
   return !reaches(a, b) && !reaches(b, a) && (hasFailed(a, b) || hasFailed(b, a));

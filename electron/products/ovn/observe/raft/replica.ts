@@ -20,7 +20,9 @@ export interface RaftReplicaFacts {
   /** Whether any source on the node responds. */
   readonly nodeAnswers: boolean;
   readonly lastAnswerAt: Millis | null;
+  /** The database's row in the server's built-in database `_Server`, which the server pushes. Null if there is none. */
   readonly row: ServerRow | null;
+  /** The server's last `cluster/status`, which is polled. */
   readonly status: ClusterStatus | null;
   /**
    * Whether the node should have a server, because it has a database file or the list of members says so. Null while
@@ -90,8 +92,7 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
 
 /**
  * Returns the role as OVSDB prints it. If the row of `_Server` contradicts the status, the row wins because it is
- * newer. The server of a stand-by member is a `relay` in OVSDB's terms; it is called stand-by here too, so that every
- * screen uses the same word.
+ * newer. OVSDB calls the server of a stand-by member a `relay`. It is returned as `stand-by`, the product's own term.
  */
 function getRole({ row, status, answers, left, memberRole }: RaftReplicaFacts): string | null {
   // A server without a replica has no role. If it does not respond, its role in the list of members is shown.
@@ -102,13 +103,18 @@ function getRole({ row, status, answers, left, memberRole }: RaftReplicaFacts): 
   return status?.role === 'leader' ? null : (status?.role ?? null);
 }
 
+/**
+ * Classifies a replica: by the node's state if the node does not run, by the reason if the server does not respond, and
+ * otherwise by the server's role. The kind `none` means that the node has no replica.
+ */
 function getKind(facts: RaftReplicaFacts): ReplicaKind {
   const { state, answers, absent, nodeAnswers, row, status, left, memberRole, isExpected } = facts;
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running') return 'unknown';
   if (!answers) {
-    if (!nodeAnswers || !absent) return 'unknown';
+    const isCertainlyAbsent = nodeAnswers && absent;
+    if (!isCertainlyAbsent) return 'unknown';
     if (memberRole === 'spare') return 'spare';
     if (memberRole === 'PENDING') return 'joining';
     const neverHadServer = row === null && isExpected !== true;

@@ -17,10 +17,10 @@ import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 
 /**
  * How long each problem must persist before it is reported.
- * `broken`: after a restart, the other servers need a moment to reconnect.
- * `leftover`: a node that is removed disappears shortly before its vote.
- * `kicked`: applies to MicroOVN's own database, which a voter can rejoin after it was replaced during its absence.
- * `unlisted`: applies to OVN's databases, whose leader's list is read a moment after a new server has joined.
+ * - `broken`, a broken connection: after a restart, the other servers need a moment to reconnect.
+ * - `leftover`, the vote of a node that is gone: a removed node disappears shortly before its vote.
+ * - `kicked`, a server that was removed from MicroOVN's own database (id `cluster`): it may still rejoin.
+ * - `unlisted`, the same in OVN's databases: the leader's list is read a moment after a new server has joined.
  */
 const debounceMs = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
 
@@ -62,18 +62,19 @@ function leftoverWarnings(
 ): readonly Warning[] {
   const { id, short } = database;
   return listLeftoverServers(database)
-    .filter((one) => one.node !== null || hasPersisted(`${id} leftover ${one.id}`, debounceMs.leftover))
-    .map((one) => ({
+    .filter((leftover) => leftover.node !== null || hasPersisted(`${id} leftover ${leftover.id}`, debounceMs.leftover))
+    .map((leftover) => ({
       code: 'replica/leftover',
-      message: `${short} still counts the vote of ${formatLeftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
-      ...kickAdvice(formatAppctlCommand(server, 'cluster/kick', one.id), leader),
+      message: `${short} still counts the vote of ${formatLeftoverName(leftover)} (${leftover.id}), so it can lose fewer nodes.`,
+      ...kickAdvice(formatAppctlCommand(server, 'cluster/kick', leftover.id), leader),
       database: id,
     }));
 }
 
 /**
- * Returns the warnings about servers that were removed from the cluster but still run. Such a server either still uses
- * its old database, or has closed this database while its node still votes in others.
+ * Returns the warnings about servers that were removed (kicked) from the cluster but still run. There are two cases.
+ * - The server still uses its old database and counts itself as a voter, but the leader does not list it.
+ * - The server has closed this database, but its node still votes in other databases.
  */
 function kickedWarnings(
   { lab, database, isMember }: OvsdbWarningFacts,
@@ -105,6 +106,7 @@ function kickedWarnings(
   return [...stillVoting, ...partlyRemoved];
 }
 
+/** Returns a warning for each voter that persistently cannot connect to another voter. */
 function brokenConnectionWarnings(
   { database }: OvsdbWarningFacts,
   quorum: Quorum,
@@ -134,6 +136,7 @@ function kickAdvice(command: string, leader: string | null): Advice {
   return { fix: `Remove it, on ${leader}: \`${command}\``, remedies: [{ do: 'type', node: leader, command }] };
 }
 
+/** Returns the warning about a lost quorum. It is marked as unfinished if all missing voters are only just joining. */
 function noQuorumWarnings(database: DatabaseView, quorum: Quorum): readonly Warning[] {
   const { state, answering, voters, needed } = quorum;
   if (state !== 'lost') return [];
@@ -143,11 +146,10 @@ function noQuorumWarnings(database: DatabaseView, quorum: Quorum): readonly Warn
   // A growing cluster can briefly seem to lack a quorum: the leader counts a new server a moment before that server has
   // joined, or has responded to Quorate.
   const isNew = (node: string) =>
-    database.replicas.some(
-      (one) =>
-        one.node === node &&
-        (['joining', 'none'].includes(one.kind) || (one.kind === 'unknown' && one.observedAt === null)),
-    );
+    database.replicas.some((replica) => {
+      const hasNeverResponded = replica.kind === 'unknown' && replica.observedAt === null;
+      return replica.node === node && (['joining', 'none'].includes(replica.kind) || hasNeverResponded);
+    });
   const isGrowing =
     quorum.leader !== null && quorum.members.every((node) => quorum.voting.includes(node) || isNew(node));
   return [
@@ -175,8 +177,9 @@ function evenVoterWarnings({ id, short }: DatabaseView, { state, voters }: Quoru
 
 /** Lists the nodes to which a replica has a broken connection. */
 function brokenPeers({ connections, servers }: Replica): readonly string[] {
-  const broken = connections
+  // A broken connection is printed as `(->03a5)`, where `03a5` is the id of the other server.
+  const brokenServerIds = connections
     .filter((token) => token.startsWith('('))
     .map((token) => token.replace(/[()]/g, '').slice(2));
-  return servers.flatMap(({ id, node }) => (broken.includes(id) && node !== null ? [node] : []));
+  return servers.flatMap(({ id, node }) => (brokenServerIds.includes(id) && node !== null ? [node] : []));
 }

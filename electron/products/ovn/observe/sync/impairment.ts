@@ -33,8 +33,8 @@ export function diagnoseSyncImpairment(
   const { short, lagging: laggingRows, failedWrite } = facts;
   // `leads` is true for an active server, false for a backup, and null if the role is unknown.
   const isFull = leads !== null && facts.isDiskFull;
-  // A failure for lack of space only counts while the disk is full, because it stays the last line of the log until a
-  // client writes again.
+  // A failure for lack of space only counts while the disk is still full. Its log line stays the last one until a
+  // client writes again, even after space was freed. Any other failure always counts.
   const isFailureCurrent = isFull || failedWrite?.text.includes(noSpaceReason) === false;
   const writeFailure = leads === true && isFailureCurrent ? failedWrite : null;
   if (writeFailure !== null || isFull) {
@@ -49,10 +49,11 @@ export function diagnoseSyncImpairment(
   }
   // A disconnected backup is skipped, because it has a warning with that cause.
   if (leads !== false || laggingRows === 0 || cut === true) return null;
+  const sourceSuffix = sync === undefined || sync.node === null ? '' : ` ${sync.node}`;
   const rows = `${laggingRows} ${laggingRows === 1 ? 'row' : 'rows'}`;
   return {
     cause: 'behind',
-    message: `${short} on ${node} is ${rows} behind${sync === undefined || sync.node === null ? '' : ` ${sync.node}`} and does not catch up`,
+    message: `${short} on ${node} is ${rows} behind${sourceSuffix} and does not catch up`,
     ...unknownCause(`Check the network and the load of ${node}.`),
   };
 }
@@ -63,10 +64,10 @@ export function diagnoseSyncImpairment(
  */
 export function diagnoseSyncOutage(replicas: readonly Replica[], now: Millis): DatabaseOutage | null {
   const active = replicas.filter(({ answers, leads }) => answers && leads === true);
-  const [first] = active;
-  if (first !== undefined) {
-    const isBroken = active.every(({ impaired }) => impaired !== undefined);
-    return isBroken && first.impaired !== undefined ? { why: first.impaired.message } : null;
+  const [firstActive] = active;
+  if (firstActive !== undefined) {
+    const areAllImpaired = active.every(({ impaired }) => impaired !== undefined);
+    return areAllImpaired && firstActive.impaired !== undefined ? { why: firstActive.impaired.message } : null;
   }
   const hung = replicas.find(
     (replica) => mayBeActive(replica) && replica.asking !== true && now - (replica.observedAt ?? now) > hangThresholdMs,

@@ -23,6 +23,7 @@ export function buildSyncReplica(facts: {
   readonly node: WatchedNode;
   readonly source: SyncServerFacts | null;
   readonly asking: boolean;
+  /** By how many rows a backup is behind the server that it replicates. Null while that is unknown. */
   readonly behind: number | null;
   readonly nodeAt: (address: string) => string | null;
 }): Replica {
@@ -30,8 +31,9 @@ export function buildSyncReplica(facts: {
   const kind = getKind(node, source);
   const status = source?.status ?? null;
   const isActive = status === null ? null : status.state === 'active';
+  // The address of the server that this one replicates, e.g. `tcp:172.28.31.11:6641`.
   const from = status?.from ?? null;
-  const sourceNode = from === null ? null : nodeAt(from);
+  const replicatedNode = from === null ? null : nodeAt(from);
   return createReplica({
     node: node.name,
     kind,
@@ -39,14 +41,14 @@ export function buildSyncReplica(facts: {
     status: status?.line ?? null,
     leads: isActive,
     votes: status === null ? null : false,
-    leader: isActive === true ? node.name : sourceNode,
+    leader: isActive === true ? node.name : replicatedNode,
     ...(node.detached.length > 0 ? { cut: true as const } : {}),
     ...(from === null || isActive === true || status === null
       ? {}
       : {
           sync: {
             from,
-            node: sourceNode,
+            node: replicatedNode,
             connected: source?.connected ?? null,
             behind,
             exclude: status.exclude,
@@ -60,6 +62,7 @@ export function buildSyncReplica(facts: {
   });
 }
 
+/** Classifies a replica: by the node's state, then by why the server does not respond, and otherwise by its role. */
 function getKind({ state }: WatchedNode, source: SyncServerFacts | null): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';

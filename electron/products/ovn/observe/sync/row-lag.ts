@@ -62,16 +62,16 @@ export class RowLagMeter {
     now: Millis,
   ): { readonly rows: number; readonly lagging: number; readonly young: boolean } {
     const excluded = tableNames(exclude);
-    const since = new Map<string, Millis>();
-    const noteDifference = (key: string) => since.set(key, this.#differingSince.get(key) ?? now);
+    const differingSince = new Map<string, Millis>();
+    const noteDifference = (key: string) => differingSince.set(key, this.#differingSince.get(key) ?? now);
     for (const [uuid, row] of source)
       if (!excluded.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest)
         noteDifference(`${uuid} ${row.digest}`);
     for (const [uuid, row] of replicaRows) if (!excluded.has(row.table) && !source.has(uuid)) noteDifference(uuid);
-    this.#differingSince = since;
-    const countOlderThan = (ageMs: number) => [...since.values()].filter((at) => now - at >= ageMs).length;
+    this.#differingSince = differingSince;
+    const countOlderThan = (ageMs: number) => [...differingSince.values()].filter((at) => now - at >= ageMs).length;
     const lagging = countOlderThan(catchUpTimeoutMs);
-    return { rows: countOlderThan(replicationGraceMs), lagging, young: lagging < since.size };
+    return { rows: countOlderThan(replicationGraceMs), lagging, young: lagging < differingSince.size };
   }
 }
 

@@ -63,6 +63,7 @@ export class SyncRows {
     this.#connection.close();
   }
 
+  /** Loads all rows in a new session. Updates that arrive before the initial contents are applied after them. */
   async #monitor(session: JsonRpcSession): Promise<void> {
     const { name } = this.options.database;
     this.#loaded = false;
@@ -85,6 +86,7 @@ export class SyncRows {
     }
   }
 
+  /** Applies updates of the form `{ TABLE: { UUID: { new: ROW } } }`. An entry without `new` is a deleted row. */
   #apply(updates: Json): void {
     for (const [table, rows] of Object.entries(updates as Record<string, Record<string, { new?: OvsdbRow }>>))
       for (const [uuid, { new: row }] of Object.entries(rows)) {

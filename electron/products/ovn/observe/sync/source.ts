@@ -30,8 +30,10 @@ const maxStatusAgeMs = 15_000;
 const connectionCacheMs = 5000;
 
 /**
- * Observes one server of an active-backup database: whether it responds, its `sync-status`, and whether its process has
- * a connection to the source in that status. The server pushes none of this, so it is polled.
+ * Observes one server of an active-backup database: whether it responds, and its `sync-status`, which has its role and,
+ * for a backup, the address that it replicates from (its source). That status can claim to replicate from a dead
+ * source, so this also checks whether the process has a TCP connection to that address. The server pushes none of this,
+ * so it is polled.
  */
 export class SyncSource {
   readonly #server: DatabaseServer;
@@ -182,6 +184,7 @@ export class SyncSource {
     };
   }
 
+  /** Reads the status and the connection, and reports whether either has changed. A failed request changes nothing. */
   async #pollStatus(session: JsonRpcSession): Promise<void> {
     const { now, onChange } = this.options;
     try {
@@ -190,18 +193,22 @@ export class SyncSource {
       const status = parseOvsdbSyncStatus(typeof response === 'string' ? response : '');
       const connected = await this.#isConnectedTo(status.from);
       const before = [this.#status, this.#connected];
-      const isFirst = !this.#isStatusCurrent;
+      const isFirstOfSession = !this.#isStatusCurrent;
       this.#isStatusCurrent = true;
       this.#status = status;
       this.#connected = connected;
       this.#statusAt = now();
-      const hasChanged = isFirst || JSON.stringify(before) !== JSON.stringify([status, connected]);
+      const hasChanged = isFirstOfSession || JSON.stringify(before) !== JSON.stringify([status, connected]);
       onChange(hasChanged ? 'role' : 'same');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
     }
   }
 
+  /**
+   * Whether the server's process has a connection to this address, or null if its connections could not be read. A
+   * positive result is cached for {@link connectionCacheMs}.
+   */
   async #isConnectedTo(source: string | null): Promise<boolean | null> {
     const { sockets, database, now } = this.options;
     if (source === null) return false;

@@ -18,7 +18,10 @@ const debounceMs = { role: 500, connection: 2000, stopped: 2000, silent: 3000 };
 /** How long the first comparison of the rows in a split brain may take. */
 const firstComparisonTimeoutMs = 5000;
 
-/** What the warnings need to know about an active-backup database. */
+/**
+ * What the warnings need to know about an active-backup database. In its view, `promotedBy` names the failover manager,
+ * and is omitted if the user promotes servers.
+ */
 export interface SyncSubject {
   view(): DatabaseView;
   /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
@@ -44,8 +47,9 @@ export function listActiveBackupWarnings(
     const { state } = getQuorum(database);
     if (state === 'split') return splitWarnings(lab, subject, hasPersisted);
     if (state === 'no-leader') return noActiveWarnings(lab, database, hasPersisted);
-    const hung = state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
-    if (hung !== undefined) return hungActiveWarnings(lab, database, hung.node);
+    const hungActive =
+      state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
+    if (hungActive !== undefined) return hungActiveWarnings(lab, database, hungActive.node);
     return database.replicas.flatMap((replica) => [
       ...outOfSyncWarnings({ lab, database }, replica, hasPersisted),
       ...(state === 'quorum' ? backupDownWarnings({ lab, database }, replica, hasPersisted) : []),
@@ -53,6 +57,10 @@ export function listActiveBackupWarnings(
   });
 }
 
+/**
+ * Returns the warning about several active servers. Without a failover manager, it offers one repair per possible
+ * survivor.
+ */
 function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersisted): readonly Warning[] {
   const database = subject.view();
   const { id, short, promotedBy } = database;
@@ -61,13 +69,13 @@ function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersi
   // Registering a pending debounce makes `quorate inspect` wait for the comparison, but not forever.
   if (differences === null) hasPersisted(`${id} contents`, firstComparisonTimeoutMs);
   if (!hasPersisted(`${id} split`, debounceMs.role)) return [];
-  const both = leaders.length === 2 ? 'both' : 'all';
+  const bothOrAll = leaders.length === 2 ? 'both' : 'all';
   const choices = leaders.map((node) => actionRemedy('mend', node));
   const commands = choices.map((one) => quoteRemedy(lab, one));
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${formatList(leaders)} are active, and ${both} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
+      message: `${short} is split: ${formatList(leaders)} are active, and ${bothOrAll} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
       ...(promotedBy === undefined
         ? {
             fix: `Choose the node that keeps its rows: ${formatList(commands, 'or')}. Rows that only the others have are saved in a file there.`,
@@ -79,6 +87,9 @@ function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersi
   ];
 }
 
+/**
+ * Returns the warning that clients reach no active server: it is cut off, all servers are backups, or all are stopped.
+ */
 function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
   const { leaders, voting: backups } = getQuorum(database);
   const { id, short, replicas } = database;
@@ -136,6 +147,7 @@ function suggestActivation(
     .filter(({ node, leads, cut }) => responding.includes(node) && leads === false && cut !== true)
     .toSorted((a, b) => (a.sync?.behind ?? 0) - (b.sync?.behind ?? 0));
   const stopped = replicas.filter(({ kind }) => kind === 'stopped');
+  // A stopped server from which a backup replicates was the active one.
   const stoppedSource = stopped.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
   const [backup] = backups;
   if (backup === undefined) {
@@ -175,6 +187,10 @@ function backupDownWarnings(
   return [{ code: 'replica/stopped', message, ...advice, node, database: id, unfinished: true }];
 }
 
+/**
+ * Returns the warning about a backup that replicates nothing. If its source is not the active server, the advice is to
+ * point it there. A server that an action has made read-only may have unique rows, so it is advised to rejoin instead.
+ */
 function outOfSyncWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
   replica: Replica,

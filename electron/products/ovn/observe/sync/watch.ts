@@ -42,7 +42,9 @@ const firstCompareDelayMs = 10;
 
 /**
  * Observes one active-backup database (replicated by `--sync-from`) across all nodes: which server is active, what each
- * backup replicates, and how far it is behind.
+ * backup replicates, and how far it is behind. Each node has a `SyncSource`, which polls the server's role, and a
+ * `SyncRows`, which keeps hashes of its rows. The lag of a backup is measured by comparing those hashes. The logs of
+ * active servers are searched for failed writes.
  */
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
@@ -77,6 +79,7 @@ export class SyncWatch {
       return source;
     });
     this.#contents = new NodeSources((node) =>
+      // `NodeSources` requires `asking`. Nothing waits for the rows through it, so it is always false.
       Object.assign(
         new SyncRows({
           sockets: sockets(node.id),
@@ -155,6 +158,11 @@ export class SyncWatch {
     return this.#contents.of(node)?.rows ?? null;
   }
 
+  /**
+   * Discards the cached view, and notifies the observer.
+   * @param change `role`: a server's role or availability has changed. `facts`: a backup's lag has changed. `same`: a
+   *   poll shows nothing new
+   */
   #changed(change: 'role' | 'facts' | 'same'): void {
     if (this.#closed) return;
     this.#view = null;
@@ -172,9 +180,9 @@ export class SyncWatch {
   /** Adapts the poll interval: all servers are polled frequently while there is a problem. */
   #adjustPollInterval(): void {
     const quorum = getQuorum(this.view());
-    const before = this.#leaderless.since;
+    const previousLeaderlessSince = this.#leaderless.since;
     this.#leaderless.record(quorum.leaders.length > 0, this.options.now());
-    if (before !== this.#leaderless.since) this.#view = null;
+    if (previousLeaderlessSince !== this.#leaderless.since) this.#view = null;
     const view = this.view();
     // A replica without a replication status, such as the active one, has no problem either.
     const isReplicationFine = (replica: Replica) =>
@@ -199,6 +207,7 @@ export class SyncWatch {
     for (const source of this.sources) source.setPollInterval(ms);
   }
 
+  /** Schedules a comparison of the rows, unless one is already scheduled. */
   #compareSoon(ms: number): void {
     if (this.#isCompareScheduled || this.#closed) return;
     this.#isCompareScheduled = true;
@@ -221,7 +230,8 @@ export class SyncWatch {
       const lagState = this.#lagByNode.get(node) ?? { meter: new RowLagMeter(), rows: null, lagging: 0 };
       this.#lagByNode.set(node, lagState);
       const sourceNode = sync === undefined ? null : (sync.node ?? leader);
-      const [sourceRows, replicaRows] = [sourceNode === null ? null : this.#rows(sourceNode), this.#rows(node)];
+      const sourceRows = sourceNode === null ? null : this.#rows(sourceNode);
+      const replicaRows = this.#rows(node);
       const lag =
         sourceRows === null || replicaRows === null || sync === undefined
           ? { rows: null, lagging: 0, young: false }
@@ -245,14 +255,17 @@ export class SyncWatch {
       const { status, answers } = this.#sources.of(name) ?? {};
       if (state !== 'running' || answers !== true || status?.state !== 'active') continue;
       const { sockets, now } = this.options;
-      const writes =
+      const detector =
         this.#failedWrites.get(id) ??
         new FailedWriteDetector(sockets(id), name, this.database, now, () => this.#changed('role'));
-      this.#failedWrites.set(id, writes);
-      writes.refresh();
+      this.#failedWrites.set(id, detector);
+      detector.refresh();
     }
   }
 
+  /**
+   * Builds the view: one replica per node with its lag and impairment, and the outage if the active server is unusable.
+   */
   #build(): DatabaseView {
     const { id, title, short, ports } = this.database;
     const { nodeAt, promotedBy } = this.options;

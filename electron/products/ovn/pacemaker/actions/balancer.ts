@@ -48,7 +48,7 @@ export const balancerActions: readonly RecipeAction[] = [
         (latestView) => describePendingChecks(latestView, listMembers(actionRequest)),
         (latestView) => describeChecks(latestView, listMembers(actionRequest)),
       ),
-      commandsStep('writes', 'Write six times', [sixWrites(actionRequest)], {
+      commandsStep('writes', 'Write six times', [buildSixWriteCommands(actionRequest)], {
         note: 'Each write has its own connection. HAProxy uses the servers in turn.',
       }),
     ],
@@ -72,7 +72,7 @@ export const balancerActions: readonly RecipeAction[] = [
         (latestView) => describeMissingPromotion(latestView) ?? describeFailedCheck(latestView),
         (latestView) => `${listPromotedNodes(latestView).join()} is promoted, and UP`,
       ),
-      commandsStep('writes', 'Write six times', [sixWrites(actionRequest)]),
+      commandsStep('writes', 'Write six times', [buildSixWriteCommands(actionRequest)]),
     ],
   },
 ];
@@ -104,12 +104,14 @@ function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, che
   );
 }
 
-const northbound = haproxyBackends[0]?.name;
+/** The name of HAProxy's backend for the Northbound. The actions only watch this one. */
+const northboundBackendName = haproxyBackends[0]?.name;
 const findBackend = ({ entities }: LabView) =>
-  entities?.entities.find(({ kind, name }) => kind === 'backend' && name === northbound);
+  entities?.entities.find(({ kind, name }) => kind === 'backend' && name === northboundBackendName);
 
-const serversUp = (view: LabView): readonly string[] => (findBackend(view)?.on ?? []).map(({ node }) => node);
+const listServersUp = (view: LabView): readonly string[] => (findBackend(view)?.on ?? []).map(({ node }) => node);
 
+/** Finds what HAProxy reports about one server: a text in `value`, and the `status` and last `check` in `parts`. */
 const findServerFact = (view: LabView, node: string) =>
   findBackend(view)?.facts.find(({ id, parts }) => id === 'server' && parts?.['node'] === node);
 
@@ -124,7 +126,7 @@ const getLastCheck = (view: LabView, node: string): string =>
 
 /** Describes which servers are UP according to checks that only connect, with the result of each check. */
 function describeChecks(view: LabView, nodes: readonly string[]): string {
-  const [up, promoted] = [serversUp(view), listPromotedNodes(view)];
+  const [up, promoted] = [listServersUp(view), listPromotedNodes(view)];
   const checks = nodes.map((node) => `${node} ${getLastCheck(view, node)}`).join(', ');
   if (up.length <= 1) return `${up.length === 0 ? 'none' : `only ${up.join()}`} is UP: ${checks}`;
   return `${formatList(up)} are UP, and ${promoted.length === 0 ? 'none' : formatList(promoted)} is promoted: ${checks}`;
@@ -144,7 +146,9 @@ function describePendingChecks(view: LabView, nodes: readonly string[]): string 
     : pendingNodes.map((node) => `${node}: ${describeServer(view, node)}`).join('; ');
 }
 
-/** Returns null if the promoted server passed its last check, otherwise its state. Other members are ignored. */
+/**
+ * Returns null if the promoted server passed its last check (`L7OK`), otherwise its state. Other members are ignored.
+ */
 function describeFailedCheck(view: LabView): string | null {
   const [node = ''] = listPromotedNodes(view);
   return getLastCheck(view, node) === 'L7OK' ? null : `${node}: ${describeServer(view, node)}`;
@@ -154,7 +158,7 @@ function describeFailedCheck(view: LabView): string | null {
  * Builds the commands that write a value to the Northbound six times through the balancer, then remove it on the active
  * server. The address is passed as an argument, not as part of the script.
  */
-function sixWrites(actionRequest: ActionRequest): readonly NodeCommand[] {
+function buildSixWriteCommands(actionRequest: ActionRequest): readonly NodeCommand[] {
   const { nb } = formatMasterRemotes(
     getMasterIp(getSubnets(actionRequest), getPacemakerSettings(actionRequest.request)),
     getPacemakerSettings(actionRequest.request),

@@ -37,7 +37,9 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
           field: 'node',
           fix: `To end its standby: ${quoteRemedy(actionRequest.request.name, actionRemedy('unstandby', node))}`,
         });
-      const others = (view?.members ?? []).filter(({ name, status }) => name !== node && status === 'online');
+      const otherOnlineMembers = (view?.members ?? []).filter(
+        ({ name, status }) => name !== node && status === 'online',
+      );
       return [
         ...pacemakerSwitchoverGuardSteps(view, { from: node }, getActionConsent('standby', actionRequest)),
         commandsStep('standby', `Put ${node} in standby`, [[pcs(executingNode, 'node standby', node)]]),
@@ -51,10 +53,10 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
             );
             if (remainingResources.length > 0)
               return `still on ${node}: ${remainingResources.map(({ name }) => name).join(', ')}`;
-            return others.length === 0 ? null : describeMissingPromotion(latestView);
+            return otherOnlineMembers.length === 0 ? null : describeMissingPromotion(latestView);
           },
           (latestView) =>
-            others.length === 0
+            otherOnlineMembers.length === 0
               ? 'there is no other node to promote'
               : `${listPromotedNodes(latestView).join()} is promoted`,
         ),

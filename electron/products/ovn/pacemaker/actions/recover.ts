@@ -18,7 +18,8 @@ export const pacemakerRecoverAction = recoverQuorumAction({
   copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, request, subnets }, lostNodes) => {
     const settings = getPacemakerSettings(request);
-    const lostMembers = lostNodes.filter((one) => view?.members.some(({ name }) => name === one) !== false);
+    // Only nodes that are still members can be removed with pcs. Without a view, all count as members.
+    const lostMembers = lostNodes.filter((lostNode) => view?.members.some(({ name }) => name === lostNode) !== false);
     const removal = pcs(node, 'cluster node remove', ...lostMembers, '--force', '--skip-offline');
     return [
       commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]], {
@@ -32,7 +33,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         [
           [
             ...(lostMembers.length === 0 ? [] : [removal]),
-            ...lostNodes.map((one) => buildForgetNodeCommand(node, one)),
+            ...lostNodes.map((lostNode) => buildForgetNodeCommand(node, lostNode)),
           ],
         ],
         { timeout: 180_000 },
@@ -50,10 +51,10 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         script: [],
       },
       commandsStep('forget', 'Remove the lost chassis', [
-        lostNodes.flatMap((one) => [
-          on(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', one),
+        lostNodes.flatMap((lostNode) => [
+          on(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', lostNode),
           ...(settings.demo
-            ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(one))]
+            ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(lostNode))]
             : []),
         ]),
       ]),

@@ -120,9 +120,9 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
           (latestView) => {
             const missingResponse = describeUnresponsivePacemaker(latestView);
             if (missingResponse !== null) return missingResponse;
-            const failed = latestView.warnings.filter(({ code }) => code === 'resource/failed').length;
-            return failed > 0
-              ? `${failed} ${failed === 1 ? 'failure is' : 'failures are'} still listed`
+            const failureCount = latestView.warnings.filter(({ code }) => code === 'resource/failed').length;
+            return failureCount > 0
+              ? `${failureCount} ${failureCount === 1 ? 'failure is' : 'failures are'} still listed`
               : describeMissingPromotion(latestView);
           },
           (latestView) => `${listPromotedNodes(latestView).join()} is promoted`,
@@ -158,6 +158,7 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
   },
 ];
 
+/** Joins the observer's explanations of where the databases and the address run. Empty while they are unknown. */
 function describePlacement(entities: readonly EntityView[]): string {
   return [ovndbResource, virtualIpResource]
     .flatMap((name) => {

@@ -19,11 +19,11 @@ const unusableAgents = ['meatware', 'suicide', 'ssh', 'external/ssh'];
 const statusTimeoutOption = '--timeout=8';
 
 /**
- * Checks whether a failed node could be fenced, which a simulation simply assumes. It queries the fencers of the
- * remaining nodes for the devices that can fence the target, and for their status, with `stonith_admin` of Pacemaker
- * 2.1. Nothing is fenced.
- * @returns null if a device works, or with a fencing topology, all devices of one level. Otherwise, why fencing would
- *   fail
+ * Checks whether a failed node could be fenced, which a simulation simply assumes. On each remaining node, it runs
+ * `stonith_admin` (Pacemaker 2.1) to list the devices that can fence the target, and to query their status. Nothing is
+ * fenced. One working device is enough, unless the configuration has fencing levels: groups of devices that must all
+ * work.
+ * @returns null if the target can be fenced, otherwise why it cannot
  */
 export async function findFencingFailure(
   runQuery: ClusterQueryRunner,
@@ -46,9 +46,9 @@ export async function findFencingFailure(
       (one) => capableDevices.includes(one) && !workingDevices.has(one),
     )) {
       const { exitCode, stdout, stderr } = await runStonithAdmin('--query', device);
-      const text = `${stdout}\n${stderr}`.trim().split('\n').at(-1) ?? '';
+      const lastOutputLine = `${stdout}\n${stderr}`.trim().split('\n').at(-1) ?? '';
       if (exitCode === 0) workingDevices.add(device);
-      else if (text !== '') quote ??= { node, text };
+      else if (lastOutputLine !== '') quote ??= { node, text: lastOutputLine };
     }
     const canFence =
       levels.length === 0

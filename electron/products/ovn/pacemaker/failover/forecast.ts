@@ -49,7 +49,9 @@ export interface FailoverForecast {
 
 export interface ForecastOptions {
   readonly runQuery: ClusterQueryRunner;
-  /** The node on which queries run if they name none. `mon` is its view of the cluster. */
+  /**
+   * The node on which queries run if they name none. `mon` is the state of the cluster as `crm_mon` reports it there.
+   */
   readonly node: string;
   readonly mon: CrmMon;
   /** The resource that manages the databases. */
@@ -63,9 +65,11 @@ export interface ForecastOptions {
 const maxRepairs = 24;
 
 /**
- * Simulates with `crm_simulate` what Pacemaker would do without each node, and finds out what blocks a failover. It
- * simulates the loss of each online node, then the successive losses of the active node and its successors, and finally
- * checks each backup for why it could not take over.
+ * Simulates with `crm_simulate` what Pacemaker would do without each node, and finds out what blocks a failover. If
+ * clients cannot write at present, it only checks whether Pacemaker is stuck. Otherwise it has three steps:
+ * 1. Simulate the loss of each online node.
+ * 2. Simulate the successive losses of the active node and its successors.
+ * 3. Find out for each backup whether something keeps it from taking over.
  * @throws LabError if Pacemaker's tools fail
  */
 export async function forecastFailovers({ runQuery, node, mon, resource }: ForecastOptions): Promise<FailoverForecast> {
@@ -73,6 +77,7 @@ export async function forecastFailovers({ runQuery, node, mon, resource }: Forec
   const online = mon.nodes.filter((one) => one.online).map(({ name }) => name);
   const scheduler = new PacemakerScheduler({ runQuery, node, resource, online, cib });
   const commonFields = { repairs: scheduler.repairs, dependsOnTime: cib.includes('<date_expression') };
+  // Has `active`, the promoted node, if clients can write with the present placement of resources.
   const currentOutcome = scheduler.judge(
     mon.instances.flatMap(({ id, role, nodes }) =>
       nodes.filter((one) => online.includes(one)).map((one) => ({ resource: id, node: one, role })),
@@ -107,6 +112,7 @@ export async function forecastFailovers({ runQuery, node, mon, resource }: Forec
     succession.push(outcome.active);
   }
   const backups = online.filter((one) => one !== active);
+  // A backup has an obstacle if Pacemaker would run no server on it, or would not promote it even as the last node.
   const findObstacle = async (backup: string): Promise<FailoverObstacle | undefined> => {
     const runsServerOnBackup = ({ serving }: SchedulerOutcome) => serving.includes(backup);
     const hasServer = mon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
@@ -142,8 +148,8 @@ async function findCause(
   if (neededRepairs.length > maxRepairs || !(await areSufficient(neededRepairs)))
     return { repairs: null, ...firstQuoteField(quotes) };
   for (const repair of scheduler.repairs.toReversed()) {
-    const fewer = neededRepairs.filter((one) => one !== repair);
-    if (await areSufficient(fewer)) neededRepairs = fewer;
+    const withoutThisRepair = neededRepairs.filter((one) => one !== repair);
+    if (await areSufficient(withoutThisRepair)) neededRepairs = withoutThisRepair;
   }
   // Messages that Pacemaker still prints after the repairs are about something else.
   const unrelatedQuotes = (await scheduler.simulateAfterRepairs(without, neededRepairs)).quotes;

@@ -34,8 +34,9 @@ export interface PacemakerClusterState {
 }
 
 /**
- * Maintains a forecast of what Pacemaker would do after node failures, for the current state of a cluster. It only
- * simulates when the configuration or the state has changed.
+ * Maintains a forecast of what Pacemaker would do after node failures, for the current state of a cluster. A state is
+ * identified by its digest, a hash of the cluster's configuration and status. When the digest changes, this waits for
+ * the cluster to be quiet, and then makes an attempt: one complete set of simulations.
  */
 export class FailoverForecaster implements ObserverPart {
   /**
@@ -48,6 +49,7 @@ export class FailoverForecaster implements ObserverPart {
   #currentState: PacemakerClusterState | null = null;
   /** The digest of the state that the last attempt was for. */
   #simulatedDigest: string | null = null;
+  /** When the first change since the last attempt was seen, or null if there was none. */
   #changedAt: number | null = null;
   #isSimulating = false;
   #stopTimer: () => void = () => {};
@@ -81,6 +83,7 @@ export class FailoverForecaster implements ObserverPart {
     this.#stopTimer();
   }
 
+  /** Restarts the timer for the next attempt. The first attempt starts at once. */
   #schedule(): void {
     this.#stopTimer();
     if (this.#isSimulating || this.#currentState === null) return;
@@ -95,6 +98,7 @@ export class FailoverForecaster implements ObserverPart {
     if (!this.#closing.signal.aborted) this.#stopTimer = nodeTimers.after(ms, () => void this.#attempt());
   }
 
+  /** Simulates the current state, and records the forecast or the failure. */
   async #attempt(): Promise<void> {
     const state = this.#currentState;
     if (state === null) return;
@@ -125,20 +129,28 @@ export class FailoverForecaster implements ObserverPart {
     if (!this.#closing.signal.aborted) this.lab.changed();
   }
 
+  /**
+   * Makes the forecast for a state. The results of commands are cached in a file on the node, so that other Quorate
+   * processes need not run them again. A forecast that depends on the time is not cached.
+   */
   async #simulate({ node, mon }: PacemakerClusterState): Promise<FailoverForecast> {
     const { engine, nodes, sockets } = this.lab;
     const getNodeId = (name: string) => nodes.findByName(name)?.id ?? name;
     const timeoutMs = forecastTimingMs.tool * sockets(getNodeId(node)).timeoutFactor;
     const cachedResults = await readCachedQueryResults(sockets(getNodeId(node)), mon.digest, timeoutMs);
     const results = new Map(Object.entries(cachedResults).map(([label, result]) => [label, Promise.resolve(result)]));
-    const run: ClusterQueryRunner = async ({ words, stdin, node: targetNode = node }): Promise<ClusterQueryResult> => {
+    const runQueryOnNode: ClusterQueryRunner = async ({
+      words,
+      stdin,
+      node: targetNode = node,
+    }): Promise<ClusterQueryResult> => {
       const options = { timeout: timeoutMs, signal: this.#closing.signal, ...(stdin === undefined ? {} : { stdin }) };
       const { timedOut, ...result } = await engine.exec(getNodeId(targetNode), words, options);
       if (timedOut) throw new LabError('source/silent', `${words[0]} did not end within ${timeoutMs / 1000} s`);
       return result;
     };
     const runCachedQuery: ClusterQueryRunner = (query) => {
-      const result = results.get(query.label) ?? run(query);
+      const result = results.get(query.label) ?? runQueryOnNode(query);
       results.set(query.label, result);
       return result;
     };

@@ -29,10 +29,14 @@ export const adviseObstacleRemoval = ({ repairs, quote }: FailoverObstacle): Adv
 
 /** Describes what Pacemaker would do and why, e.g. `Pacemaker would promote no server: node-3 is in standby`. */
 export function describeFailoverObstacle({ would, repairs }: FailoverObstacle): string {
-  return `Pacemaker would ${would}${repairs === null || repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`}`;
+  const causes = repairs === null || repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
+  return `Pacemaker would ${would}${causes}`;
 }
 
-/** Describes why a backup could not be promoted, e.g. `node-3 cannot take over: it is in standby`. */
+/**
+ * Describes why a backup could not be promoted, e.g. `node-3 cannot take over: it is in standby`. An empty list of
+ * repairs means that its server only has to start. Null means that the cause is unknown.
+ */
 export function describeBlockedTakeover(node: string, obstacle: FailoverObstacle): string {
   const { repairs } = obstacle;
   if (repairs?.length === 0) return `${node} cannot take over yet: it has no promotion score`;

@@ -30,6 +30,7 @@ export function addFailoverPredictions(database: DatabaseView, { forecast, failu
     if (obstacle !== undefined) return { without, fails: describeFailoverObstacle(obstacle) };
     return { without, ...(active == null ? {} : { active }) };
   });
+  // A backup with an obstacle of its own is impaired. With any other obstacle, it only gets the note `passedOver`.
   const replicas = database.replicas.map((replica): Replica => {
     const { node } = replica;
     const obstacle = forecast.passedOver.find((one) => one.node === node)?.obstacle;
@@ -42,9 +43,11 @@ export function addFailoverPredictions(database: DatabaseView, { forecast, failu
 }
 
 /**
- * Whether the obstacle of a backup deserves a warning about that node. It does not if there is nothing to repair,
- * because the server only has to start. An obstacle that blocks every failover is reported only once, for the cluster,
- * unless one of its repairs concerns individual nodes (`local`).
+ * Whether the obstacle that keeps a backup from taking over deserves a warning about that node.
+ * - If there is nothing to repair, it does not: the server only has to start.
+ * - If no node at all could take over from the active one, the cluster gets one warning instead. The backup then only
+ *   gets its own if a repair concerns individual nodes (`local`).
+ * - Otherwise it does.
  */
 export function isNodeSpecificObstacle({ losses, active }: FailoverForecast, { repairs }: FailoverObstacle): boolean {
   if (repairs?.length === 0) return false;

@@ -57,13 +57,13 @@ export function findCibRepairs(cib: Element, addresses: readonly string[]): read
     ...findFailureRepairs(cib),
   ];
   // Merge the repairs that share a command, because one command can revert several things, e.g. all bans of a resource.
-  return repairs
-    .filter((one) => repairs.find(({ command }) => command === one.command) === one)
-    .map((first) => {
-      const withSameCommand = repairs.filter(({ command }) => command === first.command);
-      const cause = [...new Set(withSameCommand.map((one) => one.cause))].join(', ');
-      return { ...first, cause, apply: () => withSameCommand.forEach((one) => one.apply()) };
-    });
+  const isFirstWithItsCommand = (repair: CibRepair) =>
+    repairs.find(({ command }) => command === repair.command) === repair;
+  return repairs.filter(isFirstWithItsCommand).map((first) => {
+    const withSameCommand = repairs.filter(({ command }) => command === first.command);
+    const cause = [...new Set(withSameCommand.map((one) => one.cause))].join(', ');
+    return { ...first, cause, apply: () => withSameCommand.forEach((one) => one.apply()) };
+  });
 }
 
 /** Appends an XML element with these attributes as the last child of `parent`. */
@@ -98,6 +98,9 @@ function findFencingRepairs(configuration: Element | null): readonly CibRepair[]
   return [{ name, cause, command: 'pcs property set stonith-enabled=false', apply }];
 }
 
+/**
+ * Returns a repair that unsets each cluster property that the user has set. `maintenance-mode=false` is no difference.
+ */
 function findPropertyRepairs(configuration: Element | null): readonly CibRepair[] {
   return listPairs(xmlChild(configuration, 'crm_config'), 'cluster_property_set')
     .filter(isUserSetting)
@@ -110,6 +113,7 @@ function findPropertyRepairs(configuration: Element | null): readonly CibRepair[
     }));
 }
 
+/** Returns a repair for each option (meta attribute) that the user has set on a resource, or as a default for all. */
 function findResourceOptionRepairs(configuration: Element | null): readonly CibRepair[] {
   const resources = ['clone', 'group', 'primitive'].flatMap((kind) =>
     xmlDescendants(xmlChild(configuration, 'resources'), kind),
@@ -143,6 +147,9 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
   return [...resourceRepairs, ...defaults];
 }
 
+/**
+ * Returns a repair for each permanent attribute of a node. `standby` and `maintenance` only count while they are on.
+ */
 function findNodeAttributeRepairs(configuration: Element | null): readonly CibRepair[] {
   return xmlChildren(xmlChild(configuration, 'nodes'), 'node').flatMap((one) => {
     const node = xmlAttribute(one, 'uname');
@@ -175,6 +182,7 @@ const listNodeStates = (cib: Element) =>
     pairs: listPairs(xmlChild(state, 'transient_attributes'), 'instance_attributes'),
   }));
 
+/** Returns a repair for each transient attribute that can keep resources off a node: its health, or a standby. */
 function findHealthRepairs(cib: Element): readonly CibRepair[] {
   return listNodeStates(cib).flatMap(({ node, pairs }) =>
     pairs
@@ -207,13 +215,14 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
     'with-rsc-role': 'Promoted',
     score: 'INFINITY',
   });
+  // The recipe creates two constraints per address: stay with the promoted server, and start after the promotion.
   const isRecipeConstraint = (element: Element) =>
     addresses.some(
-      (then) =>
-        hasAttributes(element, colocationAttributes(then)) ||
-        hasAttributes(element, { first: ovndbClone, 'first-action': 'promote', then }),
+      (address) =>
+        hasAttributes(element, colocationAttributes(address)) ||
+        hasAttributes(element, { first: ovndbClone, 'first-action': 'promote', then: address }),
     );
-  const added = constraintElements
+  const addedConstraintRepairs = constraintElements
     .filter((element) => !isRecipeConstraint(element))
     .map((element): CibRepair => {
       const { id, text, resources, leftByMove } = parseCibConstraint(element);
@@ -227,7 +236,7 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
         apply: createRemover(element),
       };
     });
-  const missing = addresses
+  const missingColocationRepairs = addresses
     .filter((address) => !constraintElements.some((element) => hasAttributes(element, colocationAttributes(address))))
     .map((address) => ({
       name: 'constraint',
@@ -239,7 +248,7 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
           ...colocationAttributes(address),
         }),
     }));
-  return [...added, ...missing];
+  return [...addedConstraintRepairs, ...missingColocationRepairs];
 }
 
 /**
@@ -258,6 +267,7 @@ export const buildClearRepair = (resource: string): Pick<ConfigurationRepair, 'c
 function findFailureRepairs(cib: Element): readonly CibRepair[] {
   return listNodeStates(cib).flatMap(({ state, node, pairs }) =>
     pairs.flatMap(({ element, name, value }): readonly CibRepair[] => {
+      // The attribute is named e.g. `fail-count-ovndb_servers#monitor_10000`.
       const resource = /^fail-count-([^#]+)/.exec(name)?.[1];
       if (resource === undefined) return [];
       const history = xmlDescendants(state, 'lrm_resource').filter((one) => xmlAttribute(one, 'id') === resource);

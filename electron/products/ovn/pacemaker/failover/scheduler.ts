@@ -46,12 +46,14 @@ export interface SchedulerOptions {
 const backupScore = '5';
 
 /**
- * Runs Pacemaker's scheduler (`crm_simulate`) on one state of a cluster, to find out what it would do after failures.
- * The simulating methods throw LabError if its tools fail.
+ * Runs Pacemaker's scheduler (`crm_simulate`) on one state of a cluster, to find out what it would do after failures. A
+ * *repair* reverts one setting or failure in a copy of the CIB, so that a simulation shows whether it was the obstacle.
+ * The simulating methods throw LabError if Pacemaker's tools fail.
  */
 export class PacemakerScheduler {
   /** The settings and failures that could be reverted in this state. */
   readonly repairs: readonly ConfigurationRepair[];
+  /** The resources for virtual IP addresses, which must run on the promoted node. Empty with a load balancer. */
   readonly #addresses: readonly string[];
 
   constructor(private readonly options: SchedulerOptions) {
@@ -94,6 +96,11 @@ export class PacemakerScheduler {
     return { would: `promote ${active}, but run ${address} on ${formatList(holders) || 'no node'}` };
   }
 
+  /**
+   * Simulates the failure of the nodes in `without`, checks that any fencing could succeed, and judges the result.
+   * @param label the key under which the result is cached
+   * @param stdin the XML of the CIB
+   */
   async #simulate(label: string, stdin: string, without: readonly string[]): Promise<SchedulerOutcome> {
     const { runQuery, node, resource } = this.options;
     const result = await runRequiredQuery(runQuery, { label, words: buildCrmSimulateArgv(without), stdin });
@@ -117,9 +124,12 @@ export class PacemakerScheduler {
       };
     const { active } = judgement;
     const wasPromoted = before.some((one) => one.node === active && one.role === 'Promoted');
-    return { ...commonFields, works: true, active, isTie: !wasPromoted && favourites.some((one) => one !== active) };
+    // `favourites` are the nodes with the highest promotion score.
+    const isTie = !wasPromoted && favourites.some((favourite) => favourite !== active);
+    return { ...commonFields, works: true, active, isTie };
   }
 
+  /** Returns why the surviving nodes could not fence one of the targets, or null if they could fence all. */
   async #findFencingFailure(targets: readonly string[], without: readonly string[]): Promise<FencingFailure | null> {
     const { runQuery, online } = this.options;
     const remaining = online.filter((node) => !without.includes(node) && !targets.includes(node));

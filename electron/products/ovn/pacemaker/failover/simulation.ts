@@ -52,8 +52,8 @@ export function parseCrmSimulation({ stdout, stderr }: ClusterQueryResult, witho
   const scores = xmlDescendants(root, 'promotion_score')
     .map((one) => ({ node: xmlAttribute(one, 'node'), score: parseScoreValue(xmlAttribute(one, 'score')) }))
     .filter(({ node }) => node !== '' && !without.includes(node));
-  const highest = Math.max(...scores.map(({ score }) => score));
-  const lines = (level: string) =>
+  const highestScore = Math.max(...scores.map(({ score }) => score));
+  const listMessagesOfLevel = (level: string) =>
     [...stderr.matchAll(new RegExp(`^\\(\\w+\\)\\s+${level}: ([^|\\n]+)`, 'gm'))].map(([, text = '']) => text.trim());
   return {
     before: listPlacements(xmlChild(root, 'cluster_status'), without),
@@ -61,8 +61,8 @@ export function parseCrmSimulation({ stdout, stderr }: ClusterQueryResult, witho
     fences: xmlDescendants(root, 'fencing_action')
       .filter((one) => xmlAttribute(one, 'op') !== 'on')
       .map((one) => xmlAttribute(one, 'target')),
-    favourites: scores.filter(({ score }) => score === highest).map(({ node }) => node),
-    complaints: [...new Set([...lines('error'), ...lines('warning')])].filter(
+    favourites: scores.filter(({ score }) => score === highestScore).map(({ node }) => node),
+    complaints: [...new Set([...listMessagesOfLevel('error'), ...listMessagesOfLevel('warning')])].filter(
       (text) => !routineMessagePattern.test(text),
     ),
   };

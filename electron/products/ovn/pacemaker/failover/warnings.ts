@@ -23,7 +23,9 @@ export interface WarningWithCommands {
 }
 
 /**
- * Returns the warnings about failovers that Pacemaker does not perform, or would not perform if a node failed.
+ * Returns the warnings about failovers that Pacemaker does not perform, or would not perform if a node failed. There
+ * are four kinds: the simulation has failed; Pacemaker is stuck now; a backup could not take over (it is passed over);
+ * and the loss of a node would not be survived.
  * @param database the id of the database that the warnings about nodes belong to
  * @param others warnings that are shown anyway. A repair that one of them advises is not repeated
  */
@@ -46,6 +48,7 @@ export function listPacemakerFailoverWarnings(
     obstacle: FailoverObstacle,
     shown: readonly WarningWithCommands[],
   ): readonly WarningWithCommands[] => {
+    // Undefined if the cause is unknown.
     const commands = obstacle.repairs?.map(({ command }) => command);
     const isAdvised = (command: string) => shown.some((other) => other.commands.includes(command));
     const isSuppressed =
@@ -69,10 +72,10 @@ export function listPacemakerFailoverWarnings(
       ),
     );
   // Only the loss of a single node gets a warning.
-  const failovers = losses.flatMap(({ without: [node, second], obstacle }) => {
+  const failoverWarnings = losses.flatMap(({ without: [node, second], obstacle }) => {
     if (node === undefined || second !== undefined || obstacle === undefined) return [];
     const message = `If ${node} fails, ${describeFailoverObstacle(obstacle)}.`;
     return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodeWarnings]);
   });
-  return [...failovers, ...nodeWarnings].map(({ warning }) => warning);
+  return [...failoverWarnings, ...nodeWarnings].map(({ warning }) => warning);
 }
