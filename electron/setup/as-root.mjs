@@ -35,10 +35,10 @@ export async function becomeRoot() {
 export async function runAsRoot(argv) {
   if (isRoot()) return runQuietly(argv[0], argv.slice(1));
   await becomeRoot();
-  const preserved = proxyVariables.filter((name) => process.env[name]);
+  const definedProxyVariables = proxyVariables.filter((name) => process.env[name]);
   return runQuietly('sudo', [
     '-n',
-    ...(preserved.length === 0 ? [] : [`--preserve-env=${preserved.join(',')}`]),
+    ...(definedProxyVariables.length === 0 ? [] : [`--preserve-env=${definedProxyVariables.join(',')}`]),
     ...argv,
   ]);
 }

@@ -12,6 +12,7 @@ export const asciiOnly = {
     const options = build.initialOptions;
     // Compile template literals away, because in a tagged template an escape would change the raw text.
     options.supported = { ...options.supported, 'template-literal': false };
+    // The plugin writes the files itself, after it has escaped them.
     options.write = false;
     build.onEnd(async ({ outputFiles = [] }) => {
       for (const { path, text } of outputFiles) {

@@ -18,6 +18,7 @@ try {
     format: 'esm',
     target: 'node20.19',
     external: ['@playwright/test', 'dockerode'],
+    // Bundled CommonJS packages need `require`, which an ES module does not have.
     banner: {
       js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
     },

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ownProcessGroupOptions, say, waitForChildExit } from './say.mjs';
 
+/** The program that opens a file in the default browser on this system. */
 const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'xdg-open';
 
 /**
@@ -20,6 +21,7 @@ export async function runInBrowser(root, args, shouldOpen) {
   });
   const redirectFolder = shouldOpen ? createPrivateFolder(root) : null;
   const lines = createInterface({ input: server.stdout }).on('line', (line) => process.stdout.write(`${line}\n`));
+  // The server's first line of output is its address.
   if (redirectFolder !== null) lines.once('line', (url) => openInBrowser(url, redirectFolder));
   try {
     return await waitForChildExit(server);

@@ -40,15 +40,15 @@ const commonSources = inRoot('package-lock.json', 'electron/setup/build.mjs');
  */
 export function ensureBuild(run = (_title, work) => work(), skippedParts = []) {
   return withLock(root, async () => {
-    const stale = listStaleParts().filter(({ name }) => !skippedParts.includes(name));
-    if (stale.length === 0) return 'up to date';
+    const staleParts = listStaleParts().filter(({ name }) => !skippedParts.includes(name));
+    if (staleParts.length === 0) return 'up to date';
     assertProjectWritable(root);
     return run('Building', async () => {
-      for (const { work, stamp, print } of stale) {
+      for (const { work, stamp, print } of staleParts) {
         await work();
         writeStamp(stamp, print);
       }
-      return `built ${stale.map(({ name }) => name).join(', ')}`;
+      return `built ${staleParts.map(({ name }) => name).join(', ')}`;
     });
   });
 }
@@ -58,7 +58,7 @@ export function ensureBuild(run = (_title, work) => work(), skippedParts = []) {
  * now, and `stamp` is the file that stores the fingerprint of the last build.
  */
 function listStaleParts() {
-  const cache = join(root, 'node_modules', '.cache', 'quorate');
+  const stampFolder = join(root, 'node_modules', '.cache', 'quorate');
   const parts = [
     {
       name: 'backend',
@@ -83,12 +83,13 @@ function listStaleParts() {
   return parts
     .map((part) => ({
       ...part,
-      stamp: join(cache, part.name.replace(' ', '-')),
+      stamp: join(stampFolder, part.name.replace(' ', '-')),
       print: fingerprintSources([...part.sources, ...commonSources]),
     }))
     .filter(({ stamp, print, outputs }) => !isFresh(stamp, print, outputs));
 }
 
+// If this file is run as a script rather than imported, it builds at once.
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   try {
     if (!existsSync(join(root, 'node_modules', 'esbuild'))) await ensureModules(root, runSetupStep);

@@ -7,8 +7,8 @@ import { sameModuleKeys } from './same-module-keys.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** @type {import('esbuild').BuildOptions} */
-const common = {
+/** The options that all bundles share. @type {import('esbuild').BuildOptions} */
+const commonOptions = {
   absWorkingDir: root,
   bundle: true,
   platform: 'node',
@@ -19,24 +19,27 @@ const common = {
   outdir: 'dist',
 };
 
-/** @type {import('esbuild').BuildOptions} */
-const asModule = {
-  ...common,
+/**
+ * The options for an ES module. Its banner defines `require` and `__dirname` for the CommonJS packages in the bundle.
+ * @type {import('esbuild').BuildOptions}
+ */
+const moduleOptions = {
+  ...commonOptions,
   format: 'esm',
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url); const __dirname = import.meta.dirname;",
   },
 };
 
-/** @type {import('esbuild').BuildOptions} */
-const asScript = { ...common, format: 'cjs', outExtension: { '.js': '.cjs' } };
+/** The options for a CommonJS script. @type {import('esbuild').BuildOptions} */
+const scriptOptions = { ...commonOptions, format: 'cjs', outExtension: { '.js': '.cjs' } };
 
 /**
  * Options that reduce start-up time and memory, for the bundles that users wait for or that run all day: V8 reads the
  * whole source and keeps it in memory. Identifiers are not minified, so that stack traces stay readable.
  * @type {import('esbuild').BuildOptions}
  */
-const lean = {
+const leanOptions = {
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
@@ -47,36 +50,42 @@ const lean = {
 export async function bundleBackend() {
   await Promise.all([
     build({
-      ...asModule,
+      ...moduleOptions,
       entryPoints: {
         job: 'electron/job.ts',
         prepare: 'electron/prepare.ts',
         backend: 'electron/desktop/backend.ts',
       },
-      ...lean,
+      ...leanOptions,
     }),
     // These are single files without lazily loaded packages, because the process that owns the virtual machines
     // outlives the installed version that started it.
     build({
-      ...asModule,
+      ...moduleOptions,
       entryPoints: { 'vm-owner': 'electron/engines/vm/owner/main.ts', main: 'electron/desktop/main.ts' },
       plugins: [leanDockerode],
     }),
     // The command line is CommonJS, because Node 20 can only cache the compiled code of a script, not of an ES module.
     build({
-      ...asScript,
+      ...scriptOptions,
       entryPoints: { cli: 'electron/cli/main.ts' },
       supported: { 'dynamic-import': false },
       define: { 'import.meta.dirname': '__dirname' },
       logOverride: { 'empty-import-meta': 'error' },
-      ...lean,
+      ...leanOptions,
     }),
-    build({ ...asModule, entryPoints: { cli: 'electron/cli.ts', serve: 'electron/serve.ts' }, plugins: [lazyModules] }),
+    // The small entry points that start the command line and the web server.
+    build({
+      ...moduleOptions,
+      entryPoints: { cli: 'electron/cli.ts', serve: 'electron/serve.ts' },
+      plugins: [lazyModules],
+    }),
     // A sandboxed preload script cannot be an ES module.
-    build({ ...asScript, entryPoints: { preload: 'electron/desktop/preload.ts' } }),
+    build({ ...scriptOptions, entryPoints: { preload: 'electron/desktop/preload.ts' } }),
+    // The packages that the plugin `lazyModules` leaves out of the bundles above, and loads on first use.
     ...Object.keys(lazyPackages).map((name) =>
       build({
-        ...common,
+        ...commonOptions,
         format: 'cjs',
         stdin: { contents: packageEntry(name), resolveDir: root },
         // Without `navigator`, which Node only has from version 21, pg loads all of `fetch` to detect its runtime.

@@ -22,9 +22,9 @@ export const describeJoiningDockerGroup = () =>
  * context, creates at least one of them.
  */
 export function engineTraces() {
-  const runtime = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
+  const runtimeDir = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
   const homePaths = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);
-  return [dockerSocket, '/run/podman', `${runtime}/docker.sock`, `${runtime}/podman`, ...homePaths];
+  return [dockerSocket, '/run/podman', `${runtimeDir}/docker.sock`, `${runtimeDir}/podman`, ...homePaths];
 }
 
 /** Whether this machine certainly has no container engine. If false, only the built app can tell whether it has one. */
@@ -51,12 +51,12 @@ function dockerPackages() {
 /**
  * Asks once for permission to install everything that a machine without an engine needs. One run of apt is much faster
  * than several.
- * @param {readonly string[]} others more packages to install with it
+ * @param {readonly string[]} otherPackages more packages to install with Docker
  * @returns {Promise<() => Promise<string>>} a function that installs and starts Docker, and returns a remark
  * @throws SetupError if the user does not agree
  */
-export async function askToInstallDocker(others) {
-  const missing = listMissingPackages([...dockerPackages(), ...bootstrapPackages(), ...others]);
+export async function askToInstallDocker(otherPackages) {
+  const missing = listMissingPackages([...dockerPackages(), ...bootstrapPackages(), ...otherPackages]);
   await askToInstall(missing, isRoot() ? ', and start Docker' : `, start Docker, and ${describeJoiningDockerGroup()}`);
   return async () => {
     const startedAt = performance.now();
@@ -69,7 +69,8 @@ export async function askToInstallDocker(others) {
 /** Starts the daemon as a systemd service, or without systemd as a detached process. Does not wait for its socket. */
 export async function startDocker() {
   if (hasSystemd()) await runAsRoot(['systemctl', 'start', 'docker']);
-  // The outer setsid detaches from sudo's terminal, which sends SIGHUP when sudo exits.
+  // Without systemd, dockerd runs in the background, and appends its output to the log (`$0`). The inner setsid
+  // detaches it from the shell. The outer setsid detaches from sudo's terminal, which sends SIGHUP when sudo exits.
   else
     await runAsRoot([
       'setsid',

@@ -17,6 +17,7 @@ export const mmdebstrapArguments = () => [
   'trixie',
 ];
 
+/** Runs a Docker command as root, and resolves to whether it succeeded. */
 const tryDocker = (...args) =>
   runAsRoot(['docker', ...args]).then(
     () => true,

@@ -7,7 +7,8 @@ import { askPermission, isPreapproved } from './permission.mjs';
 import { isOnPath, SetupError } from './say.mjs';
 
 /**
- * The part of `EngineHealth` that the set-up reads.
+ * The part of `EngineHealth` that the set-up reads. `tried` lists the sockets that were tried with their errors, and
+ * `notes` lists the problems of an engine that responds.
  * @typedef {object} Health
  * @property {string} state
  * @property {string | null} engine
@@ -37,12 +38,14 @@ export const needsDocker = () => !isEngineChosen() && canInstall() && docker.has
 export async function ensureEngine(cli, kind) {
   const health = detectEngine(cli, isEngineChosen() ? 'any' : kind);
   if (health.state !== 'ready') return repairDocker(cli, health);
+  // An engine responds. If that is Podman, it may still be worth starting an installed Docker, unless Docker runs
+  // already.
   if (!prefersDocker(health)) return describeReady(health);
   const dockerHealth = detectEngine(cli, 'docker');
   if (dockerHealth.state === 'ready') return describeReady(health);
   try {
-    const problem = health.notes?.find(({ fix }) => fix !== '');
-    return await repairDocker(cli, dockerHealth, problem === undefined ? '' : `${problem.message} `);
+    const podmanProblem = health.notes?.find(({ fix }) => fix !== '');
+    return await repairDocker(cli, dockerHealth, podmanProblem === undefined ? '' : `${podmanProblem.message} `);
   } catch (error) {
     // The exit code 130 means that the user pressed Ctrl-C.
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;

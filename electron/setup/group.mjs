@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 /** How long a program has to clean up after SIGINT. Playwright closes browsers and removes labs in that time. */
 const cleanupTimeoutMs = 30_000;
 /** Windows has no process groups. */
-const hasGroups = process.platform !== 'win32';
+const hasProcessGroups = process.platform !== 'win32';
 /** @type {Set<import('node:child_process').ChildProcess>} */
 const runningChildren = new Set();
 let isStopping = false;
@@ -21,7 +21,7 @@ let isStopping = false;
  */
 export async function runGroup([program, ...args], { keep = false, yields = false, ...options }) {
   const stdio = keep ? ['ignore', 'pipe', 'pipe'] : ['ignore', 'inherit', 'inherit'];
-  const child = spawn(program, args, { ...options, stdio, detached: hasGroups });
+  const child = spawn(program, args, { ...options, stdio, detached: hasProcessGroups });
   if (yields && child.pid !== undefined) lowerPriority(child.pid);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', (data) => (output += data));
@@ -60,10 +60,11 @@ function lowerPriority(pid) {
  */
 export async function stopAll(graceMs = 5000) {
   isStopping = true;
-  await Promise.all([...runningChildren].map((child) => stop(child, graceMs)));
+  await Promise.all([...runningChildren].map((child) => stopProcessGroup(child, graceMs)));
 }
 
-async function stop(child, graceMs) {
+/** Stops one program: SIGINT first, and then SIGTERM and SIGKILL for whatever is left of its process group. */
+async function stopProcessGroup(child, graceMs) {
   // Signal only the program itself first, since it may need its children to clean up.
   child.kill('SIGINT');
   await waitUntil(() => child.exitCode !== null || child.signalCode !== null, cleanupTimeoutMs);
@@ -78,7 +79,7 @@ async function stop(child, graceMs) {
 /** Sends a signal to the process group. Returns false if it has no processes. */
 function signalGroup({ pid }, signal) {
   try {
-    return process.kill(hasGroups ? -pid : pid, signal);
+    return process.kill(hasProcessGroups ? -pid : pid, signal);
   } catch (error) {
     if (error.code === 'ESRCH') return false;
     throw error;

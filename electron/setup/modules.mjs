@@ -69,6 +69,7 @@ export function assertProjectWritable(root) {
   }
 }
 
+/** Runs `npm ci`, and tries again after a network error while attempts are left. */
 async function install(root, attemptsLeft) {
   try {
     await runNpm(['ci', '--global=false', '--ignore-scripts', '--no-audit', '--no-fund'], root);

@@ -4,20 +4,20 @@ import { say } from './say.mjs';
 /**
  * Parses the arguments of an npm script. Its flags also work before `--`, where npm turns them into environment
  * variables. Prints the usage and exits for `--help` and for an unknown flag.
- * @param {readonly string[]} known the script's flags, without dashes
+ * @param {readonly string[]} knownFlags the script's flags, without dashes
  * @param {string} usage
  * @returns {{ flags: Set<string>; names: string[] }} the flags that are set, and the other arguments
  */
-export function parseScriptOptions(known, usage) {
+export function parseScriptOptions(knownFlags, usage) {
   const args = process.argv.slice(2).filter((arg) => !yesFlags.includes(arg));
-  const unknown = args.find((arg) => arg.startsWith('-') && !known.some((flag) => arg === `--${flag}`));
-  if (unknown === '--help' || unknown === '-h') {
+  const unknownFlag = args.find((arg) => arg.startsWith('-') && !knownFlags.some((flag) => arg === `--${flag}`));
+  if (unknownFlag === '--help' || unknownFlag === '-h') {
     process.stdout.write(`${usage}\n`);
     process.exit(0);
   }
-  if (unknown !== undefined) exitWithUsage(`Unknown option "${unknown}".`, usage);
+  if (unknownFlag !== undefined) exitWithUsage(`Unknown option "${unknownFlag}".`, usage);
   const isSet = (flag) => args.includes(`--${flag}`) || process.env[`npm_config_${flag}`] === 'true';
-  return { flags: new Set(known.filter(isSet)), names: args.filter((arg) => !arg.startsWith('-')) };
+  return { flags: new Set(knownFlags.filter(isSet)), names: args.filter((arg) => !arg.startsWith('-')) };
 }
 
 /**

@@ -10,8 +10,8 @@ import { isOnPath, SetupError } from './say.mjs';
 const apt = ['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '-o', 'DPkg::Lock::Timeout=600'];
 const installArgs = ['install', '-y', '--no-install-recommends'];
 /**
- * The one `apt-get update` of this run. Resolves to apt's error message if it failed. @type {Promise<string> |
- * undefined}
+ * The one `apt-get update` of this run. Resolves to apt's error message if it failed, and otherwise to its output.
+ * @type {Promise<string> | undefined}
  */
 let aptUpdate;
 
@@ -58,12 +58,13 @@ export async function ensurePackages(names) {
  *   would remove other packages, as installing `docker.io` does with `docker-desktop`
  */
 export async function askToInstall(missing, questionSuffix = '') {
-  const list = missing.join(' ');
-  if (!canInstall()) throw new SetupError(`These packages are missing: ${list}.`, `As root: apt-get install ${list}`);
+  const packageList = missing.join(' ');
+  if (!canInstall())
+    throw new SetupError(`These packages are missing: ${packageList}.`, `As root: apt-get install ${packageList}`);
   assertNoRemovals(missing);
   await askPermission(
-    `Install the Debian packages ${list}${questionSuffix}?`,
-    formatRootCommand(`apt-get install ${list}`),
+    `Install the Debian packages ${packageList}${questionSuffix}?`,
+    formatRootCommand(`apt-get install ${packageList}`),
   );
   await becomeRoot();
 }

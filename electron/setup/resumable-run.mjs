@@ -33,9 +33,9 @@ Parts: ${listSuiteNames(suites).join(', ')}`;
  */
 export async function runResumable(name, suites, args) {
   // E.g. `all-1a2b3c4d`, followed by the seed if there is one.
-  const key = [name, sourcesHash(root), process.env['TEST_SEED'] ?? []].flat().join('-');
+  const journalName = [name, sourcesHash(root), process.env['TEST_SEED'] ?? []].flat().join('-');
   // The journal is not in `test/output`, because every run empties that folder.
-  const journal = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(key));
+  const journal = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(journalName));
   process.env['TEST_JOURNAL'] = journal;
   const isPending = (file) => !hasPassed(buildJournalEntry(join(root, file)));
   const passedFiles = suites.flatMap(({ files = [] }) => files).filter((file) => !isPending(file));

@@ -55,6 +55,7 @@ export function runQuietly(command, args, options = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
+    // Only the last 16,000 characters are kept.
     const collect = (data) => (output = (output + data).slice(-16_000));
     child.stdout.on('data', collect);
     child.stderr.on('data', collect);

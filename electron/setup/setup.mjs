@@ -16,7 +16,7 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
  * The base image work that began while the app was being built (see `early-base.mjs`). @type {Promise<Buffer | null> |
  * null}
  */
-let earlyBase = null;
+let earlyBaseImage = null;
 
 /**
  * Sets up everything except the images: node modules, the build and a container engine. Parts that are already there
@@ -34,16 +34,19 @@ export async function setUp({ packages = [], engine = 'any', getsBase = false, l
   prepareEnvironment();
   say('Setting up');
   const cli = join(root, 'dist', 'cli.js');
+  // Where Debian's browser package is not used, as on Ubuntu, it is left out, and another browser is provided at the
+  // end.
   const needsOtherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
   const debianPackages = packages.filter((name) => !needsOtherBrowser || name !== browserPackage);
   // `askToInstallDocker` returns a function that starts the installation, which then runs in the background.
   const dockerInstallation = needsDocker() ? (await askToInstallDocker(debianPackages))() : null;
-  if (getsBase && dockerInstallation !== null) earlyBase = dockerInstallation.then(beginBaseImage, () => null);
+  if (getsBase && dockerInstallation !== null) earlyBaseImage = dockerInstallation.then(beginBaseImage, () => null);
   // This also prevents an unhandled rejection until the installation is awaited.
   const installationSettled = Promise.allSettled([dockerInstallation]);
   try {
     await runSetupStep('node modules', () => ensureModules(root));
     const { ensureBuild } = await import('./build.mjs');
+    // `undefined` selects the default wrapper, which prints nothing, because this step already prints the duration.
     await runSetupStep('build', () => ensureBuild(undefined, later));
   } catch (error) {
     // Wait for the Docker installation, since exiting now would interrupt dpkg.
@@ -73,8 +76,8 @@ function prepareEnvironment() {
  * @throws SetupError
  */
 export async function setUpBaseImage() {
-  await runSetupStep('base image', async () => ensureBaseImage(root, await earlyBase));
-  earlyBase = null;
+  await runSetupStep('base image', async () => ensureBaseImage(root, await earlyBaseImage));
+  earlyBaseImage = null;
 }
 
 /**

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 
 const skippedFolders = new Set(['node_modules', 'dist', 'output', 'release', '.git']);
 
+/** Yields a line with the path, size and modification time of each file at or below a path. */
 function* describeFiles(path) {
   const entry = statSync(path, { throwIfNoEntry: false });
   if (entry === undefined) return;

@@ -37,8 +37,10 @@ async function openApp(args) {
     // details.
     say(`    ${error.message.split('\n')[0]}\n    → ${error.fix}`);
   });
+  // This tells the app to build the missing node images in the background.
   process.env.QUORATE_MAKE_IMAGES = 'yes';
-  // Why no window can be opened, or null while nothing speaks against one.
+  // Why no window can be opened, or null while nothing speaks against one. The first problem counts: `--port` or no
+  // display, a failed download of Electron, a problem with its sandbox, or a window that fails to start.
   let windowProblem = wantsWindow ? null : hasDisplay() ? '--port is for the browser' : 'there is no display';
   if (electronDownload !== null)
     await runSetupStep('Electron', async () =>
@@ -46,9 +48,9 @@ async function openApp(args) {
     );
   windowProblem ??= sandboxProblem(electronBinary(root));
   if (windowProblem === null) {
-    const window = await runWindow(electronBinary(root), root);
-    if (window.problem === null) return window.code;
-    windowProblem = window.problem;
+    const windowResult = await runWindow(electronBinary(root), root);
+    if (windowResult.problem === null) return windowResult.code;
+    windowProblem = windowResult.problem;
   }
   say(`\nNo window: ${windowProblem}.`);
   say(`${hasDisplay() ? 'Opening' : 'Open'} this address in your browser. Ctrl+C ends Quorate, but labs keep running.`);
@@ -63,6 +65,7 @@ async function deploy(args) {
   await setUpBaseImage();
   // A deploy does not need the renderer, and building its node image leaves a processor free for that build.
   const rendererBuild = ensureBuild();
+  // Both are awaited to their end. Only then is a failure of the build thrown.
   const [code] = await Promise.all([deployAndInspect(args), Promise.allSettled([rendererBuild])]);
   await rendererBuild;
   return code;
@@ -100,6 +103,7 @@ async function deployAndInspect(args) {
     [cli, 'deploy', ...args.filter((arg) => arg !== '--json')],
     options,
   );
+  // A successful deploy prints only the name of the lab.
   const lab = /^(\S+)\n$/.exec(stdout)?.[1];
   // Output that is not a lab's name, e.g. the text of `--help`, is passed through.
   if (lab === undefined) process.stdout.write(stdout);

@@ -42,7 +42,7 @@ const quickLabOptions = { flags: ['--no-isolate'], environment: { VITEST_MAX_WOR
 
 /** Returns the suites of `npm test`, in the order in which they start. @returns {Suite[]} */
 export const testSuites = () => [
-  { name: 'unit', packages: ['qemu-utils', ...browserPackages, ...scriptCheckers], run: vitest(['unit']) },
+  { name: 'unit', packages: ['qemu-utils', ...browserPackages, ...scriptCheckers], run: createVitestRun(['unit']) },
   // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
   toolCheck('types', '../@typescript/native/bin/tsc -b'),
   toolCheck('format', 'oxfmt --check'),
@@ -54,7 +54,8 @@ export const testSuites = () => [
     'screen types',
     'svelte-check --tsconfig renderer/tsconfig.json --tsgo-experimental-api --fail-on-warnings --output human',
   ),
-  { name: 'screens', retry: true, packages: browserPackages, run: playwright(['screens']) },
+  { name: 'screens', retry: true, packages: browserPackages, run: createPlaywrightRun(['screens']) },
+  // A part is a named group of test files that need real labs. `everyCommit` is the part that `npm test` runs.
   ...buildPartSuites(everyCommit, filesOf(everyCommit, root), {
     backendName: 'engine',
     browserName: 'end to end',
@@ -65,17 +66,17 @@ export const testSuites = () => [
 /** Returns the suites of `npm run test:all`. @returns {Suite[]} */
 export const partSuites = () => [
   ...parts.flatMap((part) => buildPartSuites(part, filesOf(part, root))),
-  { name: 'layout', retry: true, packages: browserPackages, run: playwright(['slow-screens']) },
+  { name: 'layout', retry: true, packages: browserPackages, run: createPlaywrightRun(['slow-screens']) },
 ];
 
 /** Returns the suites of `npm run test:long`. @returns {Suite[]} */
 export const longSuites = () =>
   longParts
     .flatMap((part) => buildPartSuites(part, filesMatching(part, root)))
-    .map((suite) => ({ ...suite, queue: suite.files.some(isSpec) ? 'browser' : 'labs' }));
+    .map((suite) => ({ ...suite, queue: suite.files.some(isPlaywrightFile) ? 'browser' : 'labs' }));
 
 /** Whether Playwright runs this file. Vitest runs the others. @param {string} file */
-const isSpec = (file) => file.endsWith('.spec.ts');
+const isPlaywrightFile = (file) => file.endsWith('.spec.ts');
 
 /**
  * Returns the trouble cases of these recipes as one suite, so that two of them run at a time.
@@ -95,24 +96,24 @@ export function recipeSuites(names) {
  * @returns {Suite[]}
  */
 function buildPartSuites(part, files, { backendName = part.name, browserName = part.name, ...vitestOptions } = {}) {
-  const specs = files.filter(isSpec);
-  const tests = files.filter((file) => !specs.includes(file));
+  const playwrightFiles = files.filter(isPlaywrightFile);
+  const vitestFiles = files.filter((file) => !playwrightFiles.includes(file));
   const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
   const vitestSuite = {
     ...common,
     name: backendName,
     packages: wordsOf(part.packages),
-    files: tests,
-    run: vitest(['engine', 'endurance'], vitestOptions),
+    files: vitestFiles,
+    run: createVitestRun(['engine', 'endurance'], vitestOptions),
   };
   const playwrightSuite = {
     ...common,
     name: browserName,
     packages: browserPackages,
-    files: specs,
-    run: playwright(['browser', 'electron']),
+    files: playwrightFiles,
+    run: createPlaywrightRun(['browser', 'electron']),
   };
-  return [...(tests.length > 0 ? [vitestSuite] : []), ...(specs.length > 0 ? [playwrightSuite] : [])];
+  return [...(vitestFiles.length > 0 ? [vitestSuite] : []), ...(playwrightFiles.length > 0 ? [playwrightSuite] : [])];
 }
 
 /**
@@ -136,27 +137,27 @@ function projectCheck(name) {
 }
 
 /** Builds the `run` function of a Vitest suite. @param {VitestOptions} [options] @returns {Suite['run']} */
-function vitest(projects, { flags = [], environment = {} } = {}) {
-  const line = [
+function createVitestRun(projects, { flags = [], environment = {} } = {}) {
+  const baseCommand = [
     ...toBinCommand('vitest run --config test/vitest.config.ts'),
     ...projects.map((name) => `--project=${name}`),
   ];
   return (label, files = [], rerunFile = undefined) =>
     rerunFile === undefined
-      ? withReport(label, [...line, ...flags, ...files], environment)
-      : withReport(label, [...line, relative(root, rerunFile)]);
+      ? withReport(label, [...baseCommand, ...flags, ...files], environment)
+      : withReport(label, [...baseCommand, relative(root, rerunFile)]);
 }
 
 /** Builds the `run` function of a Playwright suite. @returns {Suite['run']} */
-function playwright(projects) {
-  const line = [
+function createPlaywrightRun(projects) {
+  const baseCommand = [
     ...toBinCommand('playwright test --config test/playwright.config.ts'),
     ...projects.map((name) => `--project=${name}`),
   ];
   return (label, files = [], rerunFile = undefined) => {
     const fileArgs = rerunFile === undefined ? files : ['--workers=1', relative(root, rerunFile)];
     // Playwright empties its output folder first, so each run gets its own.
-    return withReport(label, [...line, `--output=${join(testOutputFolder, label)}`, ...fileArgs]);
+    return withReport(label, [...baseCommand, `--output=${join(testOutputFolder, label)}`, ...fileArgs]);
   };
 }
 
@@ -166,6 +167,7 @@ function withReport(label, command, environment = {}) {
   return { command, environment: { ...environment, TEST_REPORT: report }, report };
 }
 
+/** Splits a command line into arguments, and resolves its program in `node_modules/.bin`. */
 function toBinCommand(line) {
   const [program, ...args] = line.split(' ');
   return [join(root, 'node_modules', '.bin', program), ...args];

@@ -17,18 +17,18 @@ export function summary(results, root) {
   const files = results.flatMap(({ suite, report }) =>
     report.files.map((fileResult) => ({ ...fileResult, suite, file: relative(root, fileResult.file) })),
   );
-  const slow = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestFileCount);
+  const slowestFiles = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestFileCount);
   // `once` has the tests that failed in the first run, and passed in the second.
-  const flaky = files.flatMap(({ file, once = [] }) => once.map((failure) => describeFailure(file, failure)));
+  const flakyEntries = files.flatMap(({ file, once = [] }) => once.map((failure) => describeFailure(file, failure)));
   // `outside` has the failures that belong to no test file.
   const failures = [
     ...results.flatMap(({ suite, report }) => report.outside.map((failure) => describeFailure(suite, failure))),
     ...files.flatMap(({ file, failures }) => failures.map((failure) => describeFailure(file, failure))),
   ];
   const sections = [
-    ['Slowest files', slow.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)],
+    ['Slowest files', slowestFiles.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)],
     ['Skipped', files.flatMap(describeSkips)],
-    ['Flaky: failed, then passed alone', flaky],
+    ['Flaky: failed, then passed alone', flakyEntries],
     ['FAILED', failures],
   ];
   const counts = countTestResults(results);

@@ -44,7 +44,9 @@ export function needsOf(suites) {
 export function joinQueues(suites) {
   return suites.flatMap((suite) => {
     if (suite.queue === undefined) return suite;
-    const queued = suites.filter(({ queue }) => queue === suite.queue);
-    return suite === queued[0] ? { ...suite, name: suite.queue, files: queued.flatMap(({ files }) => files) } : [];
+    const suitesInQueue = suites.filter(({ queue }) => queue === suite.queue);
+    return suite === suitesInQueue[0]
+      ? { ...suite, name: suite.queue, files: suitesInQueue.flatMap(({ files }) => files) }
+      : [];
   });
 }

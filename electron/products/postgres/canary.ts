@@ -39,7 +39,8 @@ export const createPostgresClientSpec = (
   getObservedSettings: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),
-  // The actions and commands for a switchover by hand.
+  // For a switchover by hand: the actions that promote a standby and make a node follow it, a digest that shows whether
+  // two nodes have the same data, and the commands that block writes meanwhile.
   byHand: {
     promote: 'promote',
     follow: (node) => ({ action: 'rejoin', node }),
@@ -47,6 +48,7 @@ export const createPostgresClientSpec = (
     digest: computeDataDigest,
     holdWrites,
   },
+  // The failover of a drill: promotes the best standby, and points the other standbys and the clients at it.
   promote: (drill) => {
     const candidate = choosePromotionCandidate(drill);
     if (candidate === null) return [];
@@ -64,10 +66,12 @@ export const createPostgresClientSpec = (
   rejoin: (drill, executedCommands) => {
     const candidate = choosePromotionCandidate(drill);
     if (candidate === null) return [];
-    const wasPromoted = executedCommands.some((command) => isSame(command, promoteServer(candidate)));
+    const wasPromoted = executedCommands.some((command) => isSameCommand(command, promoteServer(candidate)));
     if (!wasPromoted) return [];
     const { target } = drill;
-    const synchronousOffCommands = executedCommands.filter((command) => isSame(command, setSynchronous(candidate, '')));
+    const synchronousOffCommands = executedCommands.filter((command) =>
+      isSameCommand(command, setSynchronous(candidate, '')),
+    );
     return [
       awaitServer(target),
       stopServer(target),
@@ -101,7 +105,10 @@ const holdWrites = (node: string) => ({
 const listReachableNodes = ({ view, target }: DrillRequest) =>
   view.nodes.filter(({ name, state, cut }) => name !== target && state === 'running' && !cut).map(({ name }) => name);
 
-const isSame = (a: NodeCommand, b: NodeCommand) => JSON.stringify(a) === JSON.stringify(b);
+const isSameCommand = (a: NodeCommand, b: NodeCommand) => JSON.stringify(a) === JSON.stringify(b);
+/**
+ * Whether replication is synchronous. Only then is `commitsNeed` set, which lists the standbys that commits wait for.
+ */
 const isSynchronous = ({ commitsNeed }: { readonly commitsNeed?: readonly string[] }) => commitsNeed !== undefined;
 
 /** Returns the standbys that replicate, other than the drill's target. */

@@ -165,12 +165,12 @@ export function allowClients(node: string, client: string): NodeCommand {
   return { ...on(node, 'tee', '-a', `${postgresConfigFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
 }
 
-const secret = (name: string) => ({ capture: { name, secret: true } });
+const captureAsSecret = (name: string) => ({ capture: { name, secret: true } });
 
 /** Builds the command that generates a password and captures it as a secret, which is masked in all output. */
 export const generatePassword = (node: string, name: string): NodeCommand => ({
   ...on(node, 'openssl', 'rand', '-hex', '16'),
-  ...secret(name),
+  ...captureAsSecret(name),
 });
 
 /** The names under which a plan captures the passwords of standbys and of clients. */
@@ -178,12 +178,12 @@ export const passwordCaptureNames = { replicator: 'replicator-password', client:
 
 /** Builds the commands that capture both passwords from the password files of a node. */
 export const capturePasswords = (node: string): readonly NodeCommand[] => [
-  { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...secret(passwordCaptureNames.replicator) },
+  { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...captureAsSecret(passwordCaptureNames.replicator) },
   captureClientPassword(node),
 ];
 const captureClientPassword = (node: string): NodeCommand => ({
   ...on(node, 'sed', 's/.*://', clientPasswordFile),
-  ...secret(passwordCaptureNames.client),
+  ...captureAsSecret(passwordCaptureNames.client),
 });
 
 /** Builds the commands that store both captured passwords on a node, readable only by their users. */
@@ -222,17 +222,19 @@ const rewindFunctions = [
 /**
  * Builds the command that creates the replication role and the clients' role in one transaction, each unless it exists.
  * It commits locally, because with synchronous replication it would wait for a standby, which needs these roles first.
+ * @param client the name of the clients' role, or null to create only the replication role
  */
 export function createRoles(node: string, client: string | null): NodeCommand {
+  // psql's `\gset` stores the query's result in the variable `missing`, which `\if` then tests.
   const createIfMissing = (
     role: string,
     options: string,
-    password: string,
+    passwordCaptureName: string,
     extraSql = '',
   ): readonly CommandArgument[] => [
     `SELECT to_regrole('${role}') IS NULL AS missing \\gset\n\\if :missing\n`,
     `CREATE ROLE ${role} ${options} PASSWORD '`,
-    { captured: password },
+    { captured: passwordCaptureName },
     `';\n${extraSql}\\endif\n`,
   ];
   const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(', ')} TO replicator;\n`;

@@ -61,6 +61,7 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
     ),
   ];
   if (!shouldSetUpServers(request)) return infrastructureSteps;
+  // A step whose work is already done gets no commands, and is dropped.
   const { primary, missing, stopped } = readDeploymentState(lab, nodes);
   const isNewPrimary = missing.includes(primary);
   const standbys = missing.filter((node) => node !== primary);
@@ -128,6 +129,7 @@ const configureNode = ({ request }: LabContext, node: string, user: string): rea
   allowClients(node, user),
 ];
 
+/** Returns the commands that set up a new primary: its settings, data directory, passwords, roles and database. */
 const primaryChain = (lab: LabContext, node: string): readonly NodeCommand[] => [
   ...configureNode(lab, node, appRoleName),
   initdbCommand(node),
@@ -144,9 +146,13 @@ const primaryChain = (lab: LabContext, node: string): readonly NodeCommand[] => 
  * A stopped server lists neither roles nor databases, so the commands keep whatever exists.
  */
 function completePrimary({ view }: LabContext, node: string): readonly NodeCommand[] {
-  const roles = [...ensurePasswordFiles(node, appRoleName), ...capturePasswords(node), createRoles(node, appRoleName)];
+  const createRolesCommands = [
+    ...ensurePasswordFiles(node, appRoleName),
+    ...capturePasswords(node),
+    createRoles(node, appRoleName),
+  ];
   return [
-    ...(listServerObjectNames(view, 'role').includes(appRoleName) ? [] : roles),
+    ...(listServerObjectNames(view, 'role').includes(appRoleName) ? [] : createRolesCommands),
     ...(listServerObjectNames(view, 'database').includes(appRoleName) ? [] : [ensureClientDatabase(node, appRoleName)]),
   ];
 }
@@ -165,12 +171,14 @@ interface DeploymentState {
  *   first choose the primary
  */
 function readDeploymentState(lab: LabContext, nodes: readonly string[]): DeploymentState {
-  const [first = ''] = nodes;
+  const [firstNode = ''] = nodes;
+  // A node in the state `created` has never been started.
   const hasRun = (node: string) => lab.found.nodes.some((one) => one.node === node && one.state !== 'created');
-  if (!nodes.some(hasRun)) return { primary: first, missing: nodes, stopped: [] };
+  if (!nodes.some(hasRun)) return { primary: firstNode, missing: nodes, stopped: [] };
   const database = requirePostgresDatabase(lab);
+  // A replica's `kind` is `none` if its node has no data, and `stopped` if it has data but its server does not run.
   const missing = nodes.filter((node) => !hasRun(node) || findReplica(database, node)?.kind === 'none');
-  if (missing.length === nodes.length) return { primary: first, missing, stopped: [] };
+  if (missing.length === nodes.length) return { primary: firstNode, missing, stopped: [] };
   const unresponsive = nodes.find((node) => !missing.includes(node) && isUnresponsive(database, node));
   if (unresponsive !== undefined)
     throw new LabError('source/silent', `It is unknown whether the server of ${unresponsive} runs.`, {

@@ -11,16 +11,17 @@ import { postgresRoleWords } from './server-state.ts';
 export function missingRoles(databases: readonly DatabaseView[], nodes: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined) return 'PostgreSQL is not observed yet';
-  const missing = checkActiveWithFollowers(database, nodes, postgresRoleWords, (node) =>
+  const missingRole = checkActiveWithFollowers(database, nodes, postgresRoleWords, (node) =>
     missingStandby(database, node),
   );
   // Ignore an outage that only affects the clients or a disk, because it does not keep a standby from joining.
   const isUnrelatedOutage = database.clientCheck?.works === false || database.outage?.partly === true;
-  return missing ?? (isUnrelatedOutage ? null : (database.outage?.why ?? null));
+  return missingRole ?? (isUnrelatedOutage ? null : (database.outage?.why ?? null));
 }
 
 /** Returns why a standby does not replicate yet, or null if it does. */
 export function missingStandby(database: DatabaseView, node: string): string | null {
+  // The lag comes from the primary's list of its standbys, and is null until the standby appears there.
   const isListed = findReplica(database, node)?.sync?.lag !== null;
   return checkFollowing(database, node) ?? (isListed ? null : 'the primary does not list it yet');
 }

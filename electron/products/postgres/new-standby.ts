@@ -29,6 +29,7 @@ export const readSettingsStep = (primary: string): Step =>
  * and address.
  */
 export function adoptSettings(lab: LabContext, primary: string, node: string): readonly NodeCommand[] {
+  // Sets `cluster_name` to the node's name, and replaces the primary's address in `listen_addresses` with the node's.
   const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${getPostgresHost(lab, primary)}\\b/${getPostgresHost(lab, node)}/`;
   return [
     { ...bash(node, `base64 -d | tar -C ${postgresConfigFolder} -xzp`), stdin: [{ captured: settingsCapture.name }] },

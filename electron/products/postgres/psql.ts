@@ -23,7 +23,8 @@ function buildCommand(block: string, isSaved: boolean): ReturnType<SqlClient['co
   const printed: string[] = [];
   let isStatementOpen = false;
   for (const text of lines) {
-    if (isTranscript && !prompt.test(text) && !isStatementOpen) printed.push(text);
+    const isOutputLine = isTranscript && !prompt.test(text) && !isStatementOpen;
+    if (isOutputLine) printed.push(text);
     else {
       const statement = isTranscript ? text.replace(prompt, '') : text;
       inputLines.push(statement);
@@ -32,10 +33,12 @@ function buildCommand(block: string, isSaved: boolean): ReturnType<SqlClient['co
     }
   }
   const sql = inputLines.join('\n').trim();
-  const call = `psql${isSaved ? ' -qAt' : ''}${database === undefined || database === 'postgres' ? '' : ` -d ${database}`}`;
+  const outputOptions = isSaved ? ' -qAt' : '';
+  const databaseOption = database === undefined || database === 'postgres' ? '' : ` -d ${database}`;
+  const psqlCall = `psql${outputOptions}${databaseOption}`;
   // Use `-c` only for a single statement without shell metacharacters. With `-c`, several statements would form one
   // transaction.
   const isSimple = !/["$`\\!\n]|;./.test(sql);
-  const line = isSimple ? `${call} -c "${sql}"` : `${call} -v ON_ERROR_STOP=1 <<'SQL'\n${sql}\nSQL`;
+  const line = isSimple ? `${psqlCall} -c "${sql}"` : `${psqlCall} -v ON_ERROR_STOP=1 <<'SQL'\n${sql}\nSQL`;
   return { line, printed: printed.join('\n').trimEnd() };
 }

@@ -20,7 +20,7 @@ import { checkBaseBackupStep, readSettingsStep } from './new-standby.ts';
 export function planStandbyAddition(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
-  // In a retry, the node already exists. If it has a replica, that is kept.
+  // In a retry, the node already exists. A running standby is kept as it is, and a stopped standby is only started.
   const replica = lab.found.nodes.some((one) => one.node === node && one.state === 'running')
     ? findReplica(requirePostgresDatabase(lab), node)
     : undefined;
@@ -46,13 +46,17 @@ type Removal = LabContext & RemovalRequest;
  */
 export function planPostgresNodeRemoval(lab: Removal): readonly Step[] {
   const { node, request, found } = lab;
-  const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
-  if (found.nodes.length <= 1) throw refuse(`${node} is the only node.`, `Destroy ${request.name} instead.`);
+  const createRefusal = (message: string, fix: string) =>
+    new LabError('input/invalid', message, { field: 'node', fix });
+  if (found.nodes.length <= 1) throw createRefusal(`${node} is the only node.`, `Destroy ${request.name} instead.`);
   const database = requirePostgresDatabase(lab);
   const { leaders } = getQuorum(database);
-  if (leaders.length === 1 && leaders[0] === node) throw refuse(`${node} is the primary.`, 'Promote a standby first.');
+  if (leaders.length === 1 && leaders[0] === node)
+    throw createRefusal(`${node} is the primary.`, 'Promote a standby first.');
+  // With synchronous replication, commits may depend on this standby. That is accepted if a new node replaces it at
+  // once.
   if (database.commitsNeed?.includes(node) === true && lab.isReplaced !== true)
-    throw refuse(
+    throw createRefusal(
       `Commits wait for ${node}, so clients could no longer write.`,
       'Add another standby, or turn off synchronous replication first.',
     );
@@ -65,8 +69,9 @@ export function planPostgresNodeRemoval(lab: Removal): readonly Step[] {
 /** Returns the guard steps that check that another node has every commit of the node to be removed. */
 function guardCommits(lab: Removal, database: DatabaseView): readonly Step[] {
   const { node, found } = lab;
-  const isNew = found.nodes.some((one) => one.node === node && one.state === 'created');
-  if (isNew || findReplica(database, node)?.kind === 'none') return [];
+  const hasNeverRun = found.nodes.some((one) => one.node === node && one.state === 'created');
+  const hasNoData = hasNeverRun || findReplica(database, node)?.kind === 'none';
+  if (hasNoData) return [];
   return guardSteps('compare', {
     changes: [{ does: 'erase', database, node }],
     copies: postgresReplicaComparer,

@@ -32,12 +32,13 @@ const sessionTerminatedStates = /^(?:57P|08)/;
 /**
  * Creates the client that drills and Keep writing use to write to and read from a PostgreSQL lab. It knows all servers;
  * standbys refuse its writes.
- * @param name the name of the clients' role and database
+ * @param from the node on which the client runs
+ * @param clientName the name of the clients' role and database
  * @param localHost the address of the server on the client's own node
  */
 export function createPostgresTestClient(
   from: ClientNode,
-  name: string,
+  clientName: string,
   localHost = getPostgresHost(from, from.node),
 ): TestClient {
   const { sockets, nodes } = from;
@@ -54,8 +55,8 @@ export function createPostgresTestClient(
     connect: ({ address, node }, events) => {
       const hosts = node === null ? [] : [node, getPostgresHost(from, node)];
       const password = async () =>
-        findPgpassPassword(await readPasswordFile(), { hosts, user: name, database: name }) ?? '';
-      const login = { user: name, database: name, password, tls: addressesNeedingTls.has(address) };
+        findPgpassPassword(await readPasswordFile(), { hosts, user: clientName, database: clientName }) ?? '';
+      const login = { user: clientName, database: clientName, password, tls: addressesNeedingTls.has(address) };
       const session = new PostgresClient(sockets.stream(`peer:${address}`, events.arrived), login, (reason) => {
         // The next connection to this server tries the opposite TLS setting.
         if (mayBeTlsMismatch(reason)) {
@@ -70,6 +71,10 @@ export function createPostgresTestClient(
   };
 }
 
+/**
+ * Checks that a new session works, and reports that through `events`. `standalone` makes no claim about the server's
+ * role.
+ */
 async function greet(session: PostgresClient, events: ConnectionEvents, timeoutMs: number): Promise<void> {
   try {
     await session.query('SELECT 1', [], timeoutMs);
@@ -81,7 +86,12 @@ async function greet(session: PostgresClient, events: ConnectionEvents, timeoutM
   }
 }
 
+/**
+ * Implements the test client's operations as SQL on the canary table. `mark` creates a series. `write` returns false if
+ * the series has no mark, and `read` returns whether a write exists.
+ */
 function createConnection(session: PostgresClient, timeoutMs: number): TestConnection {
+  // A terminated session is reported like a server that does not respond, which leaves the outcome of the write open.
   const query = (statement: string, ...values: readonly unknown[]) =>
     session.query(statement, values, timeoutMs).catch((error: unknown) => {
       if (!(error instanceof LabError) || !sessionTerminatedStates.test(error.detail ?? '')) throw error;
@@ -100,10 +110,12 @@ function createConnection(session: PostgresClient, timeoutMs: number): TestConne
     },
     write: async (series, n) => {
       const isMarked = `EXISTS (SELECT FROM ${canaryTable} WHERE drill = $1 AND n = 'mark')`;
-      return (
-        (await queryTable(`INSERT INTO ${canaryTable} SELECT $1::text, $2::text WHERE ${isMarked}`, series, n)).count >
-        0
+      const { count } = await queryTable(
+        `INSERT INTO ${canaryTable} SELECT $1::text, $2::text WHERE ${isMarked}`,
+        series,
+        n,
       );
+      return count > 0;
     },
     read: async (series, n) =>
       (await queryTable(`SELECT FROM ${canaryTable} WHERE drill = $1 AND n = $2`, series, n)).count > 0,

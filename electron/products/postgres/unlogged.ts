@@ -20,7 +20,9 @@ const splitLines = ({ stdout }: NodeCommandResult) => stdout.split('\n').filter(
 
 /**
  * Returns the unlogged tables that a primary would lose together with its role, or null if it certainly has none.
- * Unlogged tables are not replicated, and PostgreSQL empties them after a crash and when it starts as a standby.
+ * Unlogged tables are not replicated, and PostgreSQL empties them after a crash and when it starts as a standby. A
+ * server that responds is queried, and otherwise its files are read. In the result, `what` describes the loss, and
+ * `instead` advises how to avoid it.
  */
 export async function findUnloggedLoss(
   operator: Operator,
@@ -40,14 +42,19 @@ export async function findUnloggedLoss(
 
 /** Like {@link findUnloggedLoss}, for a server that is known to respond as a primary. */
 export async function findUnloggedLossOnPrimary(operator: Operator, node: string): Promise<DataLoss | null> {
-  const printed = await queryEachDatabase(operator, node, nonEmptyTablesQuery);
-  const what = describeOnlyCopy(node, splitLines(printed)) ?? describeFailedSearch(node, printed);
+  const queryResult = await queryEachDatabase(operator, node, nonEmptyTablesQuery);
+  const what = describeOnlyCopy(node, splitLines(queryResult)) ?? describeFailedSearch(node, queryResult);
   return what === null ? null : { what, instead: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
 }
 
 /**
- * Describes the unlogged tables of a server that cannot be queried, by reading its files. Another server lists the
- * tables, so that only their files have to be read. Returns null if there is nothing to lose.
+ * Describes the unlogged tables of a server that cannot be queried, by reading its files. Returns null if there is
+ * nothing to lose.
+ * 1. A standby and a crashed server have nothing to lose.
+ * 2. Another server, preferably a primary, lists the unlogged tables, and their files on this node are checked for
+ *    content.
+ * 3. If that other server is a primary too, this node's data directory is searched for further tables.
+ * The replica's `kind` is `gone` if its node does not run, and `stopped` if only its server does not.
  */
 async function describeLossFromFiles(
   operator: Operator,
@@ -55,32 +62,33 @@ async function describeLossFromFiles(
   { node, kind }: Replica,
 ): Promise<string | null> {
   // Returns the content, null if the file does not exist, or undefined if it cannot be read.
-  const read = (path: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
-  const standbySignal = await read('standby.signal');
+  const readDataFile = (path: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
+  const standbySignal = await readDataFile('standby.signal');
   // A standby has no data in unlogged tables.
   if (typeof standbySignal === 'string') return null;
   // A stopped server only has `postmaster.pid` after a crash, and then its unlogged tables are lost already.
-  if ((kind === 'gone' || kind === 'stopped') && typeof (await read('postmaster.pid')) === 'string') return null;
+  if ((kind === 'gone' || kind === 'stopped') && typeof (await readDataFile('postmaster.pid')) === 'string')
+    return null;
   const [listingServer] = database.replicas
     .filter((one) => respondsWithRole(database, one.node))
     .toSorted((a, b) => Number(b.leads) - Number(a.leads));
   if (listingServer === undefined) return `${node} may have unlogged tables, since no server can list them`;
-  const printed = await queryEachDatabase(operator, listingServer.node, tableFilesQuery);
-  const nonEmpty: string[] = [];
-  const unreadable: string[] = [];
-  for (const line of splitLines(printed)) {
+  const queryResult = await queryEachDatabase(operator, listingServer.node, tableFilesQuery);
+  const nonEmptyTables: string[] = [];
+  const unreadableTables: string[] = [];
+  for (const line of splitLines(queryResult)) {
     // A line is e.g. `base/16385/16390 app.sessions`.
     const [, path, name = ''] = /^((?:base|pg_tblspc)\/[\w/]+) (.*)/.exec(line) ?? [];
-    const content = path === undefined ? null : await read(path);
-    if (content === undefined) unreadable.push(name);
-    else if (content !== null && content !== '') nonEmpty.push(name);
+    const content = path === undefined ? null : await readDataFile(path);
+    if (content === undefined) unreadableTables.push(name);
+    else if (content !== null && content !== '') nonEmptyTables.push(name);
   }
   const listedLoss =
-    describeOnlyCopy(node, nonEmpty) ??
-    describeOnlyCopy(node, unreadable, 'may have') ??
-    describeFailedSearch(node, printed);
-  // The files of this stopped node cannot be read, so it has to start before it can become a standby. `rejoin` then
-  // queries its server.
+    describeOnlyCopy(node, nonEmptyTables) ??
+    describeOnlyCopy(node, unreadableTables, 'may have') ??
+    describeFailedSearch(node, queryResult);
+  // If the node is stopped and its files cannot be read, it has to start before it can become a standby. `rejoin` then
+  // queries its server, so no further search is needed here.
   const isCheckedLater = kind === 'gone' && standbySignal === undefined;
   if (listedLoss !== null || listingServer.leads !== true || isCheckedLater) return listedLoss;
   // The listing server is a primary too, so this node may have created tables that the listing lacks.
@@ -93,11 +101,11 @@ async function describeLossFromFiles(
  * missing from the other primary's catalog.
  */
 async function describeUncataloguedTables(operator: Operator, node: string): Promise<string | null> {
-  const names = async (path: string) => (await operator.names(node, `${postgresDataFolder}/${path}`)) ?? [];
+  const listFolder = async (path: string) => (await operator.names(node, `${postgresDataFolder}/${path}`)) ?? [];
   const isEmpty = async (path: string) =>
     (await tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`)) === '';
-  for (const database of (await names('base')).filter((name) => /^\d+$/.test(name)))
-    for (const name of await names(`base/${database}`)) {
+  for (const database of (await listFolder('base')).filter((name) => /^\d+$/.test(name)))
+    for (const name of await listFolder(`base/${database}`)) {
       // Each unlogged relation has an initialisation fork (`_init`). That of a table is empty, unlike those of indexes
       // and sequences.
       const file = `base/${database}/${name.replace(/_init$/, '')}`;
@@ -105,7 +113,7 @@ async function describeUncataloguedTables(operator: Operator, node: string): Pro
         return `${node} has the only copy of an unlogged table (${file})`;
     }
   // Tablespaces cannot be searched, because they are symbolic links, which the engines do not follow.
-  return (await names('pg_tblspc')).length === 0 ? null : `${node} may have unlogged tables in its tablespaces`;
+  return (await listFolder('pg_tblspc')).length === 0 ? null : `${node} may have unlogged tables in its tablespaces`;
 }
 
 function describeOnlyCopy(node: string, tables: readonly string[], verb = 'has'): string | null {

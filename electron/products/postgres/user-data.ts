@@ -54,6 +54,7 @@ export async function mayHaveWrittenSinceFork(
   const tables = await queryEachDatabase(operator, replica.node, userTablesQuery);
   if (tables.exitCode !== 0) return true;
   const userTables = new Set(tables.stdout.match(/\S+/g));
+  // `history` lists the replica's timelines from the oldest, and `fork.index` is the one on which the fork lies.
   for (const [index, { number, begin }] of replica.history.entries()) {
     // The part of this timeline after the fork.
     const from = index === fork.index ? fork.position : begin;
@@ -100,7 +101,10 @@ export async function hasOnlyAnalyzed(
   // transaction may only have housekeeping records and its end.
   for (const [line, id = ''] of records?.matchAll(/^rmgr: .*?tx: +([1-9]\d*),.*/gm) ?? []) {
     if (analyzeRecord.test(line)) analyzeTransactions.add(id);
-    else if (!analyzeTransactions.has(id) || !/desc: (?:COMMIT |ABORT |INVALIDATION|PRUNE)/.test(line)) return false;
+    else {
+      const isHousekeepingOrEnd = /desc: (?:COMMIT |ABORT |INVALIDATION|PRUNE)/.test(line);
+      if (!analyzeTransactions.has(id) || !isHousekeepingOrEnd) return false;
+    }
   }
   return analyzeTransactions.size > 0;
 }

@@ -20,7 +20,8 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
   steps: ({ node, view, found, request, subnets }, lostNodes) => {
     const { transport, demo } = readOvnRaftSettings(request);
     const getAddresses = (name: string) => getNodeAddresses(name, subnets as OvnSubnets);
-    const survivors = found.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
+    // These nodes remain in the lab. Only `node` keeps its databases, and the daemons of all of them are pointed at it.
+    const remainingNodes = found.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
     return [
       commandsStep('stop', `Stop the servers of ${node}`, [buildStopServicesCommands(node, raftServices.servers)], {
         undo: [on(node, 'sv', 'up', ...raftServices.servers)],
@@ -37,7 +38,7 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
-        survivors.map(({ node: name }) => [
+        remainingNodes.map(({ node: name }) => [
           buildSetRemotesCommand(getAddresses(name), [getAddresses(node)], transport),
           on(name, 'sv', 'kill', ...(name === node ? raftServices.clients : ['ovn-controller'])),
         ]),

@@ -29,7 +29,11 @@ import { needsForcedRemoval } from '../../../core/recipes/removal.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 import { getMajority } from '../../../../shared/verdict/votes.ts';
 
-/** Plans the addition of a node to an `ovn-raft` lab: it joins both databases, and all other nodes get its address. */
+/**
+ * Plans the addition of a node to an `ovn-raft` lab. The node is created, gets its certificate if the lab uses TLS, and
+ * joins both databases, while the other nodes get its address. In a large lab, the new node has no database servers,
+ * and only becomes a chassis. The last steps wait until it works.
+ */
 export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const { transport, demo } = readOvnRaftSettings(request);
@@ -42,10 +46,11 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
   // The other nodes only need the new node's address if it has servers.
   const nodesToUpdate = isServer ? others : [];
   const withAuthority = false;
+  // The existing node that runs the commands on behalf of the cluster: the Northbound leader, if there is one.
   const peer = (others.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirst(others)).node;
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  // A rollback stops the new servers, so that they cannot join late. But they keep running if the others have no
-  // majority without them, because their removal could not be committed then.
+  // A rollback normally stops the new servers, so that they cannot join late. If the other servers have no majority
+  // without the new ones, the new servers keep running, because their vote is needed to commit their own removal.
   const needsNewNodesVote = view.databases.map(getQuorum).some(({ voting, members }) => {
     const countOthers = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
     return countOthers(voting) < getMajority(countOthers(members) + 1);
@@ -110,6 +115,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const isRunning = labNodes.some((other) => other.node === node);
   const leavesByItself = !force && isRunning;
+  // The remaining node that runs the commands on behalf of the cluster: the Northbound leader, if possible.
   const peer = others.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirst(others).node;
   const removeStep: Step = {
     kind: 'remove-nodes',
@@ -157,8 +163,8 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
 }
 
 /**
- * A step in which a node leaves both databases. If the node's server has replaced an earlier one (`old`) that is still
- * listed, the earlier one is kicked.
+ * Returns a step in which a node leaves both databases. A database may still list an `old` server of this node, which
+ * the present server has replaced. An old server cannot leave by itself, so `peer` kicks it.
  */
 function leaveStep(peer: string, node: string, view: LabView): Step {
   const joinedDatabases = raftDatabases.filter((database) => {
@@ -189,6 +195,7 @@ function leaveStep(peer: string, node: string, view: LabView): Step {
   );
 }
 
+/** Returns a step in which `peer` removes all servers of `node` from both databases, without the help of `node`. */
 function kickStep(peer: string, node: string, view: LabView): Step {
   return commandsStep(
     `kick:${node}`,
@@ -202,6 +209,10 @@ function kickStep(peer: string, node: string, view: LabView): Step {
   );
 }
 
+/**
+ * Lists the Raft ids of a node's servers in one database: `all` of them, or only the `old` ones that a newer server has
+ * replaced.
+ */
 function listServerIds(
   view: LabView,
   { id }: RaftOvnDatabase,
@@ -255,6 +266,10 @@ export function buildChassisCleanupCommands(peer: string, node: string, demo: bo
   ];
 }
 
+/**
+ * Returns a step that waits until no database lists `node`. Its `script` shows the user an equivalent wait on the other
+ * servers.
+ */
 function removedStep(others: readonly OvnNodeAddresses[], node: string): Step {
   const names = others.map((other) => other.node);
   return {

@@ -10,7 +10,9 @@ const largeLabServers = 3;
  * first nine do.
  */
 export function hasRaftServers({ nodes }: LabRequest, node: string): boolean {
-  return Number(node.replace('node-', '')) <= (nodes > nodeLimits.usual ? largeLabServers : nodeLimits.usual);
+  const nodeNumber = Number(node.replace('node-', ''));
+  const maxServers = nodes > nodeLimits.usual ? largeLabServers : nodeLimits.usual;
+  return nodeNumber <= maxServers;
 }
 
 /** Returns the nodes among `labNodes` that have database servers. */

@@ -7,14 +7,14 @@ import { commandsStep, on } from '../../../core/recipes/commands.ts';
 /** The node that holds the lab's certificate authority. */
 export const certificateAuthorityNode = 'node-1';
 
-const folder = '/etc/ovn';
+const tlsFolder = '/etc/ovn';
 const logOption = '--log=/var/log/ovn/ovs-pki.log';
 
 /** Returns the paths of the TLS files that a node's programs use. */
 export const getRaftTlsFiles = (node: string): TlsFiles => ({
-  certificate: `${folder}/${node}-cert.pem`,
-  key: `${folder}/${node}-privkey.pem`,
-  authority: `${folder}/cacert.pem`,
+  certificate: `${tlsFolder}/${node}-cert.pem`,
+  key: `${tlsFolder}/${node}-privkey.pem`,
+  authority: `${tlsFolder}/cacert.pem`,
 });
 
 /**
@@ -58,10 +58,10 @@ export function certificateSteps(
   withAuthority: boolean,
 ): readonly Step[] {
   const names = labNodes.map(({ node }) => node).join(', ');
-  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
+  const stepIdSuffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   return [
-    commandsStep(`certificates${suffix}`, `Issue certificates for ${names}`, [
-      [...(withAuthority ? makeAuthority() : []), ...labNodes.map(({ node }) => issue(node))],
+    commandsStep(`certificates${stepIdSuffix}`, `Issue certificates for ${names}`, [
+      [...(withAuthority ? buildAuthorityCommands() : []), ...labNodes.map(({ node }) => buildIssueCommand(node))],
     ]),
     ...labNodes
       .filter(({ node }) => node !== certificateAuthorityNode)
@@ -72,15 +72,16 @@ export function certificateSteps(
         timeout: 30_000,
         from: certificateAuthorityNode,
         to: [node],
-        paths: [`${folder}/cacert.pem`, `${folder}/${node}-cert.pem`, `${folder}/${node}-privkey.pem`],
+        paths: [`${tlsFolder}/cacert.pem`, `${tlsFolder}/${node}-cert.pem`, `${tlsFolder}/${node}-privkey.pem`],
       })),
   ];
 }
 
-function makeAuthority(): readonly NodeCommand[] {
+/** Builds the commands that create the certificate authority, and put its certificate where the daemons read it. */
+function buildAuthorityCommands(): readonly NodeCommand[] {
   return [
-    on(certificateAuthorityNode, 'ovs-pki', `--dir=${folder}/pki`, logOption, '--force', 'init'),
-    on(certificateAuthorityNode, 'cp', `${folder}/pki/switchca/cacert.pem`, `${folder}/cacert.pem`),
+    on(certificateAuthorityNode, 'ovs-pki', `--dir=${tlsFolder}/pki`, logOption, '--force', 'init'),
+    on(certificateAuthorityNode, 'cp', `${tlsFolder}/pki/switchca/cacert.pem`, `${tlsFolder}/cacert.pem`),
   ];
 }
 
@@ -88,14 +89,14 @@ function makeAuthority(): readonly NodeCommand[] {
  * Builds the command that issues a node's key and certificate. It runs in the target folder, because `ovs-pki` writes
  * to its working directory.
  */
-function issue(node: string): NodeCommand {
+function buildIssueCommand(node: string): NodeCommand {
   return on(
     certificateAuthorityNode,
     'env',
     '-C',
-    folder,
+    tlsFolder,
     'ovs-pki',
-    `--dir=${folder}/pki`,
+    `--dir=${tlsFolder}/pki`,
     logOption,
     '--force',
     '-u',

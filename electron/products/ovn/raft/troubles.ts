@@ -27,8 +27,9 @@ const stopCommands = {
 };
 
 /**
- * Declares a trouble in which a node's certificate has expired. The authority's key is fetched from node-1, which alone
- * has it.
+ * Declares a trouble in which the certificate of the selected node has expired. Only node-1 has the authority's key, so
+ * the first step saves that key as `$key`, and the second step signs an expired certificate with it. In every trouble,
+ * `stage` causes the fault, and `says` describes the warning that must appear.
  */
 const expiredCertificateTrouble = (on: NodeSelector): Trouble => ({
   name: `${on}-certificate-expired`,
@@ -45,6 +46,11 @@ const expiredCertificateTrouble = (on: NodeSelector): Trouble => ({
   ...(on === 'leader' ? { expect: 'no-writes' } : {}),
 });
 
+/**
+ * Returns a fault step that replaces the client ports (6641, 6642) in a node's database addresses with the ports that
+ * the servers use for Raft (6643, 6644).
+ * @param keys the keys of `external_ids` to change, separated by spaces
+ */
 const pointClientsAtRaftPorts = (on: NodeSelector, keys: string): FaultStep => ({
   on,
   run: `for key in ${keys}; do ovs-vsctl set open . external_ids:$key="$(ovs-vsctl get open . external_ids:$key | sed 's/:6641/:6643/g; s/:6642/:6644/g')"; done`,

@@ -11,6 +11,7 @@ import { getRaftClientSocket, raftDatabases, raftServices } from './commands.ts'
 import { hasRaftServers } from './servers.ts';
 
 const currentVersion = '25.03';
+/** The setting that pins an ovn-controller: it then keeps its flows unchanged while ovn-northd has another version. */
 const pinKey = 'ovn-match-northd-version';
 
 const programs = { central: 'ovn-northd', chassis: 'ovn-controller' } as const;
@@ -67,11 +68,12 @@ const hasOldSchema = (view: LabView | null) =>
 
 /**
  * Works out what an upgrade of one node with these settings does.
- * `parts`: the parts to install.
- * `servers`, `controllers`: the nodes whose central part or chassis is still older afterwards.
- * `isCentral`: whether the central part of this node is selected.
- * `converts`: whether the schemas are converted.
- * `pins`: whether the older controllers are pinned, i.e. told to keep their flows until they are upgraded.
+ * - `parts`: the parts to install.
+ * - `olderServers`: the nodes whose central part is still outdated afterwards.
+ * - `olderControllers`: the nodes whose chassis part is still outdated afterwards.
+ * - `upgradesCentral`: whether this node has a central part, and that part is selected.
+ * - `convertsSchemas`: whether the databases are converted to the newer schemas.
+ * - `pinsControllers`: whether the older controllers are pinned.
  */
 function planUpgradeWork(actionRequest: NodeActionRequest) {
   const { node, settings, request } = actionRequest;
@@ -82,18 +84,19 @@ function planUpgradeWork(actionRequest: NodeActionRequest) {
   const listStillOutdated = (part: Part) =>
     listOutdatedNodes(actionRequest, part).filter((one) => one !== node || !parts.includes(part));
   const [olderServers, olderControllers] = [listStillOutdated('central'), listStillOutdated('chassis')];
-  const isCentral = selectedParts.includes('central') && hasRaftServers(request, node);
-  const converts =
-    isCentral && (settings['convert'] === 'now' || (settings['convert'] === 'last' && olderServers.length === 0));
-  const pins = settings['part'] === 'central' && settings['pin'] === true;
-  return { parts, servers: olderServers, controllers: olderControllers, isCentral, converts, pins };
+  const upgradesCentral = selectedParts.includes('central') && hasRaftServers(request, node);
+  const isConversionDue =
+    settings['convert'] === 'now' || (settings['convert'] === 'last' && olderServers.length === 0);
+  const convertsSchemas = upgradesCentral && isConversionDue;
+  const pinsControllers = settings['part'] === 'central' && settings['pin'] === true;
+  return { parts, olderServers, olderControllers, upgradesCentral, convertsSchemas, pinsControllers };
 }
 
 /**
  * Builds the command that installs the newer packages of these parts. A single part needs `--force-depends`: Debian's
  * packages on one node require the same version of each other, which the parts of a real site need not have.
  */
-const install = (node: string, parts: readonly Part[]): NodeCommand => {
+const buildInstallCommand = (node: string, parts: readonly Part[]): NodeCommand => {
   const files = ['openvswitch-common', 'ovn-common', ...parts.flatMap((part) => packages[part])];
   const options = parts.length === 1 ? ' --force-depends' : '';
   return on(
@@ -108,7 +111,7 @@ const install = (node: string, parts: readonly Part[]): NodeCommand => {
 function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   refuseUnsafeRestart(actionRequest);
   const { node, view } = actionRequest;
-  const { parts, controllers: olderControllers, converts, pins } = planUpgradeWork(actionRequest);
+  const { parts, olderControllers, convertsSchemas, pinsControllers } = planUpgradeWork(actionRequest);
   const runningControllers = olderControllers.filter((one) =>
     view?.nodes.some(({ name, state }) => name === one && state === 'running'),
   );
@@ -144,13 +147,13 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
     ),
   ]);
   return [
-    ...(pins && runningControllers.length > 0
+    ...(pinsControllers && runningControllers.length > 0
       ? [commandsStep('pin', 'Pin the older controllers to their version', pinChains)]
       : []),
     ...(parts.length === 0
       ? []
       : [
-          commandsStep('install', `Install OVN ${currentVersion} on ${node}`, [[install(node, parts)]], {
+          commandsStep('install', `Install OVN ${currentVersion} on ${node}`, [[buildInstallCommand(node, parts)]], {
             timeout: 180_000,
           }),
           ...parts.map((part) => restartStepByPart[part]),
@@ -160,7 +163,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
             parts.map((part) => programs[part]),
           ),
         ]),
-    ...(converts
+    ...(convertsSchemas
       ? [
           commandsStep('convert', 'Convert the schemas', conversionChains, { timeout: 150_000, busy: hasNoLeader }),
           commandsStep(
@@ -179,19 +182,14 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
 
 /** Describes what would break with these upgrade settings, or returns null if they are safe. */
 function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
-  const {
-    servers: olderServers,
-    controllers: olderControllers,
-    isCentral,
-    converts,
-    pins,
-  } = planUpgradeWork(actionRequest);
-  if (converts && olderServers.length > 0)
+  const { olderServers, olderControllers, upgradesCentral, convertsSchemas, pinsControllers } =
+    planUpgradeWork(actionRequest);
+  if (convertsSchemas && olderServers.length > 0)
     return `The older servers on ${formatList(olderServers)} cannot read the conversion, and crash at each start until they are upgraded.`;
-  if (isCentral && !converts && olderServers.length === 0)
+  if (upgradesCentral && !convertsSchemas && olderServers.length === 0)
     return 'Without the conversion, the newer ovn-northd cannot commit, so no change takes effect.';
   const outdatedChassis = olderControllers.filter((one) => !olderServers.includes(one));
-  if (!isCentral || pins || outdatedChassis.length === 0) return null;
+  if (!upgradesCentral || pinsControllers || outdatedChassis.length === 0) return null;
   return `OVN documents another order. The older ovn-controller on ${formatList(outdatedChassis)} cannot parse some flows of the newer ovn-northd, so ${plural(outdatedChassis.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
 }
 
@@ -204,27 +202,31 @@ export const ovnRaftVersions: ProductVersions = {
   product: 'OVN',
   previous: '23.03',
   current: currentVersion,
+  // The recipe's usual image has the current version. This second image has the previous one.
   other: { is: 'previous', image: 'ovn-previous' },
   help: "Installs Debian's newer packages, and restarts OVN's daemons. With the last server, it converts the schemas.",
   parameters,
+  // Lists the nodes that still need an upgrade of either part.
   older: (actionRequest) => [
     ...new Set([...listOutdatedNodes(actionRequest, 'central'), ...listOutdatedNodes(actionRequest, 'chassis')]),
   ],
-  isUnfinished: (actionRequest) => hasOldSchema(actionRequest.view) && planUpgradeWork(actionRequest).converts,
+  isUnfinished: (actionRequest) => hasOldSchema(actionRequest.view) && planUpgradeWork(actionRequest).convertsSchemas,
   caution: describeUpgradeRisk,
   steps: planUpgradeSteps,
+  // Orders the upgrades of a whole lab: all central parts, then all chassis. If only the schemas are still old, the
+  // central part of one server is selected again, which converts them.
   order: (actionRequest, older) => {
     const listUpgrades = (part: Part) =>
       older
         .filter((node) => listOutdatedNodes(actionRequest, part).includes(node))
         .map((node) => ({ node, settings: { part } }));
     const server = actionRequest.view?.nodes.find(({ name }) => hasRaftServers(actionRequest.request, name))?.name;
-    const needsSchemas =
+    const needsOnlyConversion =
       listUpgrades('central').length === 0 && hasOldSchema(actionRequest.view) && server !== undefined;
     return [
-      ...(needsSchemas ? [{ node: server, settings: { part: 'central' } }] : listUpgrades('central')),
+      ...(needsOnlyConversion ? [{ node: server, settings: { part: 'central' } }] : listUpgrades('central')),
       ...listUpgrades('chassis'),
     ];
   },
-  install: (node) => [install(node, ['central', 'chassis'])],
+  install: (node) => [buildInstallCommand(node, ['central', 'chassis'])],
 };

@@ -16,6 +16,8 @@ export const createOvsdbFileComparer = (getFile: (id: string) => string): Replic
     const [sourceFile, survivorFile] = await Promise.all(
       [source, survivor].map((node) => tryReadNodeFile(operator, node, getFile(id))),
     );
+    // A file is null if it does not exist, and undefined if it could not be read. A source without a file has no
+    // writes.
     if (sourceFile === null) return null;
     const missing =
       sourceFile === undefined || survivorFile == null
@@ -53,9 +55,10 @@ function countMissingEntries(survivorFile: Buffer, sourceFile: Buffer): number {
   const lastSurvivorIndex = survivorLog.at(-1)?.index ?? 0;
   const missingInSnapshot = Math.max(0, (sourceLog[0]?.index ?? 0) - lastSurvivorIndex);
   const missingEntries = sourceLog.slice(1).filter(({ index, term, data }) => {
-    return (
-      data !== undefined && index > firstSurvivorIndex && term > (survivorLog[index - firstSurvivorIndex]?.term ?? -1)
-    );
+    const isAfterSurvivorSnapshot = index > firstSurvivorIndex;
+    // The term is -1 if the survivor has no entry at this index.
+    const survivorTerm = survivorLog[index - firstSurvivorIndex]?.term ?? -1;
+    return data !== undefined && isAfterSurvivorSnapshot && term > survivorTerm;
   });
   return missingInSnapshot + missingEntries.length;
 }
@@ -66,13 +69,13 @@ function countMissingEntries(survivorFile: Buffer, sourceFile: Buffer): number {
  */
 function countMissingRows(survivorFile: Buffer, sourceFile: Buffer): number {
   const [survivorContents, sourceContents] = [parseOvsdbFile(survivorFile), parseOvsdbFile(sourceFile)];
-  const isLater = getLastWriteTime(sourceFile) > getLastWriteTime(survivorFile);
+  const isSourceNewer = getLastWriteTime(sourceFile) > getLastWriteTime(survivorFile);
   return sourceContents.tables.flatMap((table) =>
     [...sourceContents.rows(table)].filter(([uuid, row]) => {
       const survivorRow = survivorContents.rows(table).get(uuid);
       const differs = ([column, value]: [string, unknown]) =>
         JSON.stringify(survivorRow?.[column]) !== JSON.stringify(value);
-      return survivorRow === undefined || (isLater && Object.entries(row).some(differs));
+      return survivorRow === undefined || (isSourceNewer && Object.entries(row).some(differs));
     }),
   ).length;
 }

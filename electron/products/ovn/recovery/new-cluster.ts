@@ -15,14 +15,14 @@ export function buildNewClusterCommands(
   file: string,
 ): readonly NodeCommand[] {
   const electionTimerMs = view?.databases.find((one) => one.id === id)?.electionTimer ?? null;
-  const [standalone, newFile, address] = [`${file}.standalone`, `${file}.new`, `address:${id}`];
+  const [standaloneFile, newFile, addressCaptureName] = [`${file}.standalone`, `${file}.new`, `address:${id}`];
   const options = electionTimerMs === null ? [] : [`--election-timer=${electionTimerMs}`];
   return [
-    on(node, 'rm', '-f', standalone, newFile),
-    { ...on(node, 'ovsdb-tool', 'db-local-address', file), capture: { name: address, secret: false } },
-    on(node, 'ovsdb-tool', 'cluster-to-standalone', standalone, file),
-    on(node, 'ovsdb-tool', ...options, 'create-cluster', newFile, standalone, { captured: address }),
-    on(node, 'rm', standalone),
+    on(node, 'rm', '-f', standaloneFile, newFile),
+    { ...on(node, 'ovsdb-tool', 'db-local-address', file), capture: { name: addressCaptureName, secret: false } },
+    on(node, 'ovsdb-tool', 'cluster-to-standalone', standaloneFile, file),
+    on(node, 'ovsdb-tool', ...options, 'create-cluster', newFile, standaloneFile, { captured: addressCaptureName }),
+    on(node, 'rm', standaloneFile),
     on(node, 'mv', newFile, file),
   ];
 }

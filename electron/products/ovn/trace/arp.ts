@@ -25,13 +25,14 @@ export async function explainBlockedArp(
   ovnTrace: OvnTrace,
 ): Promise<string | null> {
   const { from, next: nextHop, source, sourceMac, destination } = probe;
-  const suspects = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));
+  const suspectAcls = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));
+  // Only a workload (a port without a peer) that sends unicast IPv4 uses ARP.
   const needsArp = from.port.peer === null && !isIpv6(source) && getMulticastMac(from.owner, destination) === null;
-  if (suspects.length === 0 || !needsArp || 'missing' in nextHop) return null;
-  const router = listConnectedRouterPorts(indexPortsByName(network), from.owner).find(
+  if (suspectAcls.length === 0 || !needsArp || 'missing' in nextHop) return null;
+  const nextHopRouterPort = listConnectedRouterPorts(indexPortsByName(network), from.owner).find(
     ({ port }) => port.mac === nextHop.mac,
   );
-  const nextHopIp = (router && listPortIps(router).find((ip) => !isIpv6(ip))) ?? destination;
+  const nextHopIp = (nextHopRouterPort && listPortIps(nextHopRouterPort).find((ip) => !isIpv6(ip))) ?? destination;
   const arpRequest = [
     `inport==${JSON.stringify(from.port.name)} && eth.src==${sourceMac} && eth.dst==ff:ff:ff:ff:ff:ff`,
     `arp.op==1 && arp.sha==${sourceMac} && arp.spa==${source} && arp.tpa==${nextHopIp}`,
@@ -39,9 +40,11 @@ export async function explainBlockedArp(
   // The first passage is the request's path through the sender's switch. If it has an output, nothing dropped it.
   const [passage] = parseOvnTrace((await ovnTrace(['--no-friendly-names', arpRequest.join(' && ')])).output);
   if (passage === undefined || passage.outputs.length > 0) return null;
+  // The request was dropped, so it has no output port. Only the ids of the matched rules are needed, so any formatter
+  // will do.
   const outPort = null;
   const { matched } = explainPassage(network, { kind: 'switch', ...from }, passage, outPort, String);
-  const acl = suspects.find(({ id }) => matched.includes(id));
+  const acl = suspectAcls.find(({ id }) => matched.includes(id));
   if (acl === undefined) return null;
   return `${formatAclTitle(acl)} drops ARP, so ${getRowTitle(from.port)} only sends this while it still knows the MAC address of ${nextHopIp}`;
 }

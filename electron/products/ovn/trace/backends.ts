@@ -14,24 +14,34 @@ export const listTracedBackends = ({ passages }: SimulatedPath): readonly string
  * Validates a run of ovn-trace that was forced to one backend of a load balancer with `--lb-dst`, by comparing it with
  * the unforced run. Returns the forced run, or null if that run misrepresents the path. A passage is the packet's path
  * through one switch or router.
- * In a switch, `--lb-dst` has two side effects. The first ACLs see the backend's address, although they really see the
- * virtual address, so the same ACLs must match in both runs. And the packet bypasses the load balancer's flow, which is
- * therefore copied from the unforced run.
+ * In a switch, `--lb-dst` has two side effects:
+ * 1. The first ACLs see the backend's address instead of the virtual address. So the forced run is only valid if the
+ *    same ACLs match in both runs.
+ * 2. The packet bypasses the load balancer's flow. So that flow is copied from the unforced run.
  */
 export function validateForcedBackendRun(unforced: SimulatedPath, forced: SimulatedPath): SimulatedPath | null {
-  const index = unforced.passages.findIndex(findBalancingFlow);
-  const [balancingFlow, forcedPassage] = [findBalancingFlow(unforced.passages[index]), forced.passages[index]];
+  const balancingIndex = unforced.passages.findIndex(findBalancingFlow);
+  const [balancingFlow, forcedPassage] = [
+    findBalancingFlow(unforced.passages[balancingIndex]),
+    forced.passages[balancingIndex],
+  ];
   const listAclFlows = (passage: DatapathTraversal | undefined) =>
     passage?.flows.filter(({ stage }) => /^ls_in_acl(_eval)?$/.test(stage));
   if (balancingFlow === undefined || forcedPassage === undefined) return null;
   // Quorate's own emulation of a gateway router, marked by priority 0, always takes the first backend.
   if (findBalancingFlow(forcedPassage) !== undefined) return balancingFlow.priority === 0 ? null : forced;
   // The forced run has bypassed the load balancer. That can only be corrected in the sender's own switch.
-  const isInSenderSwitch = index === 0;
-  if (!isInSenderSwitch || !isDeepStrictEqual(listAclFlows(forcedPassage), listAclFlows(unforced.passages[index])))
+  const isInSenderSwitch = balancingIndex === 0;
+  if (
+    !isInSenderSwitch ||
+    !isDeepStrictEqual(listAclFlows(forcedPassage), listAclFlows(unforced.passages[balancingIndex]))
+  )
     return null;
   return {
     ...forced,
-    passages: forced.passages.with(index, { ...forcedPassage, flows: [balancingFlow, ...forcedPassage.flows] }),
+    passages: forced.passages.with(balancingIndex, {
+      ...forcedPassage,
+      flows: [balancingFlow, ...forcedPassage.flows],
+    }),
   };
 }

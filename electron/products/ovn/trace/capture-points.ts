@@ -31,8 +31,10 @@ export function listCapturePoints(
     protocol === 'icmp' &&
     (to?.kind === 'router' || (hops.at(-1)?.kind === 'router' && hops.at(-1)?.state === 'passed'));
   // A router has no interface to capture on, so a ping to it is awaited as the reply at the sender's own port.
-  const workloads = [...indexPortsByName(network).values()].flatMap((one) => (one.kind === 'switch' ? [one.port] : []));
-  const receivers = workloads.filter(
+  const switchPorts = [...indexPortsByName(network).values()].flatMap((one) =>
+    one.kind === 'switch' ? [one.port] : [],
+  );
+  const receivers = switchPorts.filter(
     ({ name, ips }) =>
       (isRepliedByRouter && name === from.port.name) ||
       ips.some((ip) => [destination, ...translatedAddresses].some((one) => isInSubnet(one, ip))),

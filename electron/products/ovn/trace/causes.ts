@@ -36,13 +36,15 @@ export function findDisabledCause(
   if (isStoppedOnEntry) return findDisabledPort(lastPassage.inPort);
   const isStoppedOnExit = /^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage);
   if (isStoppedOnExit) return findDisabledPort(...lastPassage.egress);
+  // A router does not know the MAC address of the next hop. The port with the next hop's address may be disabled.
   if (needsMacResolution(lastPassage)) {
     const nextHopPort = findNextHopPort(ports, lastPassage, sent.ip);
     return nextHopPort === undefined
       ? null
       : (findDisabledPort(nextHopPort) ?? findDisabledRouterBehind(ports, nextHopPort));
   }
-  if (ingress.kind !== 'switch' || !/_l2_(lkup|unknown)$/.test(stage)) return null;
+  const isStoppedAtMacLookup = ingress.kind === 'switch' && /_l2_(lkup|unknown)$/.test(stage);
+  if (!isStoppedAtMacLookup) return null;
   // A switch has found no port for the destination MAC address. The last router on the path, if any, has set that
   // address.
   const lastRouterPassage = passages.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
@@ -71,8 +73,11 @@ export function getRoutingDecision(
   destination: string,
 ): { readonly out?: string; readonly address: string } {
   const out = captureLast(passage, /^outport = "(?:cr-)?(.*)";$/m);
-  const register = captureLast(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
-  return { ...(out !== undefined && { out }), address: register.startsWith('ip') ? destination : register };
+  const nextHopRegister = captureLast(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
+  return {
+    ...(out !== undefined && { out }),
+    address: nextHopRegister.startsWith('ip') ? destination : nextHopRegister,
+  };
 }
 
 /**
@@ -82,9 +87,11 @@ export function getRoutingDecision(
 function findNextHopPort(ports: PortsByName, passage: DatapathTraversal, destination: string): string | undefined {
   const { out, address } = getRoutingDecision(passage, destination);
   const hasNextHopAddress = (name: string | null) => {
-    const one = ports.get(name ?? '');
-    return one !== undefined && listPortIps(one).some((ip) => isInSubnet(ip, address));
+    const ownedPort = ports.get(name ?? '');
+    return ownedPort !== undefined && listPortIps(ownedPort).some((ip) => isInSubnet(ip, address));
   };
+  // If the router's output port leads straight to the next hop, it is the result. Otherwise the switch behind it is
+  // searched.
   if (out === undefined || hasNextHopAddress(ports.get(out)?.port.peer ?? null)) return out;
   const switchSidePort = [...ports.values()].find(({ kind, port }) => kind === 'switch' && port.peer === out);
   return switchSidePort?.owner.ports.find(({ name, peer }) => hasNextHopAddress(name) || hasNextHopAddress(peer))?.name;

@@ -18,15 +18,16 @@ export function locateGatewayChassis(
   passage: DatapathTraversal,
 ): { readonly node: string | null; readonly fault: string | null } {
   if (ingress.kind === 'switch') return { node: null, fault: null };
+  // `passage.gateway` is the gateway port by which the packet leaves. A packet from outside enters by one instead.
   const gatewayPort = ingress.owner.ports.find(({ name }) => name === (passage.gateway ?? findIngressGateway(passage)));
-  const host = ingress.owner.pinnedTo ?? (gatewayPort === undefined ? null : findActiveChassis(gatewayPort));
-  if (host === null)
+  const gatewayChassis = ingress.owner.pinnedTo ?? (gatewayPort === undefined ? null : findActiveChassis(gatewayPort));
+  if (gatewayChassis === null)
     return {
       node: null,
       fault: gatewayPort === undefined ? null : `No chassis has claimed the gateway ${gatewayPort.name}`,
     };
-  const why = `Its gateway chassis ${host.chassis} ${host.node === null ? 'does not exist' : 'does not run'}`;
-  return { node: host.node, fault: host.runs ? null : why };
+  const chassisFault = `Its gateway chassis ${gatewayChassis.chassis} ${gatewayChassis.node === null ? 'does not exist' : 'does not run'}`;
+  return { node: gatewayChassis.node, fault: gatewayChassis.runs ? null : chassisFault };
 }
 
 /**
@@ -74,7 +75,8 @@ export function explainRemoteLoadBalancer(
 function findActiveChassis({ activeOn, gateways }: RouterPort): ChassisPlace | null {
   const hasFailed =
     activeOn?.runs === false || gateways.some(({ chassis, bfd }) => chassis === activeOn?.chassis && bfd === 'down');
-  return (hasFailed ? gateways.find(({ runs, bfd }) => runs && bfd === 'up') : undefined) ?? activeOn;
+  if (!hasFailed) return activeOn;
+  return gateways.find(({ runs, bfd }) => runs && bfd === 'up') ?? activeOn;
 }
 
 /**
@@ -90,6 +92,7 @@ export function stopAtBrokenTunnels(
   const localnetSwitchIds = new Set(
     network.switches.filter(({ ports }) => ports.some(({ type }) => type === 'localnet')).map(({ id }) => id),
   );
+  // The node that the packet is on. It is null while that is unknown, and after a switch that uses no tunnels.
   let currentNode: string | null = null;
   return drafts.map((draft) => {
     const [from, to] = [currentNode, draft.node];
@@ -100,8 +103,8 @@ export function stopAtBrokenTunnels(
     const ends = [from, to];
     const state = tunnels.find((one) => ends.includes(one.from) && ends.includes(one.to))?.state;
     if (state !== 'down' && state !== 'half') return draft;
-    const why = state === 'down' ? 'is down' : 'is only set up on one of them';
-    return { ...draft, text: `The tunnel between ${from} and ${to} ${why}`, stops: true };
+    const tunnelFault = state === 'down' ? 'is down' : 'is only set up on one of them';
+    return { ...draft, text: `The tunnel between ${from} and ${to} ${tunnelFault}`, stops: true };
   });
 }
 

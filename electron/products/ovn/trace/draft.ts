@@ -18,6 +18,8 @@ export function finaliseHops(drafts: readonly HopDraft[]): readonly TraceHop[] {
   return drafts.map(({ stops, ...hop }, index) => {
     if (stopIndex === -1 || index < stopIndex) return { ...hop, state: 'passed' };
     if (index === stopIndex) return { ...hop, state: stops === 'maybe' ? 'unknown' : 'dropped' };
-    return { ...hop, state: 'unreached', text: hop.kind === 'port' && stops === false ? 'Not reached' : hop.text };
+    // The text of a working port says that it receives the packet, which is untrue here. A fault's text stays.
+    const isWorkingPort = hop.kind === 'port' && stops === false;
+    return { ...hop, state: 'unreached', text: isWorkingPort ? 'Not reached' : hop.text };
   });
 }

@@ -5,7 +5,9 @@ import type { PortsByName } from './endpoints.ts';
 import type { TraceProbe } from './probe.ts';
 
 /**
- * Builds the first hop of a traced packet: the port or router that sends it.
+ * Builds the first hop of a traced packet: the port or router that sends it. The hop is a draft, whose `stops` says
+ * whether the packet ends there (true, false or `maybe`).
+ * @param probe the packet; `isAnswer` is set if it is a reply
  * @param onlyRules whether to judge by the rules alone, and ignore whether ports are up
  */
 export function buildSenderHop(ports: PortsByName, probe: TraceProbe, onlyRules: boolean): HopDraft {
@@ -33,6 +35,7 @@ export function buildSenderHop(ports: PortsByName, probe: TraceProbe, onlyRules:
       text,
       stops: false,
     };
+  // The source address is only mentioned if it is not the port's own.
   let sourceSuffix = '';
   if (port.type === 'localnet') sourceSuffix = ` from ${source}, outside`;
   else if (!port.ips.includes(source)) sourceSuffix = ` from ${source}`;
@@ -41,10 +44,10 @@ export function buildSenderHop(ports: PortsByName, probe: TraceProbe, onlyRules:
 
 /** Builds the last hop of a traced packet, as if it got that far: the port that receives it. */
 export function buildReceiverHop(port: SwitchPort, { isAnswer }: TraceProbe, onlyRules: boolean): HopDraft {
-  const provider = port.options['network_name'] ?? '';
+  const physicalNetwork = port.options['network_name'] ?? '';
   const text =
     port.type === 'localnet'
-      ? `Leaves OVN to the network ${provider}`
+      ? `Leaves OVN to the network ${physicalNetwork}`
       : `Receives the ${isAnswer ? 'answer' : 'packet'}`;
   return buildPortHop(port, text, onlyRules);
 }
@@ -55,6 +58,7 @@ export function buildReceiverHop(port: SwitchPort, { isAnswer }: TraceProbe, onl
 function buildPortHop(port: SwitchPort, text: string, onlyRules: boolean): HopDraft {
   const { id, state, boundTo } = port;
   const name = getRowTitle(port);
+  // A `localport` exists on every chassis, and is never bound to one, so it has no state.
   if (port.type === 'localport' && state === null && !onlyRules) {
     const unknownText = `${name} is a local port. OVN does not say which nodes have an interface for it`;
     return { ...emptyHopFields, kind: 'port', id, name, text: unknownText, stops: 'maybe' };

@@ -12,7 +12,11 @@ import type { TraceInput } from '../../../../shared/network/trace.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { isInSubnet, parseEndpoint, iterateHostAddresses, isIpAddress, isIpv6 } from '../../../lib/ip.ts';
 
-/** All logical ports of switches and routers, by their names in OVN. */
+/**
+ * All logical ports of switches and routers, by their names in OVN. Each entry has the `port`, its `owner` (the switch
+ * or router), and the owner's `kind`. A port's `peer` names the port at the other end of a link between a switch and a
+ * router, and is null for a workload.
+ */
 export type PortsByName = ReadonlyMap<string, OwnedPort>;
 
 /** The switch port from which a traced packet is sent, with its switch. */
@@ -22,8 +26,8 @@ export interface SendingPort {
 }
 
 /** Lists the IP addresses of a port, without prefix lengths. */
-export const listPortIps = (one: OwnedPort): readonly string[] =>
-  one.kind === 'switch' ? one.port.ips : one.port.networks.map(stripPrefixLength);
+export const listPortIps = (ownedPort: OwnedPort): readonly string[] =>
+  ownedPort.kind === 'switch' ? ownedPort.port.ips : ownedPort.port.networks.map(stripPrefixLength);
 
 /** Lists the router ports that a switch is connected to. */
 export const listConnectedRouterPorts = (ports: PortsByName, logicalSwitch: LogicalSwitch) =>
@@ -91,9 +95,9 @@ function listIngressPorts(network: LogicalNetwork, ports: PortsByName, from: str
   // Otherwise prefer a switch with the destination's subnet, then the only localnet port, or one whose router
   // translates the destination.
   const onDestinationSubnet = localnetPorts.filter(({ owner }) => isOnSwitch(owner, to));
-  return onDestinationSubnet.length > 0
-    ? onDestinationSubnet
-    : localnetPorts.filter(({ owner }) => localnetPorts.length === 1 || hasRouterForDestination(owner));
+  if (onDestinationSubnet.length > 0) return onDestinationSubnet;
+  if (localnetPorts.length === 1) return localnetPorts;
+  return localnetPorts.filter(({ owner }) => hasRouterForDestination(owner));
 }
 
 /**
@@ -117,13 +121,16 @@ export function findFreeAddress(
   return null;
 }
 
-/** Returns the only candidate, or undefined if there is none. Throws a validation error if there are several. */
-function requireUnique(candidates: readonly OwnedPort[], field: string, what: string): OwnedPort | undefined {
+/**
+ * Returns the only candidate, or undefined if there is none. Throws a validation error if there are several.
+ * @param sharedProperty what all candidates have, for the message, e.g. `the name vm1`
+ */
+function requireUnique(candidates: readonly OwnedPort[], field: string, sharedProperty: string): OwnedPort | undefined {
   if (candidates.length <= 1) return candidates[0];
   const names = candidates.slice(0, 5).map(({ port, owner }) => `${port.name} on ${getRowTitle(owner)}`);
   throw invalidTraceInput(
     field,
-    `${candidates.length} ports have ${what}.`,
+    `${candidates.length} ports have ${sharedProperty}.`,
     `Give the name of one, e.g. ${formatList(names, 'or')}.`,
   );
 }

@@ -43,19 +43,23 @@ export function explainPassage(
     return ruleFinding ?? explainBalancerFlow(network, ingress.owner.loadBalancers, flow) ?? [];
   });
   const matched = [...new Set(findings.flatMap(({ id }) => id ?? []))];
-  const last = passage.flows.at(-1);
+  const lastFlow = passage.flows.at(-1);
   if (outPort === null) {
-    const cause = findings.findLast(({ drops }) => drops === true);
-    return { text: cause?.text ?? dropText(last), stage: cause?.stage ?? last?.stage ?? null, matched };
+    const droppingFinding = findings.findLast(({ drops }) => drops === true);
+    return {
+      text: droppingFinding?.text ?? describeDrop(lastFlow),
+      stage: droppingFinding?.stage ?? lastFlow?.stage ?? null,
+      matched,
+    };
   }
-  const passed = findings.filter(({ drops }) => drops !== true);
-  if (passed.length === 0) {
+  const passingFindings = findings.filter(({ drops }) => drops !== true);
+  if (passingFindings.length === 0) {
     const lookup = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
     return { text: `Forwards to ${getPortTitle(outPort)}`, stage: lookup?.stage ?? null, matched };
   }
   return {
-    text: [...new Set(passed.map(({ text }) => text))].join('. '),
-    stage: passed.at(-1)?.stage ?? null,
+    text: [...new Set(passingFindings.map(({ text }) => text))].join('. '),
+    stage: passingFindings.at(-1)?.stage ?? null,
     matched,
   };
 }
@@ -88,9 +92,10 @@ export const formatAclTitle = ({ name, priority, match }: Acl): string =>
  */
 function explainAclFlow(
   network: LogicalNetwork,
-  ids: readonly string[],
+  switchAclIds: readonly string[],
   { stage, priority, match }: MatchedFlow,
 ): Finding | null {
+  // The stage is e.g. `ls_in_acl_eval`, `ls_in_acl_after_lb_eval` or `ls_out_acl`.
   const [, side, afterLb] = /^ls_(in|out)_acl(_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
   if (side === undefined) return null;
   // As `getAclStage` numbers them: 0 on ingress, 1 on ingress after load balancing, 2 on egress.
@@ -100,7 +105,7 @@ function explainAclFlow(
     getAclStage(acl) === aclStage &&
     acl.priority + 1000 === priority &&
     hasRuleMatch(match, acl) &&
-    ids.includes(acl.id);
+    switchAclIds.includes(acl.id);
   const acl = network.acls.find(matchesFlow);
   if (acl === undefined) return null;
   const effect = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
@@ -116,6 +121,7 @@ function explainRouterFlow(
   getPortTitle: (port: string) => string,
 ): Finding | null {
   const drops = /^drop;$/m.test(actions);
+  // First case, a route. Its flow matches e.g. `ip4.dst == 10.0.0.0/24`, and sets `outport = "lrp0";`.
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
   if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
     // A route's prefix without a length is a single address.
@@ -129,6 +135,7 @@ function explainRouterFlow(
       : `Routes ${prefix} to ${port === undefined ? 'one of several next hops' : getPortTitle(port)}${via}`;
     return { id: route?.id ?? null, stage, text, drops };
   }
+  // Second case, a policy. Its flow has the policy's own priority and match.
   const policy = router.policies.find(
     (one) => stage === 'lr_in_policy' && one.priority === priority && one.match === match,
   );
@@ -138,7 +145,7 @@ function explainRouterFlow(
     else if (policy.action === 'reroute') effect = `sends it to ${policy.nextHops.join(' or ')}`;
     return { id: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
   }
-  // A NAT action, e.g. `ct_snat(172.16.0.1);` or `ct_dnat_in_czone(10.0.0.5);`.
+  // Third case, a NAT rule. Its action is e.g. `ct_snat(172.16.0.1);` or `ct_dnat_in_czone(10.0.0.5);`.
   const [, kind, address] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
   if (address === undefined) return null;
   const rule = router.nat.find(({ externalIp, logicalIp }) =>
@@ -156,13 +163,14 @@ function explainRouterFlow(
 /** Finds the load balancer behind a flow. A virtual address with a port is preferred over one without. */
 function explainBalancerFlow(
   network: LogicalNetwork,
-  ids: readonly string[],
+  attachedBalancerIds: readonly string[],
   { stage, match, actions }: MatchedFlow,
 ): Finding | null {
   if (stage !== 'ls_in_lb' && stage !== 'lr_in_dnat') return null;
+  // The match names the virtual address and port, e.g. `ct.new && ip4.dst == 10.0.0.100 && tcp.dst == 80`.
   const tokens = match.split(/[\s()]+/);
   const candidates = network.loadBalancers
-    .filter(({ id }) => ids.includes(id))
+    .filter(({ id }) => attachedBalancerIds.includes(id))
     .flatMap((balancer) =>
       balancer.vips.map((one) => ({ balancer, backends: one.backends, ...parseEndpoint(one.vip) })),
     )
@@ -171,9 +179,9 @@ function explainBalancerFlow(
         tokens.includes(address) &&
         (port === null || (tokens.includes(String(port)) && match.includes(balancer.protocol))),
     );
-  const [best] = candidates.toSorted((a, b) => (b.port ?? 0) - (a.port ?? 0));
-  if (best === undefined) return null;
-  const { balancer, backends } = best;
+  const [mostSpecific] = candidates.toSorted((a, b) => (b.port ?? 0) - (a.port ?? 0));
+  if (mostSpecific === undefined) return null;
+  const { balancer, backends } = mostSpecific;
   const drops = !actions.includes('backends=');
   const choice = backends.length === 1 ? `sends it to ${backends[0]}` : `picks one of its ${backends.length} backends`;
   const effect = drops ? 'has no backend' : choice;
@@ -191,5 +199,5 @@ const dropTexts: readonly (readonly [RegExp, string])[] = [
   [/_l2_(lkup|unknown)$/, 'No enabled port has the MAC address of the next hop'],
 ];
 
-const dropText = (flow: MatchedFlow | undefined) =>
+const describeDrop = (flow: MatchedFlow | undefined) =>
   dropTexts.find(([stage]) => stage.test(flow?.stage ?? ''))?.[1] ?? 'The packet goes no further';

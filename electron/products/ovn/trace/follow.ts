@@ -38,8 +38,8 @@ export async function tracePacketAndReply(
   probe: TraceProbe,
   ovnTrace: OvnTrace,
 ): Promise<PacketTraceResult> {
-  const simulateForward = (run: OvnTrace) =>
-    simulatePacket(network, probe, run, (...args) => emulateGatewayDnat(network, ...args));
+  const simulateForward = (runOvnTrace: OvnTrace) =>
+    simulatePacket(network, probe, runOvnTrace, (...args) => emulateGatewayDnat(network, ...args));
   const unforcedPath = await simulateForward(ovnTrace);
   const backends = listTracedBackends(unforcedPath);
   const backendResults: (PacketTraceResult & { readonly backend: string })[] = [];
@@ -52,21 +52,22 @@ export async function tracePacketAndReply(
     if (forcedPath === null) break;
     backendResults.push({ ...(await evaluateSimulatedPath(network, tunnels, probe, forcedPath, ovnTrace)), backend });
   }
-  const working = backendResults.filter(({ verdict }) => verdict === 'works');
+  const workingResults = backendResults.filter(({ verdict }) => verdict === 'works');
   // Show the first backend that does not work, if there is one.
-  const shown = backendResults.find(({ verdict }) => verdict !== 'works') ?? backendResults[0];
+  const shownResult = backendResults.find(({ verdict }) => verdict !== 'works') ?? backendResults[0];
   // If no backend was traced on its own, the unforced run is the result.
-  const { backend, ...result } = shown ?? {
+  const { backend, ...result } = shownResult ?? {
     ...(await evaluateSimulatedPath(network, tunnels, probe, unforcedPath, ovnTrace)),
     backend: '',
   };
+  // If no backend was traced on its own, the unforced run still counts as one.
   const coverageNote =
     backendResults.length < backends.length
       ? ` (followed to ${backendResults.length || 1} of ${backends.length} backends)`
       : '';
   if (backendResults.every(({ verdict }) => verdict === result.verdict))
     return { ...result, headline: `${result.headline}${coverageNote}` };
-  const headline = `Works for ${working.length} of ${backendResults.length} backends${coverageNote}. For ${backend}: ${result.headline}`;
+  const headline = `Works for ${workingResults.length} of ${backendResults.length} backends${coverageNote}. For ${backend}: ${result.headline}`;
   return { ...result, verdict: 'unknown', headline };
 }
 
@@ -82,12 +83,13 @@ async function evaluateSimulatedPath(
   // A packet that nothing drops may still never be sent, if an ACL drops the sender's ARP request. The hop of the
   // sender's switch is then marked as uncertain.
   const markBlockedArp = async (packet: TraceProbe, pathHops: readonly TraceHop[]) => {
-    const why = findStoppingHop(pathHops) === undefined ? await explainBlockedArp(network, packet, ovnTrace) : null;
-    if (why === null) return pathHops;
+    const isDelivered = findStoppingHop(pathHops) === undefined;
+    const blockedArpText = isDelivered ? await explainBlockedArp(network, packet, ovnTrace) : null;
+    if (blockedArpText === null) return pathHops;
     const senderSwitchIndex = 1;
     return finaliseHops(
       pathHops.map((hop, index) =>
-        index === senderSwitchIndex ? { ...hop, text: why, stops: 'maybe' } : { ...hop, stops: false },
+        index === senderSwitchIndex ? { ...hop, text: blockedArpText, stops: 'maybe' } : { ...hop, stops: false },
       ),
     );
   };
@@ -109,8 +111,9 @@ async function evaluateSimulatedPath(
   // If a router is pinged, the output already shows its reply inside that router. Normally the reply leaves by the port
   // on which the ping came, and is traced from there below. If it is dropped or leaves by another port, the trace ends
   // here.
-  const last = hops.at(-1);
-  const routerReply = last?.kind === 'router' ? parseRouterReply(simulation.output, last.inPort ?? '') : undefined;
+  const lastHop = hops.at(-1);
+  const routerReply =
+    lastHop?.kind === 'router' ? parseRouterReply(simulation.output, lastHop.inPort ?? '') : undefined;
   if (routerReply !== undefined && !routerReply.outputs.includes(routerReply.inPort)) {
     const isDroppedByRouter = routerReply.outputs.length === 0;
     const explainUncertainty = () => (isDroppedByRouter ? null : 'It sends its answer another way than the ping came');
@@ -124,6 +127,7 @@ async function evaluateSimulatedPath(
       simulation,
     };
   }
+  // Trace the reply from the receiver, with the NAT of the forward path undone.
   const replySimulation = await simulatePacket(network, replyProbe, ovnTrace, createNatReversal(network, forwardPath));
   const explainUncertainty = createReplyUncertaintyCheck(network, forwardPath, replySimulation.passages);
   const replyHops = checkReplyPassesNat(
@@ -150,20 +154,20 @@ function deriveVerdict(
   replyHops: readonly TraceHop[],
   onlyRules: boolean,
 ): Pick<PacketTrace, 'delivered' | 'verdict' | 'headline'> {
-  const [stop, replyStop, last] = [findStoppingHop(hops), findStoppingHop(replyHops), hops.at(-1)];
-  if (stop?.state === 'unknown')
-    return { delivered: false, verdict: 'unknown', headline: `Not known beyond ${stop.name}` };
-  if (stop !== undefined)
+  const [stoppingHop, replyStoppingHop, lastHop] = [findStoppingHop(hops), findStoppingHop(replyHops), hops.at(-1)];
+  if (stoppingHop?.state === 'unknown')
+    return { delivered: false, verdict: 'unknown', headline: `Not known beyond ${stoppingHop.name}` };
+  if (stoppingHop !== undefined)
     return {
       delivered: false,
       verdict: 'fails',
-      headline: `${onlyRules ? 'The rules drop it' : 'Dropped'} at ${stop.name}`,
+      headline: `${onlyRules ? 'The rules drop it' : 'Dropped'} at ${stoppingHop.name}`,
     };
-  const to = last?.kind === 'switch' ? `the ports of ${last.name}` : last?.name;
-  const deliveredText = `${onlyRules ? 'The rules let it through' : 'Delivered'} to ${to}`;
-  if (replyStop === undefined) return { delivered: true, verdict: 'works', headline: deliveredText };
-  const isReplyDropped = replyStop.state === 'dropped';
-  const replyText = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isReplyDropped ? 'dropped at' : 'not known beyond'} ${replyStop.name}`;
+  const receiverText = lastHop?.kind === 'switch' ? `the ports of ${lastHop.name}` : lastHop?.name;
+  const deliveredText = `${onlyRules ? 'The rules let it through' : 'Delivered'} to ${receiverText}`;
+  if (replyStoppingHop === undefined) return { delivered: true, verdict: 'works', headline: deliveredText };
+  const isReplyDropped = replyStoppingHop.state === 'dropped';
+  const replyText = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isReplyDropped ? 'dropped at' : 'not known beyond'} ${replyStoppingHop.name}`;
   // A lost reply does not fail a UDP trace, because much UDP traffic needs none.
   const replyVerdict = isReplyDropped ? 'fails' : 'unknown';
   return {

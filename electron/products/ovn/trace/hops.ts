@@ -18,6 +18,10 @@ import { findNextHopRouter } from './next-router.ts';
 import { isDhcpRequest, getMulticastMac, type TraceProbe } from './probe.ts';
 import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
 
+/**
+ * The reasons why ovn-trace's result may be wrong. `unparsed` lists the flows that ovn-trace could not parse, and has
+ * ignored.
+ */
 interface TraceCaveats {
   readonly unparsed?: readonly UnparsedFlow[];
   /** Explains why the flows of a passage may not be those of the real packet, or returns null. */
@@ -48,6 +52,7 @@ export function buildTraceHops(
       onlyRules ? allDrafts : stopAtMissingMappings(network, stopAtBrokenTunnels(network, tunnels, allDrafts)),
     );
   let drafts = [buildSenderHop(ports, probe, onlyRules)];
+  // The sender finds no MAC address for its next hop, so the packet stops at the sender's switch.
   if ('missing' in probe.next) {
     const { owner, port } = probe.from;
     drafts.push({
@@ -69,11 +74,9 @@ export function buildTraceHops(
     const destinationOutput = passage.outputs.find((name) => name === probe.to?.port.name);
     // If the packet is flooded, follow the output to its destination. A packet for a NAT address of the router itself
     // has no output: it enters the router again from the last egress port.
-    const outPort =
-      destinationOutput ??
-      passage.outputs.at(-1) ??
-      (nextPassage === undefined ? null : (passage.egress.at(-1) ?? null));
-    const disabledCause =
+    const reentryPort = nextPassage === undefined ? null : (passage.egress.at(-1) ?? null);
+    const outPort = destinationOutput ?? passage.outputs.at(-1) ?? reentryPort;
+    const disabledName =
       outPort === null && 'mac' in probe.next
         ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
         : null;
@@ -82,19 +85,20 @@ export function buildTraceHops(
     const uncertainty = explainUncertainty(passage) ?? explainRemoteLoadBalancer(ingress, passage, currentNode);
     const { node, fault } = locateGatewayChassis(ingress, passage);
     const gatewayFault = onlyRules ? null : fault;
-    const continuation =
-      disabledCause === null && gatewayFault === null && needsMacResolution(passage)
-        ? continuePastRouter(network, ports, passage, probe, onlyRules)
-        : null;
+    const isStoppedOnlyByArp = disabledName === null && gatewayFault === null && needsMacResolution(passage);
+    const continuation = isStoppedOnlyByArp ? continuePastRouter(network, ports, passage, probe, onlyRules) : null;
+    // Of the corrections below, a later one overrides an earlier one.
     drafts.push({
       ...buildPassageHop(network, ports, passage, ingress, outPort),
       node,
       ...(gatewayFault === null ? {} : { text: gatewayFault, stops: true }),
-      ...(disabledCause === null ? {} : { text: `${portTitle(ports, disabledCause)} is disabled` }),
+      ...(disabledName === null ? {} : { text: `${portTitle(ports, disabledName)} is disabled` }),
       ...(uncertainty === null ? {} : { text: uncertainty, stops: 'maybe' }),
       ...(unparsedRules.length === 0 ? {} : { unparsed: unparsedRules }),
       ...continuation?.router,
     });
+    // The trace ends early in two cases: a switch floods the packet, or the continuation already has the remaining
+    // hops.
     if (isMulticast && outPort !== null)
       return finaliseHops([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
     if (continuation !== null && continuation.rest.length > 0) return finalise([...drafts, ...continuation.rest]);
@@ -112,8 +116,9 @@ export function buildTraceHops(
     const text = router === null ? `${lastDraft.outPort} is not connected to anything` : `${router} is disabled`;
     drafts[drafts.length - 1] = { ...lastDraft, text, stops: true };
   }
-  const isGuessed = 'mac' in probe.next && probe.next.isGuessed === true && !probe.isAnswer;
-  if (isGuessed && !onlyRules && lastDraft?.stops === false) {
+  // No port has the destination address, so the trace has assumed a host that OVN does not know.
+  const isReceiverGuessed = 'mac' in probe.next && probe.next.isGuessed === true && !probe.isAnswer;
+  if (isReceiverGuessed && !onlyRules && lastDraft?.stops === false) {
     const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
     drafts[drafts.length - 1] = { ...lastDraft, text, stops: 'maybe' };
   }
@@ -130,23 +135,25 @@ function buildFloodHop(
 ): readonly HopDraft[] {
   const names = outputs.map((name) => portTitle(ports, name));
   const shownNames = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
-  let ending: Partial<HopDraft>;
-  if (outputs.includes(probe.from.port.name)) ending = { text: 'OVN answers the packet itself' };
+  let finalFields: Partial<HopDraft>;
+  if (outputs.includes(probe.from.port.name)) finalFields = { text: 'OVN answers the packet itself' };
   else if (isDhcpRequest(probe))
-    ending = {
+    finalFields = {
       text: `OVN gives no address, and floods it to ${formatList(shownNames)}. One of these would have to answer`,
       stops: 'maybe',
     };
-  else ending = { text: `Floods it to ${formatList(shownNames)}` };
-  return drafts.slice(-1).map((draft) => ({ ...draft, ...ending, outPort: null }));
+  else finalFields = { text: `Floods it to ${formatList(shownNames)}` };
+  return drafts.slice(-1).map((draft) => ({ ...draft, ...finalFields, outPort: null }));
 }
 
 /**
  * Continues a trace that ovn-trace has ended where a router sends an ARP request for its next hop. Returns changes to
- * the router's hop as `router`, and the hops after it as `rest`.
- * Returns null if only ports of OVN could respond to the request, since the router would already know their addresses.
- * The rest of the path is only added if the next switch has no ACLs, no other router has the next hop, and the response
- * to the request can be assumed. Otherwise the router's hop is marked as uncertain.
+ * the router's hop as `router`, and the hops after it as `rest`. There are three cases:
+ * 1. Only ports of OVN could respond to the request. The router would already know their addresses, so the result is
+ *    null.
+ * 2. The next switch has ACLs, another router has the next hop, or a response cannot be assumed. The router's hop is
+ *    marked as uncertain.
+ * 3. Otherwise the next switch and the receiver are added.
  */
 function continuePastRouter(
   network: LogicalNetwork,
@@ -189,15 +196,17 @@ function continuePastRouter(
 
 /** Removes the repeated rounds of a routing loop, for a packet whose TTL has expired at the last hop. */
 function collapseLoop(drafts: readonly HopDraft[]): HopDraft[] {
-  const last = drafts.at(-1);
-  if (last === undefined) return [];
-  const visitIndexes = drafts.flatMap(({ inPort }, index) => (inPort === last.inPort ? index : []));
-  if (visitIndexes.length === 1) return drafts.with(-1, { ...last, text: 'The TTL runs out' });
+  const lastDraft = drafts.at(-1);
+  if (lastDraft === undefined) return [];
+  // The positions at which the packet has entered by the same port as in the last hop: one for each round.
+  const visitIndexes = drafts.flatMap(({ inPort }, index) => (inPort === lastDraft.inPort ? index : []));
+  if (visitIndexes.length === 1) return drafts.with(-1, { ...lastDraft, text: 'The TTL runs out' });
   const idsInLoop = new Set(drafts.slice(visitIndexes.at(-2)).map(({ id }) => id));
   const routers = drafts.filter(({ id, kind }) => kind === 'router' && idsInLoop.has(id));
   const names = [...new Map(routers.map(({ id, name }) => [id, name])).values()];
-  const where = names.length === 1 ? `at ${last.name}` : `between ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-  return [...drafts.slice(0, visitIndexes[1]), { ...last, text: `Loop ${where}, until the TTL runs out` }];
+  const where =
+    names.length === 1 ? `at ${lastDraft.name}` : `between ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  return [...drafts.slice(0, visitIndexes[1]), { ...lastDraft, text: `Loop ${where}, until the TTL runs out` }];
 }
 
 /** Builds the hop for one passage through a switch or router, from its flows alone. */

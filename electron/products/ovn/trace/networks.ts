@@ -85,15 +85,17 @@ export class Networks {
     const onlyRules = input.rules === true;
     if (onlyRules && input.send === true)
       throw new LabError('input/invalid', 'A trace of only the rules cannot send a real packet.', { field: 'rules' });
-    // A large Southbound does not respond while ovn-trace reads it, so open observers would load it again from another
-    // server. A trace of the rules alone therefore observes the lab only once.
+    // Observing the lab for longer would be costly: a large Southbound does not respond while ovn-trace reads it, so
+    // the observers would load the whole database again from another server. A trace of the rules alone does not need
+    // the lab's warnings, and so observes the lab only once.
     const labState = await this.#observe(lab, onlyRules ? { once: true } : { warnings: true });
     const probe = buildTraceProbe(labState.network, input);
     let { passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (input.send === true) {
       const arrival = await this.#send(labState, probe, simulated.hops, signal);
-      // The real packet has made the router learn the MAC address that it was missing, so the trace is repeated.
+      // If the trace stopped at a router's ARP request, the real packet has now made that router learn the MAC address.
+      // So the trace is repeated.
       if (passages.some(needsMacResolution))
         ({ passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal));
       sent =
@@ -133,7 +135,8 @@ export class Networks {
 
   /**
    * Traces a packet and its reply. ovn-trace spends most of its time reading all flows, so a second node traces the
-   * likely reply in parallel.
+   * likely reply in parallel. The result of that speculative run is used if the trace later needs a run with the same
+   * arguments. Otherwise the run is aborted.
    */
   async #tracePacket(
     labState: LabState,
@@ -161,7 +164,8 @@ export class Networks {
       secondNode &&
       runOvnTrace(replyArgs, AbortSignal.any([signal, speculationAbort.signal]), secondNode).catch(() => null);
     const ovnTrace: OvnTrace = async (argv) => {
-      const speculativeResult = isDeepStrictEqual(argv, replyArgs) && (await speculativeRun);
+      const isPredictedRun = isDeepStrictEqual(argv, replyArgs);
+      const speculativeResult = isPredictedRun ? await speculativeRun : null;
       return speculativeResult || runOvnTrace(argv, signal);
     };
     try {
@@ -172,6 +176,10 @@ export class Networks {
     }
   }
 
+  /**
+   * Sends a real packet from the sender's node, and reports where it arrives. Returns `why` if the packet cannot be
+   * sent.
+   */
   async #send(
     labState: LabState,
     probe: TraceProbe,
@@ -236,8 +244,8 @@ export class Networks {
  */
 function findSecondServer({ view, network }: LabState): string | undefined {
   const servers = view.databases.find(({ id }) => id === 'sb')?.replicas.filter((one) => one.answers && one.connected);
-  const first = servers?.find(({ node }) => node === network.southbound.node);
-  return servers?.find((one) => one !== first && one.index !== null && one.index === first?.index)?.node;
+  const firstServer = servers?.find(({ node }) => node === network.southbound.node);
+  return servers?.find((one) => one !== firstServer && one.index !== null && one.index === firstServer?.index)?.node;
 }
 
 /**

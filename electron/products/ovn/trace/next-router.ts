@@ -32,7 +32,8 @@ export function findNextHopRouter(
 }
 
 /**
- * How a traced packet continues from the last passage, once that router has learnt the MAC address of the next router.
+ * How a traced packet continues from the last passage (its path through one switch or router), once that router has
+ * learnt the MAC address of the next router. `note` explains in the trace's output why ovn-trace runs again.
  */
 export interface TraceContinuation {
   /** The last passage, completed up to its output. */
@@ -57,11 +58,12 @@ export function continueToNextRouter(
 ): TraceContinuation | null {
   const lastPassage = passages.at(-1);
   const nextHop = lastPassage && findNextHopRouter(network, indexPortsByName(network), lastPassage, packet.destination);
+  // An action such as `ct_snat(…)`, `ct_dnat(…)` or `ct_lb_mark(…)` has changed the addresses.
   const isTranslated = passages.some(({ flows }) =>
     flows.some(({ actions }) => /^ct_([sd]nat|lb)\w*\(/m.test(actions)),
   );
   if (!lastPassage || !nextHop || isTranslated) return null;
-  const { own: outPort, link, next } = nextHop;
+  const { own: outPort, link, next: nextRouterPort } = nextHop;
   const snatRule = findSnatRule(outPort.owner, packet.source);
   // An imitation of the flow that would have applied the rule. It replaces the last flow, which sends the ARP request.
   const snatFlow = snatRule && {
@@ -80,13 +82,14 @@ export function continueToNextRouter(
     },
     packet: { ...packet, sourceMac: outPort.port.mac, source: snatRule?.externalIp ?? packet.source },
     inPort: link.port.name,
-    mac: next.port.mac,
+    mac: nextRouterPort.port.mac,
     note: "ovn-trace stops where a router asks for the MAC address of another. Quorate applies the first one's source NAT, and goes on",
   };
 }
 
 /** Finds the source NAT rule for an address. The longest prefix wins (ovn-northd(8), "Egress Table: SNAT"). */
 function findSnatRule({ nat }: LogicalRouter, source: string) {
+  // An address without a prefix length is a single host, and so is as specific as possible.
   const getPrefixLength = (cidr: string) => Number(cidr.split('/')[1] ?? 128);
   return nat
     .filter(({ type, logicalIp }) => type !== 'dnat' && isInSubnet(logicalIp, source))

@@ -10,7 +10,11 @@ export const frameExitCodes = { nothingCame: 10, noInterface: 11 } as const;
 /** Where a frame is sent or awaited: at the interface of a logical port, or at the interface that has an address. */
 export type InterfaceSelector = { readonly port: string } | { readonly address: string };
 
-/** The Perl code that opens a raw socket on a device. 17 is AF_PACKET, and 3 is SOCK_RAW, or ETH_P_ALL in `bind`. */
+/**
+ * The Perl code that starts both programs below. It reads the arguments (a device, bytes in hexadecimal as `$bytes`,
+ * and the others as `@rest`), and opens a raw socket on the device. 17 is AF_PACKET. 3 is SOCK_RAW in `socket`, and
+ * ETH_P_ALL in `bind`.
+ */
 const openSocketProgram = `my ($device, $hex, @rest) = @ARGV; my $bytes = pack "H*", $hex; $| = 1;
 open my $file, "<", "/sys/class/net/$device/ifindex" or die "$device: $!\\n";
 socket my $socket, 17, 3, 0 or die "packet socket: $!\\n";
@@ -24,9 +28,11 @@ const sendProgram = `${openSocketProgram}
 for (1 .. $rest[0]) { send $socket, $bytes, 0 or die "$device: $!\\n"; select undef, undef, undef, 0.1 }`;
 
 /**
- * The Perl program that waits for a frame that has `$bytes` at the offset `$rest[0]`. It selects on its standard input
- * (descriptor 0) and the socket. It ignores packet types 3 (for another MAC address) and 4 (sent by the node itself).
- * After the end of its input, it waits for frames in flight until none has come for 0.3 s, and for at most 2 s.
+ * The Perl program that waits for a frame that has `$bytes` at the offset `$rest[0]`.
+ * 1. It prints `ready`, and selects on its standard input (descriptor 0) and the socket.
+ * 2. It exits with 0 on a matching frame, unless the packet type is 3 (for another MAC address) or 4 (sent by the node
+ *    itself).
+ * 3. After the end of its input, it waits for frames in flight until none has come for 0.3 s, and for at most 2 s.
  */
 const waitProgram = `${openSocketProgram}
 print "ready\\n"; my ($all, $limit) = ("", undef); vec($all, $_, 1) = 1 for 0, fileno $socket;
@@ -39,9 +45,13 @@ while (select my $ready = $all, undef, undef, $limit) {
 exit ${frameExitCodes.nothingCame}`;
 
 /**
- * Shell functions that find a device and run the Perl program on it. `try` runs `ip` with its remaining arguments in
- * the namespace $1 (- for the node's own), and uses the device in the line that matches $line. `anywhere` tries every
- * namespace.
+ * Shell functions that find a device and run the Perl program on it.
+ * - `try NAMESPACE ARGS` runs `ip ARGS` in that network namespace (`-` is the node's own). It takes the device from the
+ *   first output line that matches `$line`, and replaces the shell with the Perl program. If no line matches, it
+ *   returns.
+ * - `anywhere ARGS` calls `try` for every namespace.
+ * The last line reads the script's arguments: `$key` (the port or address to find), `$program` (the Perl code) and
+ * `$words` (the arguments of that code).
  */
 const deviceLookupFunctions = `try() {
   if [ "$1" = - ]; then inside=; else inside="ip netns exec $1"; fi; shift

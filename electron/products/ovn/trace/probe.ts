@@ -56,27 +56,31 @@ export const isDhcpRequest = ({ protocol, port }: Pick<PacketHeaders, 'protocol'
  */
 export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): TraceProbe {
   const { protocol, port = null } = input;
-  if ((protocol === 'icmp') !== (port === null))
+  const needsPort = protocol !== 'icmp';
+  const hasPort = port !== null;
+  if (needsPort !== hasPort)
     throw invalidTraceInput('port', port === null ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.');
   const ports = indexPortsByName(network);
   const from = resolveSender(network, ports, input);
   const namedDestinationPort = findTracePort(ports, 'to', input.to);
   if (namedDestinationPort === undefined && !isIpAddress(input.to)) throw unknownPortError('to', input.to);
-  const targets = namedDestinationPort === undefined ? [input.to] : listPortIps(namedDestinationPort);
-  if (targets.length === 0)
+  const destinations = namedDestinationPort === undefined ? [input.to] : listPortIps(namedDestinationPort);
+  if (destinations.length === 0)
     throw invalidTraceInput('to', `${input.to} has no IP address.`, 'Give the address to send to.');
   const isDhcp = isDhcpRequest({ protocol, port });
   const sources = listSourceAddresses(network, ports, from, input, isDhcp);
-  const sameVersionPairs = targets.flatMap((to) =>
+  // All pairs of a source and a destination address that have the same IP version.
+  const sameVersionPairs = destinations.flatMap((to) =>
     sources.filter((one) => isIpv6(one) === isIpv6(to)).map((one) => [one, to] as const),
   );
   // Prefer IPv4.
   const [source, destination] = sameVersionPairs.find(([one]) => !isIpv6(one)) ?? sameVersionPairs[0] ?? [];
-  const title = getRowTitle(from.port);
+  const senderTitle = getRowTitle(from.port);
   if (source === undefined || destination === undefined)
-    throw invalidTraceInput('to', `${title} and ${input.to} have no addresses of the same IP version.`);
+    throw invalidTraceInput('to', `${senderTitle} and ${input.to} have no addresses of the same IP version.`);
+  // For two single addresses, `isInSubnet` tests whether they are equal.
   if (isInSubnet(source, destination))
-    throw invalidTraceInput('to', `${destination} is the address of ${title} itself.`);
+    throw invalidTraceInput('to', `${destination} is the address of ${senderTitle} itself.`);
   const portsWithDestination = [...ports.values()].filter((one) =>
     listPortIps(one).some((ip) => isInSubnet(ip, destination)),
   );
@@ -96,6 +100,10 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
   };
 }
 
+/**
+ * Lists the addresses that the packet may be sent from. The first of these that exists is used: the input's `source`,
+ * the address given as `from`, the addresses of the sending port, or a free address of its switch.
+ */
 function listSourceAddresses(
   network: LogicalNetwork,
   ports: PortsByName,
@@ -110,8 +118,8 @@ function listSourceAddresses(
   if (isDhcp && input.to === '255.255.255.255') return ['0.0.0.0'];
   if (isIpAddress(input.from) && !ports.has(input.from)) return [input.from];
   if (from.port.ips.length > 0) return from.port.ips;
-  const free = findFreeAddress(network, ports, from.owner, input.to);
-  if (free !== null) return [free];
+  const freeAddress = findFreeAddress(network, ports, from.owner, input.to);
+  if (freeAddress !== null) return [freeAddress];
   throw invalidTraceInput(
     'from',
     `${getRowTitle(from.port)} has no IP address to send from.`,
@@ -128,6 +136,7 @@ export function getMulticastMac(logicalSwitch: LogicalSwitch, address: string): 
     return 'ff:ff:ff:ff:ff:ff';
   if (!isMulticast(address)) return null;
   const bytes = getAddressBytes(address);
+  // IPv6 uses 33:33 and the last four bytes. IPv4 uses 01:00:5e and the last 23 bits.
   const mac = isIpv6(address)
     ? [0x33, 0x33, ...bytes.slice(-4)]
     : [1, 0, 0x5e, (bytes[1] ?? 0) & 0x7f, ...bytes.slice(2)];
@@ -155,6 +164,7 @@ export function resolveNextHop(
   );
   const defaultGateway =
     routers.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routers[0];
+  // A workload does not use its default gateway for a destination in its own subnet.
   const isOnLink = logicalSwitch.subnets.some((subnet) => isInSubnet(subnet, source) && isDestination(subnet));
   const router = routerWithDestination ?? (isOnLink ? undefined : defaultGateway);
   if (router !== undefined) return { mac: router.port.mac };

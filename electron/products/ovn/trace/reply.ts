@@ -28,20 +28,23 @@ export interface ForwardPath {
  */
 export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops }: ForwardPath): TraceProbe | null {
   const ports = indexPortsByName(network);
-  const last = hops.at(-1);
+  const lastHop = hops.at(-1);
   // The reply starts at the port by which the packet left the last switch. This also holds if a router replies.
-  const from = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
-  const replyingRouter = last?.kind === 'router' ? ports.get(last.inPort ?? '') : undefined;
-  if (from?.kind !== 'switch' || from.port === probe.from.port) return null;
+  const replyPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
+  const replyingRouter = lastHop?.kind === 'router' ? ports.get(lastHop.inPort ?? '') : undefined;
+  if (replyPort?.kind !== 'switch' || replyPort.port === probe.from.port) return null;
   const isMulticast = getMulticastMac(probe.from.owner, probe.destination) !== null;
-  const hasNoReceiver = from.port.peer !== null && replyingRouter === undefined;
+  const hasNoReceiver = replyPort.port.peer !== null && replyingRouter === undefined;
   if (isMulticast || hasNoReceiver) return null;
-  const arrived = passages.reduce<PacketHeaders>((packet, passage) => applyTranslations(packet, passage, from), probe);
+  const arrivedPacket = passages.reduce<PacketHeaders>(
+    (packet, passage) => applyTranslations(packet, passage, replyPort),
+    probe,
+  );
   // A router addresses its reply to the previous router on the path, if the last switch was entered from one.
   const lastSwitchInPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '');
   const previousRouterPort = ports.get(lastSwitchInPort?.port.peer ?? '');
   const nextMac = replyingRouter === undefined ? null : (previousRouterPort?.port.mac ?? null);
-  return buildReplyFrom(network, from, { probe, arrived }, nextMac);
+  return buildReplyFrom(network, replyPort, { probe, arrived: arrivedPacket }, nextMac);
 }
 
 /**
@@ -73,6 +76,7 @@ function buildReplyFrom(
     port: probe.protocol === 'icmp' ? null : arrived.sourcePort,
     isAnswer: true,
   } as const;
+  // A reply on the sender's own switch goes straight to the sender's MAC address.
   const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
   const mac = isNeighbour ? probe.sourceMac : nextMac;
   const next = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
@@ -85,18 +89,20 @@ function buildReplyFrom(
  */
 function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, receiver: OwnedPort): PacketHeaders {
   const captureAll = (action: RegExp) => flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []);
+  // The actions are e.g. `ct_lb_mark(backends=10.0.0.1:80,10.0.0.2:80);`, `ct_dnat(10.0.0.5);`, or for stateless NAT
+  // `ip4.dst = 10.0.0.5;` and `ip4.src = 172.16.0.5;`.
   const backends =
     captureAll(/^ct_lb\w*\(backends=([^;)]+)/m)
       .at(-1)
       ?.split(',')
       .map(parseEndpoint) ?? [];
-  const ips = receiver.kind === 'switch' ? receiver.port.ips : [];
-  const backend = backends.find(({ address }) => ips.some((ip) => isInSubnet(ip, address))) ?? backends[0];
-  const dnat = captureAll(/^(?:ct_dnat\w*\(|ip[46]\.dst = )([\da-f.:]+)[,);]/m).at(-1);
+  const receiverIps = receiver.kind === 'switch' ? receiver.port.ips : [];
+  const backend = backends.find(({ address }) => receiverIps.some((ip) => isInSubnet(ip, address))) ?? backends[0];
+  const dnatAddress = captureAll(/^(?:ct_dnat\w*\(|ip[46]\.dst = )([\da-f.:]+)[,);]/m).at(-1);
   return {
     ...packet,
     source: findSnatAddress(flows) ?? captureAll(/^ip[46]\.src = ([\da-f.:]+);/m).at(-1) ?? packet.source,
-    destination: backend?.address ?? dnat ?? packet.destination,
+    destination: backend?.address ?? dnatAddress ?? packet.destination,
     port: backend?.port ?? packet.port,
   };
 }
@@ -115,12 +121,13 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
     if (outer !== undefined) pendingNats.push({ router: ports.get(inPort)?.owner.id ?? '', inner, outer });
   }
   return (packet: PacketHeaders, passages: readonly DatapathTraversal[]): MissingTranslation | null => {
+    // The reply meets the routers in reverse order, so each call undoes the last NAT that is left.
     const nat = pendingNats.pop();
-    const at = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.router);
-    const mac = ports.get(passages[at]?.inPort ?? '')?.port.mac;
+    const passageIndex = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.router);
+    const mac = ports.get(passages[passageIndex]?.inPort ?? '')?.port.mac;
     if (nat === undefined || mac === undefined || mac === null) return null;
     return {
-      at,
+      at: passageIndex,
       flows: [{ stage: 'lr_in_unsnat', priority: 0, match: '', actions: `ct_dnat(${nat.inner});` }],
       packet: { ...packet, destination: nat.inner },
       mac,
@@ -131,8 +138,9 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
 
 /**
  * Returns a function that explains why ovn-trace may be wrong about the reply in a switch, or returns null. There are
- * two cases: the switch tracks the reply although a stateless ACL let the packet pass untracked, or its ACLs would see
- * a source address that an earlier router has restored.
+ * two cases:
+ * 1. The switch tracks the reply, although a stateless ACL has let the packet pass untracked.
+ * 2. An earlier router restores the reply's source address, and the switch's ACLs would see that address.
  */
 export function createReplyUncertaintyCheck(
   network: LogicalNetwork,
@@ -140,8 +148,8 @@ export function createReplyUncertaintyCheck(
   replyPassages: readonly DatapathTraversal[],
 ) {
   const ports = indexPortsByName(network);
-  const matched = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
-  const statelessAcls = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matched.has(id));
+  const matchedRowIds = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
+  const statelessAcls = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matchedRowIds.has(id));
   const translators = listTranslators(ports, forwardPath.passages);
   return (passage: DatapathTraversal): string | null => {
     const ingress = ports.get(passage.inPort);
@@ -177,8 +185,8 @@ export function checkReplyPassesNat(
   const bypassedTranslator = listTranslators(indexPortsByName(network), forwardPath.passages).find(
     ({ owner }) => !hops.some(({ id }) => id === owner.id),
   );
-  const last = hops.at(-1);
-  if (bypassedTranslator === undefined || last?.state !== 'passed') return hops;
+  const lastHop = hops.at(-1);
+  if (bypassedTranslator === undefined || lastHop?.state !== 'passed') return hops;
   const text = `The answer has not passed ${getRowTitle(bypassedTranslator.owner)}, so it does not come from ${forwardPath.probe.destination}`;
-  return hops.with(-1, { ...last, state: 'dropped', text });
+  return hops.with(-1, { ...lastHop, state: 'dropped', text });
 }

@@ -14,6 +14,7 @@ import type { TraceProbe, PacketHeaders } from './probe.ts';
 
 /** How long a command may take to start, and again to exit. */
 const commandTimeoutMs = 20_000;
+/** How often the frame is sent, because the first frames into a tunnel may be dropped. */
 const sendCount = 15;
 
 /** An interface on a node at which the packet may arrive. */
@@ -34,7 +35,9 @@ const toBigEndian16 = (value: number) => [value >> 8, value & 0xff];
 const macBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16));
 
 /**
- * Sends a real packet from the interface of a workload, and waits for it at several capture points.
+ * Sends a real packet from the interface of a workload, and waits for it at several capture points. It starts the
+ * captures, sends a frame with a random marker, and resolves as soon as one capture sees that marker. If none has by
+ * the end of sending, the packet is `lost`.
  * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
  */
 export async function sendPacket(
@@ -44,24 +47,24 @@ export async function sendPacket(
   cancel: AbortSignal,
 ): Promise<PacketArrival> {
   const { probe, nextMac, from } = packet;
-  const bytes = randomBytes(4);
-  const frame = buildFrame(probe, nextMac, [...bytes]);
-  const marker = { bytes, offset: frame.lastIndexOf(bytes) };
+  const markerBytes = randomBytes(4);
+  const frame = buildFrame(probe, nextMac, [...markerBytes]);
+  const marker = { bytes: markerBytes, offset: frame.lastIndexOf(markerBytes) };
   const timeoutMs = commandTimeoutMs * (from.timeoutFactor ?? 1);
-  const done = new AbortController();
-  const signal = AbortSignal.any([cancel, done.signal]);
+  const stopCaptures = new AbortController();
+  const signal = AbortSignal.any([cancel, stopCaptures.signal]);
   try {
-    const opened = await Promise.all(
+    const captureAttempts = await Promise.all(
       capturePoints.map((point) => startCapture(engine, point, marker, timeoutMs, signal)),
     );
-    const captures = opened.filter((capture) => capture !== null);
+    const captures = captureAttempts.filter((capture) => capture !== null);
     if (captures.length === 0) return 'no-post';
     const command = buildSendFrameArgv({ port: probe.from.port.name }, frame, sendCount);
     const outcome = engine
       .exec(from.id, command, { timeout: timeoutMs, signal })
       .then(async (result): Promise<PacketArrival> => {
         if (result.exitCode === frameExitCodes.noInterface) return 'no-sender';
-        if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
+        if (result.exitCode !== 0) throw createCommandError(`${from.node} could not send the packet.`, result.stderr);
         for (const capture of captures) capture.stopWaiting();
         const arrivals = await Promise.all(captures.map(({ arrival }) => arrival));
         return arrivals.find((one) => one !== null) ?? 'lost';
@@ -69,7 +72,7 @@ export async function sendPacket(
     // The first arrival ends the wait at once. A capture point without an arrival defers to the overall outcome.
     return await Promise.race([outcome, ...captures.map(async ({ arrival }) => (await arrival) ?? outcome)]);
   } finally {
-    done.abort();
+    stopCaptures.abort();
   }
 }
 
@@ -95,6 +98,8 @@ async function startCapture(
   let stderr = '';
   command.onError((bytes) => (stderr += Buffer.from(bytes).toString()));
   const ready = new Promise<'ready'>((resolve) => command.onData(() => resolve('ready')));
+  // Resolves to the exit code if it is an expected one. The timeout is doubled, because it covers both the start and
+  // the exit.
   const exited = new Promise<number>((resolve, reject) => {
     const stop = (error: LabError) => {
       command.endInput();
@@ -111,7 +116,7 @@ async function startCapture(
     command.onEnd((code) => {
       clearTimeout(timer);
       if (code === 0 || code === frameExitCodes.nothingCame || code === frameExitCodes.noInterface) resolve(code);
-      else reject(failure(`${node.node} could not wait for the packet.`, stderr));
+      else reject(createCommandError(`${node.node} could not wait for the packet.`, stderr));
     });
   });
   if ((await Promise.race([ready, exited])) === frameExitCodes.noInterface) return null;
@@ -121,7 +126,7 @@ async function startCapture(
   return { arrival, stopWaiting: () => command.endInput() };
 }
 
-const failure = (message: string, detail: string) => new LabError('command/failed', message, { detail });
+const createCommandError = (message: string, detail: string) => new LabError('command/failed', message, { detail });
 
 /**
  * Builds the Ethernet frame of a ping, a TCP SYN or a UDP datagram. Its checksums must be right, because connection

@@ -11,7 +11,12 @@ export const describeUnsentPacket = (why: string): SentPacket => ({
   text: `Nothing was sent: ${why}.`,
 });
 
-/** Describes what became of a real test packet, and whether that agrees with the hops that the trace predicted. */
+/**
+ * Describes what became of a real test packet, and whether that agrees with the hops that the trace predicted. `agrees`
+ * is null if nothing was sent, or if the trace is undecided.
+ * @param arrival where the packet was captured; `lost` if nowhere; `no-sender` or `no-post` if there was no interface
+ *   to send from or to capture on
+ */
 export function describeSentPacket(
   network: LogicalNetwork,
   hops: readonly TraceHop[],
@@ -27,8 +32,9 @@ export function describeSentPacket(
   const isDeliveredInTrace = hops.every(({ state }) => state === 'passed');
   const agrees = arrived === isDeliveredInTrace;
   const isUndecided = hops.some(({ state }) => state === 'unknown');
-  // A ping that is captured at its own sender counts as replied to, unless the trace delivers it to a port. Any other
-  // packet that reaches its sender was sent there by NAT or a load balancer.
+  // A ping to a router is captured as the reply at the sender's own port. `pingSenderId` is that port's id. It is
+  // undefined for other protocols, and if the trace delivers the ping to a port: such a packet can only reach its
+  // sender through NAT or a load balancer.
   const pingSenderId =
     protocol === 'icmp' && !(isDeliveredInTrace && lastHop?.kind === 'port') ? firstHop?.id : undefined;
   const arrivalPortName = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
@@ -38,11 +44,13 @@ export function describeSentPacket(
       ? 'A real packet did not arrive'
       : `A real packet ${describeArrival(arrival, arrivalPort, pingSenderId)}`;
   if (isUndecided) return { arrived, agrees: null, text: `${outcome}.` };
-  const matched = new Set(hops.flatMap((hop) => hop.matched));
+  const matchedRowIds = new Set(hops.flatMap((hop) => hop.matched));
+  // The backends of those load balancers on the path that have a choice of several.
   const backendAddresses = network.loadBalancers
-    .flatMap(({ id, vips }) => (matched.has(id) ? vips : []))
+    .flatMap(({ id, vips }) => (matchedRowIds.has(id) ? vips : []))
     .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => parseEndpoint(one).address) : []));
   const expectedPortId = lastHop?.kind === 'port' ? lastHop.id : pingSenderId;
+  // The packet has arrived at another port than predicted. That only agrees with the trace if the port is a backend.
   if (isDeliveredInTrace && arrivalPort !== undefined && arrivalPort.id !== expectedPortId) {
     const { ips } = arrivalPort;
     return backendAddresses.some((one) => ips.some((ip) => isInSubnet(one, ip)))
@@ -59,6 +67,7 @@ export function describeSentPacket(
   return { arrived, agrees, text };
 }
 
+/** Completes the sentence "A real packet …" with the place where the packet arrived. */
 function describeArrival(
   { at: { node, spot } }: Extract<PacketArrival, object>,
   port: SwitchPort | undefined,

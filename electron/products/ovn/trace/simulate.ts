@@ -85,10 +85,10 @@ export async function simulatePacket(
     if (translation === null || routerPassage === undefined) break;
     packet = translation.packet;
     const nextRun = await ovnTrace([...options, formatMicroflow(packet, routerPassage.inPort, translation.mac)]);
-    const [reentry = routerPassage, ...laterPassages] = parseOvnTrace(nextRun.output);
+    const [resumedPassage = routerPassage, ...laterPassages] = parseOvnTrace(nextRun.output);
     passages = [
       ...passages.slice(0, translation.at),
-      { ...reentry, flows: [...translation.flows, ...reentry.flows] },
+      { ...resumedPassage, flows: [...translation.flows, ...resumedPassage.flows] },
       ...laterPassages,
     ];
     simulation = appendTraceRun(simulation, translation.note, nextRun);
@@ -113,17 +113,19 @@ export const findSnatAddress = (flows: readonly MatchedFlow[]): string | undefin
  */
 export function emulateGatewayDnat(
   network: LogicalNetwork,
-  sent: PacketHeaders,
+  sentPacket: PacketHeaders,
   passages: readonly DatapathTraversal[],
 ): MissingTranslation | null {
   const flows = passages.flatMap((passage) => passage.flows);
   const ingress = indexPortsByName(network).get(passages.at(-1)?.inPort ?? '');
-  const [, address] = /ip[46]\.dst == ([\da-f.:]+)/.exec(flows.at(-1)?.match ?? '') ?? [];
-  if (flows.at(-1)?.stage !== 'lr_in_unsnat' || ingress?.kind !== 'router' || address === undefined) return null;
+  const [, matchedDestination] = /ip[46]\.dst == ([\da-f.:]+)/.exec(flows.at(-1)?.match ?? '') ?? [];
+  if (flows.at(-1)?.stage !== 'lr_in_unsnat' || ingress?.kind !== 'router' || matchedDestination === undefined)
+    return null;
   const source = findSnatAddress(flows);
+  // Builds the result for a packet whose destination becomes `to`, by an emulated flow with these actions.
   const translateTo = (to: string, actions: string) => {
     const { address: destination, port } = parseEndpoint(to);
-    const match = `ip.dst == ${address} && ${sent.protocol}.dst == ${sent.port}`;
+    const match = `ip.dst == ${matchedDestination} && ${sentPacket.protocol}.dst == ${sentPacket.port}`;
     // Priority 0 marks the flow as emulated.
     const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions };
     return {
@@ -131,17 +133,21 @@ export function emulateGatewayDnat(
       flows: [...(passages.at(-1)?.flows ?? []), flow],
       note: 'ovn-trace stops here in a gateway router. Quorate goes on with the translated destination',
       mac: ingress.port.mac,
-      packet: { ...sent, source: source ?? sent.source, destination, port: port ?? sent.port },
+      packet: { ...sentPacket, source: source ?? sentPacket.source, destination, port: port ?? sentPacket.port },
     };
   };
+  // The router's load balancers come first, and are emulated with their first backend. Then come its DNAT rules.
   for (const { id, protocol, vips } of network.loadBalancers)
     for (const { vip, backends } of ingress.owner.loadBalancers.includes(id) ? vips : []) {
-      const { address: virtual, port } = parseEndpoint(vip);
+      const { address: virtualAddress, port } = parseEndpoint(vip);
       const matchesPacket =
-        isInSubnet(virtual, address) && (port === null || (port === sent.port && protocol === sent.protocol));
+        isInSubnet(virtualAddress, matchedDestination) &&
+        (port === null || (port === sentPacket.port && protocol === sentPacket.protocol));
       if (matchesPacket && backends[0] !== undefined)
         return translateTo(backends[0], `ct_lb_mark(backends=${backends.join()});`);
     }
-  const rule = ingress.owner.nat.find(({ type, externalIp }) => type !== 'snat' && isInSubnet(externalIp, address));
+  const rule = ingress.owner.nat.find(
+    ({ type, externalIp }) => type !== 'snat' && isInSubnet(externalIp, matchedDestination),
+  );
   return rule === undefined ? null : translateTo(rule.logicalIp, `ct_dnat(${rule.logicalIp});`);
 }

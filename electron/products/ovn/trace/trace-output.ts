@@ -41,14 +41,17 @@ export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
     const passage = passages.at(-1);
     const [, inPort] = /^ingress\(dp="[^"]*", inport="(.*)"\)$/.exec(line) ?? [];
     if (inPort !== undefined) passages.push({ inPort, flows: [], egress: [], outputs: [], gateway: null });
+    // An `ingress` line has nothing more to parse, and lines before the first one belong to no passage.
     if (inPort !== undefined || passage === undefined) continue;
+    // Every other line is at most one of these: the start of an egress pipeline, an output, a redirect to a gateway, a
+    // matched flow, or an action of the current flow.
     const [, egress] = /^egress\(dp=.*, outport="(.*)"\)$/.exec(line) ?? [];
-    const [, out] = /^\/\* output to "(.*)", type "\w*" \*\/$/.exec(line) ?? [];
+    const [, outputPort] = /^\/\* output to "(.*)", type "\w*" \*\/$/.exec(line) ?? [];
     const [, gateway] = /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
     const flow = parseFlowLine(line);
     const currentFlow = passage.flows.at(-1);
     if (egress !== undefined) passage.egress = [...passage.egress, egress];
-    else if (out !== undefined) passage.outputs = [...passage.outputs, out];
+    else if (outputPort !== undefined) passage.outputs = [...passage.outputs, outputPort];
     else if (gateway !== undefined) passage.gateway = gateway;
     else if (flow !== null) passage.flows = [...passage.flows, flow];
     else if (currentFlow !== undefined && line.endsWith(';')) {
@@ -68,7 +71,8 @@ export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
 
 /**
  * Parses the passage of a router's own reply to a ping, inside that router. The reply passes the routes and policies
- * like any packet.
+ * like any packet. Its trace follows the action that sets the ICMP type to "echo reply", and has no `ingress` line, so
+ * one is put in front.
  */
 export function parseRouterReply(output: string, inPort: string): DatapathTraversal | undefined {
   const replyOutput = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';

@@ -38,7 +38,8 @@ export class JsonRpcReader implements MessageReader {
       text.length - lastBraceIndex < maxMessageStartLength &&
       !text.includes('}', lastBraceIndex);
     this.#tail = mayEndInMessageStart ? text.slice(lastBraceIndex) : '';
-    return (mayEndInMessageStart ? text.slice(0, lastBraceIndex) : text)
+    const readableText = mayEndInMessageStart ? text.slice(0, lastBraceIndex) : text;
+    return readableText
       .split(beforeMessageStartPattern)
       .flatMap((part) => this.#read(part))
       .flatMap((value) => this.#toMessage(value) ?? []);
@@ -57,16 +58,22 @@ export class JsonRpcReader implements MessageReader {
       return values;
     } catch (error) {
       if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
+      // The text was not a whole message after all, so skip to the next start of one.
       this.#parser = null;
       return [];
     }
   }
 
+  /**
+   * Describes a parsed request or reply. Returns null for any other object, such as one from inside a message whose
+   * start was not captured.
+   */
   #toMessage(value: unknown): ProtocolMessage | null {
     const { id, method, params, result, error } = value as Readonly<Record<string, unknown>>;
     if (id === undefined) return null;
     if (typeof method === 'string' && Array.isArray(params))
       return method === 'echo' ? { name: 'echo', text: '', kind: 'routine' } : this.describe({ method, params });
+    // A reply always has both keys, and one of them is null.
     if (result === undefined || error === undefined) return null;
     if (id === 'echo') return { name: 'echo reply', text: '', kind: 'routine' };
     return { name: error === null ? 'reply' : 'error', text: formatMessageField(error), kind: 'other' };

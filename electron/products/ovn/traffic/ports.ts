@@ -8,6 +8,7 @@ import { describeRaftMessage } from './raft-messages.ts';
  * Encapsulations).
  */
 const portsOption = 0x010280;
+/** The value in bytes 2 and 3 of a Geneve header if the payload is an Ethernet frame. Bytes 4 to 6 are the VNI. */
 const ethernetProtocolType = 0x6558;
 
 /**
@@ -21,21 +22,29 @@ const unwrapGeneve: NonNullable<KnownPort['unwrap']> = (payload) => {
   const labels = [`VNI ${payload.readUIntBE(4, 3)}`];
   // An option has 3 bytes of class and type, a byte whose low 5 bits give the data's length in units of 4 bytes, and
   // the data. OVN's data is a 15-bit ingress port and a 16-bit egress port.
-  for (let offset = 8; offset + 8 <= headerLength; offset += 4 + (payload.readUInt8(offset + 3) & 0x1f) * 4)
-    if (payload.readUIntBE(offset, 3) === portsOption)
-      labels.push(`port ${payload.readUInt16BE(offset + 4) & 0x7fff} to ${payload.readUInt16BE(offset + 6)}`);
+  const getOptionLength = (offset: number) => 4 + (payload.readUInt8(offset + 3) & 0x1f) * 4;
+  for (let offset = 8; offset + 8 <= headerLength; offset += getOptionLength(offset)) {
+    if (payload.readUIntBE(offset, 3) !== portsOption) continue;
+    const ingressPort = payload.readUInt16BE(offset + 4) & 0x7fff;
+    const egressPort = payload.readUInt16BE(offset + 6);
+    labels.push(`port ${ingressPort} to ${egressPort}`);
+  }
   return { text: labels.join(', '), frame: payload.subarray(headerLength) };
 };
 
 /** Describes a message between a database and its client (RFC 7047). A transaction is shown with its operations. */
-function clientMessage({ method, params }: CapturedRpcRequest): ProtocolMessage {
+function describeClientMessage({ method, params }: CapturedRpcRequest): ProtocolMessage {
   const operations =
     method === 'transact' ? params.map((one) => formatMessageField((one as { op?: unknown } | null)?.op)) : [];
   const distinctOperations = [...new Set(operations)].filter((word) => word !== '').slice(0, 8);
   return { name: formatMessageField(method), text: distinctOperations.join(', '), kind: 'other' };
 }
 
-const tcp = (port: number, name: string, describe: (request: CapturedRpcRequest) => ProtocolMessage): KnownPort => ({
+const jsonRpcPort = (
+  port: number,
+  name: string,
+  describe: (request: CapturedRpcRequest) => ProtocolMessage,
+): KnownPort => ({
   transport: 'TCP',
   port,
   name,
@@ -47,14 +56,14 @@ const tcp = (port: number, name: string, describe: (request: CapturedRpcRequest)
  * and backups, and that of the tunnels.
  */
 export const ovnPorts = (nb = 6641, sb = 6642): readonly KnownPort[] => [
-  tcp(nb, 'OVN NB', clientMessage),
-  tcp(sb, 'OVN SB', clientMessage),
+  jsonRpcPort(nb, 'OVN NB', describeClientMessage),
+  jsonRpcPort(sb, 'OVN SB', describeClientMessage),
   { transport: 'UDP', port: 6081, name: 'Geneve', unwrap: unwrapGeneve },
 ];
 
 /** The ports of {@link ovnPorts}, and those over which clustered databases run Raft. */
 export const ovnRaftPorts: readonly KnownPort[] = [
-  tcp(6643, 'NB Raft', describeRaftMessage),
-  tcp(6644, 'SB Raft', describeRaftMessage),
+  jsonRpcPort(6643, 'NB Raft', describeRaftMessage),
+  jsonRpcPort(6644, 'SB Raft', describeRaftMessage),
   ...ovnPorts(),
 ];

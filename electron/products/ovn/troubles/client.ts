@@ -11,20 +11,22 @@ const listWritesArgs = "--bare --columns=name list Address_Set | sed -n 's/^q[.]
  * Returns a script that writes a row and checks that it reaches the Southbound. `--wait` alone would also succeed with
  * a northd whose commits fail.
  */
-const write = (timeoutSeconds: number) =>
+const buildWriteScript = (timeoutSeconds: number) =>
   `ovn-nbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} find ${row})" ]`;
 
 /**
- * The scripts with which troubles test a lab as a client would: `ovn-nbctl` as it is set up on a chassis. The script
- * `works` also pings the other nodes' workloads from this node's workload. The workload of the node with the address
- * x.x.x.(10 + N) has 10.0.0.N.
+ * The scripts with which troubles test a lab as a client would: `ovn-nbctl` as it is set up on a chassis.
+ * - `write` makes one test write, and `list` prints all of them.
+ * - `has` checks that the node's own server has a write.
+ * - `works` waits until all chassis are up to date, and pings the other nodes' workloads from this node's workload. The
+ *   node with the address x.x.x.(10 + N) has the workload `vmN` with the address 10.0.0.N.
  * @param runFolder the folder with the sockets
  * @param failover how many seconds a failover may take
  */
 export const chassisClient = (runFolder: string, failover: number): ClientScripts => ({
   database: 'nb',
   failover,
-  write: write(4),
+  write: buildWriteScript(4),
   has: `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
   list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${listWritesArgs}`,
   works: `ovn-nbctl --timeout=6 --wait=hv sync
@@ -44,11 +46,12 @@ export function activeBackupClient(runFolder: string): ClientScripts {
   exit
 done
 echo 'No server is active.' >&2 && exit 1`;
+  // Only these two fields are shared, so the failover time of 0 is never used.
   const { database, has } = chassisClient(runFolder, 0);
   return {
     database,
     failover: 15,
-    write: onActive(write(3)),
+    write: onActive(buildWriteScript(3)),
     has,
     list: onActive(`ovn-nbctl --timeout=4 ${listWritesArgs}`),
   };

@@ -10,12 +10,13 @@ export interface DaemonStopCommands {
 
 /**
  * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises. In each, `stage`
- * causes the fault, `says` is the warning that must appear, and `mend` repairs the fault.
+ * causes the fault, `says` is the warning that must appear (`*` matches any text), and `mend` repairs the fault. A
+ * `challenge` offers the trouble as an exercise, with the user's complaint (`report`) and a hint (`look`).
  * @param runFolder the folder with the pid files
  */
-export const daemonTroubles = (runFolder: string, stops: DaemonStopCommands): readonly Trouble[] => [
-  ...northdTroubles(runFolder, stops),
-  ...chassisTroubles(runFolder, stops),
+export const daemonTroubles = (runFolder: string, stopCommands: DaemonStopCommands): readonly Trouble[] => [
+  ...northdTroubles(runFolder, stopCommands),
+  ...chassisTroubles(runFolder, stopCommands),
   ...upgradeTroubles(runFolder),
 ];
 
@@ -29,7 +30,7 @@ export const pausedNorthdChallenge: ChallengeSpec = {
 const unconfirmedChanges = 'Changes take effect on most nodes, but `ovn-nbctl --wait=hv sync` never returns.';
 const findChassisHint = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
 
-function northdTroubles(runFolder: string, stops: DaemonStopCommands): readonly Trouble[] {
+function northdTroubles(runFolder: string, stopCommands: DaemonStopCommands): readonly Trouble[] {
   const allNodesTrouble = (state: string, command: string, text: string): Trouble => ({
     name: `northd-${state}`,
     title: `northd is ${state} on all nodes`,
@@ -38,26 +39,29 @@ function northdTroubles(runFolder: string, stops: DaemonStopCommands): readonly 
     expect: 'no-writes',
     leavesNoTrace: true,
   });
-  const script = '/etc/service/ovn-northd/run';
+  const northdRunScript = '/etc/service/ovn-northd/run';
   return [
     { ...allNodesTrouble('paused', 'ovn-appctl -t ovn-northd pause', 'is paused'), challenge: pausedNorthdChallenge },
-    allNodesTrouble('stopped', stops.northd, 'is not running'),
+    allNodesTrouble('stopped', stopCommands.northd, 'is not running'),
     allNodesTrouble('frozen', `pkill -STOP -F ${runFolder}/ovn-northd.pid`, 'is frozen'),
     {
       name: 'northd-crashes',
       title: 'northd ends at each start on a node',
       stage: [
-        { on: 'follower', run: `sed -i 's/^exec ovn-northd/ulimit -v 1000; &/' ${script} && sv term ovn-northd` },
+        {
+          on: 'follower',
+          run: `sed -i 's/^exec ovn-northd/ulimit -v 1000; &/' ${northdRunScript} && sv term ovn-northd`,
+        },
       ],
       says: { about: 'follower', texts: ['keeps crashing', 'not known'] },
-      mend: [{ on: 'follower', run: `sed -i 's/^ulimit -v 1000; //' ${script}` }],
+      mend: [{ on: 'follower', run: `sed -i 's/^ulimit -v 1000; //' ${northdRunScript}` }],
       leavesNoTrace: true,
     },
   ];
 }
 
 /** The troubles that break the chassis of one follower: stopped daemons and wrong settings. */
-function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly Trouble[] {
+function chassisTroubles(runFolder: string, stopCommands: DaemonStopCommands): readonly Trouble[] {
   const setExternalId = (text: string) => `ovs-vsctl set open . external_ids:${text}`;
   const chassisTrouble = (
     name: string,
@@ -72,6 +76,7 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
     says: { about: 'follower', code: 'chassis/not-working', texts: [text], ...warningOverrides },
     leavesNoTrace: true,
   });
+  // Succeeds only if a change is not confirmed by all chassis, which shows that the fault has taken effect.
   const requireSyncTimeout: FaultStep = { on: 'leader', run: 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync' };
   const bridgeLost = chassisTrouble(
     'bridge-lost',
@@ -84,7 +89,7 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
       ...chassisTrouble(
         'controller-stopped',
         'ovn-controller is stopped',
-        stops.controller,
+        stopCommands.controller,
         'ovn-controller on * is not running',
       ),
       challenge: {
@@ -105,11 +110,11 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
       `pkill -STOP -F ${runFolder}/ovn-controller.pid`,
       'is frozen',
     ),
-    chassisTrouble('switch-stopped', 'Open vSwitch is stopped', stops.vswitchd, 'is not running'),
+    chassisTrouble('switch-stopped', 'Open vSwitch is stopped', stopCommands.vswitchd, 'is not running'),
     chassisTrouble(
       'switch-database-stopped',
       "The switch's database is stopped",
-      stops.switchDatabase,
+      stopCommands.switchDatabase,
       'The database of Open',
     ),
     {
@@ -187,25 +192,26 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
 function upgradeTroubles(runFolder: string): readonly Trouble[] {
   const schema = '/usr/share/ovn/ovn-sb.ovsschema';
   // Patching one number in the binary makes it report another version.
-  const otherVersion = `version=$(ovn-controller --version | sed -n 's/^SB DB Schema //p')
+  const fakeOtherVersionScript = `version=$(ovn-controller --version | sed -n 's/^SB DB Schema //p')
 perl -pi -e "s/\\Q$version\\E\\0/20.33.0\\0/" "$(command -v ovn-controller)"
 pkill -KILL -F ${runFolder}/ovn-controller.pid
 ovs-vsctl set open . external_ids:ovn-match-northd-version=true`;
-  // OVN 24.03 had no table ACL_ID, which this ACL needs.
-  const olderSchema = `perl -0pe 's/"cksum": "[^"]*",//; s/"version": "[^"]*"/"version": "20.33.0"/; s/"ACL_ID"/"Unused"/' ${schema} >/tmp/old.ovsschema
+  // Converts the Southbound to a schema without the table ACL_ID, like that of OVN 24.03. Then adds an ACL that needs
+  // this table.
+  const downgradeSchemaScript = `perl -0pe 's/"cksum": "[^"]*",//; s/"version": "[^"]*"/"version": "20.33.0"/; s/"ACL_ID"/"Unused"/' ${schema} >/tmp/old.ovsschema
 ovsdb-client convert unix:${runFolder}/ovnsb_db.sock /tmp/old.ovsschema
 ovn-nbctl --timeout=30 -- --id=@a create ACL direction=to-lport priority=1000 match=tcp action=allow-related options:persist-established=true -- add Logical_Switch ls0 acls @a`;
   return [
     {
       name: 'mixed-versions',
       title: 'A chassis waits for a northd of its own version',
-      stage: [{ on: 'follower', run: otherVersion }],
+      stage: [{ on: 'follower', run: fakeOtherVersionScript }],
       says: { about: 'follower', code: 'chassis/not-working', quote: 'mismatch with northd version' },
     },
     {
       name: 'old-schema',
       title: 'The Southbound was not converted after an upgrade',
-      stage: [{ on: 'leader', run: olderSchema }],
+      stage: [{ on: 'leader', run: downgradeSchemaScript }],
       says: { code: 'database/old-schema', texts: ['ovsdb-client convert'] },
       expect: 'no-writes',
     },

@@ -14,8 +14,12 @@ import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdic
 
 /**
  * The troubles (staged faults, each with the diagnosis that Quorate must give) shared by the recipes whose OVN
- * databases are Raft clusters. In each, `stage` causes the fault, `says` is the warning that must appear, `expect` is
- * what the headline must say about the nodes that the lab can lose, and `mend` repairs the fault.
+ * databases are Raft clusters. In each:
+ * - `stage` causes the fault, and `mend` repairs it.
+ * - `says` is the warning that must appear.
+ * - `expect` is what the headline must say: how many nodes the lab can lose, `followers` if it can only lose a
+ *   follower, or `no-writes`.
+ * Clients use the port 6641, and Raft uses 6643.
  */
 export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...nodeTroubles(raftRoleNames),

@@ -53,10 +53,17 @@ const info: ActionInfo = {
 export const addWorkloadAction = (prefix: OvnProgramPrefix): RecipeAction => ({
   info,
   needs: 'nb',
-  plan: (actionRequest) => plan(actionRequest, prefix),
+  plan: (actionRequest) => planAddWorkload(actionRequest, prefix),
 });
 
-function plan({ request, view, node, settings, again }: ActionRequest, prefix: OvnProgramPrefix): readonly Step[] {
+/**
+ * Checks that the node is a running chassis, and plans the workload. The steps create its logical port, or release an
+ * existing port for this node, and then plug in its interface. `again` is true if the action is being retried.
+ */
+function planAddWorkload(
+  { request, view, node, settings, again }: ActionRequest,
+  prefix: OvnProgramPrefix,
+): readonly Step[] {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   if (view === null || !view.logical.nb.answers || !view.logical.sb.answers)
     throw new LabError('source/silent', "OVN's databases do not respond, or have no quorum.", {
@@ -66,10 +73,10 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: O
     throw new LabError('node/not-running', `${node} is not running.`, { field: 'node' });
   if (describeMissingChassis(view, [node]) !== null)
     throw new LabError('input/invalid', `${node} is not a chassis.`, { field: 'node' });
-  const setting = (key: string) => String(settings[key] ?? '').trim();
+  const readSetting = (key: string) => String(settings[key] ?? '').trim();
   const workload = chooseWorkload(
     view.logical,
-    { node, onSwitch: setting('switch'), name: setting('name'), address: setting('address') },
+    { node, onSwitch: readSetting('switch'), name: readSetting('name'), address: readSetting('address') },
     again === true,
   );
   const { name, address, gateway, onSwitch, known: existingPort } = workload;

@@ -27,38 +27,45 @@ export function chooseWorkload(
 ): Workload & { readonly onSwitch: string; readonly known: LogicalPortView | null } {
   const { node } = request;
   const onSwitch = resolveSwitchName(logical, request.onSwitch);
-  const ports = logical.ports.filter(({ parent }) => parent === onSwitch);
+  const switchPorts = logical.ports.filter(({ parent }) => parent === onSwitch);
   const name =
-    request.name === '' ? chooseFreeName(logical, request.onSwitch) : resolvePortName(logical, ports, request.name);
+    request.name === ''
+      ? chooseFreeName(logical, request.onSwitch)
+      : resolvePortName(logical, switchPorts, request.name);
   const existingPort = logical.ports.find((port) => port.name === name);
-  if (existingPort !== undefined) checkFree(logical, existingPort, { ...request, onSwitch }, isRetry);
+  if (existingPort !== undefined) requireFreePort(logical, existingPort, { ...request, onSwitch }, isRetry);
+  // Workloads use IPv4, unless the existing port only has IPv6 addresses.
   const isOnlyIpv6 =
     existingPort !== undefined && listIpv4(existingPort).length === 0 && listIpv6(existingPort).length > 0;
   const listIps = isOnlyIpv6 ? listIpv6 : listIpv4;
-  const routerAddresses = ports
+  const routerAddresses = switchPorts
     .flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer))
     .flatMap(listIps);
-  const takenAddresses = [...routerAddresses, ...ports.filter((port) => port !== existingPort).flatMap(listIps)].map(
-    stripPrefixLength,
-  );
+  const takenAddresses = [
+    ...routerAddresses,
+    ...switchPorts.filter((port) => port !== existingPort).flatMap(listIps),
+  ].map(stripPrefixLength);
   const [existingAddress = ''] = existingPort === undefined ? [] : listIps(existingPort);
-  if (
+  const contradictsExistingAddress =
     existingAddress !== '' &&
     request.address !== '' &&
-    stripPrefixLength(request.address) !== stripPrefixLength(existingAddress)
-  )
-    throw invalid('address', `${request.name} already has the address ${existingAddress}.`, 'Leave the address empty.');
+    stripPrefixLength(request.address) !== stripPrefixLength(existingAddress);
+  if (contradictsExistingAddress)
+    throw invalidSetting(
+      'address',
+      `${request.name} already has the address ${existingAddress}.`,
+      'Leave the address empty.',
+    );
   const address = isOnlyIpv6
-    ? withLength(existingAddress, routerAddresses, 64)
+    ? withPrefixLength(existingAddress, routerAddresses, 64)
     : resolveAddress(request.address || existingAddress, routerAddresses, takenAddresses, request.onSwitch);
-  const gateway =
-    routerAddresses
-      .map((router) => (isInSubnet(router, stripPrefixLength(address)) ? stripPrefixLength(router) : null))
-      .find(Boolean) ?? null;
+  const gatewayCidr = routerAddresses.find((router) => isInSubnet(router, stripPrefixLength(address)));
+  const gateway = gatewayCidr === undefined ? null : stripPrefixLength(gatewayCidr);
   const mac =
     existingPort && listAddressTokens(existingPort).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
+  // A port with the address `unknown` needs no MAC address, because it receives the frames for all unknown ones.
   if (existingPort !== undefined && mac === undefined && !existingPort.addresses.includes('unknown'))
-    throw invalid(
+    throw invalidSetting(
       'name',
       `${request.name} has no MAC address, so OVN would send it nothing.`,
       'Set one with `ovn-nbctl lsp-set-addresses`, or choose another name.',
@@ -75,6 +82,10 @@ export function chooseWorkload(
 }
 
 const isIpv4 = (address: string) => isIpAddress(stripPrefixLength(address)) && !isIpv6(address);
+/**
+ * Lists the MAC and IP addresses of a port, and keywords such as `unknown`. `dynamic` holds those that OVN has
+ * assigned.
+ */
 const listAddressTokens = ({ addresses, dynamic = '' }: LogicalPortView) =>
   [...addresses, dynamic].join(' ').split(/\s+/);
 const listIpv4 = (port: LogicalPortView) => listAddressTokens(port).filter(isIpv4);
@@ -82,7 +93,7 @@ const listIpv6 = (port: LogicalPortView) =>
   listAddressTokens(port).filter((word) => isIpAddress(stripPrefixLength(word)) && isIpv6(word));
 
 /** Adds a prefix length to an address that has none: that of its router, or else the default. */
-function withLength(address: string, routerAddresses: readonly string[], defaultLength: number): string {
+function withPrefixLength(address: string, routerAddresses: readonly string[], defaultLength: number): string {
   const length = routerAddresses.find((router) => isInSubnet(router, address))?.split('/')[1] ?? defaultLength;
   return address.includes('/') ? address : `${address}/${length}`;
 }
@@ -98,8 +109,9 @@ function resolveSwitchName({ switches }: LogicalView, name: string): string {
           matches.map((one) => one.name),
           'or',
         )}.`;
-  if (matches.length > 1) throw invalid('switch', `${matches.length} switches have the name ${name}.`, fix);
+  if (matches.length > 1) throw invalidSetting('switch', `${matches.length} switches have the name ${name}.`, fix);
   if (matches[0] !== undefined) return matches[0].name;
+  // No switch matches, so suggest up to eight unambiguous names.
   const displayNames = switches.map((one) => one.alias ?? one.name);
   const uniqueNames = displayNames
     .filter((one) => one !== '' && displayNames.indexOf(one) === displayNames.lastIndexOf(one))
@@ -121,18 +133,24 @@ function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPo
   if (ports.some((one) => one.name === name)) return name;
   const matches = switchPorts.filter(({ alias }) => alias === name).map((one) => one.name);
   if (matches.length > 1)
-    throw invalid('name', `${matches.length} ports have the name ${name}.`, `Choose ${formatList(matches, 'or')}.`);
+    throw invalidSetting(
+      'name',
+      `${matches.length} ports have the name ${name}.`,
+      `Choose ${formatList(matches, 'or')}.`,
+    );
   return matches[0] ?? ports.find(({ alias }) => alias === name)?.name ?? name;
 }
 
 /** Refuses an existing port that is on another switch, is not a workload's port, or is already bound to a node. */
-function checkFree(
+function requireFreePort(
   { switches }: LogicalView,
   { name, alias = name, parent, type, node, childOf }: LogicalPortView,
   request: WorkloadRequest,
   isRetry: boolean,
 ): void {
   const isBoundByEarlierAttempt = isRetry && node === request.node;
+  // A workload's port has an empty `type`. A port in a trunk (`childOf`) is only bound through its parent, so it counts
+  // as free.
   let problem: string | null = null;
   if (parent !== request.onSwitch)
     problem = `is a port of ${switches.find((one) => one.name === parent)?.alias ?? parent}`;
@@ -142,6 +160,7 @@ function checkFree(
     throw new LabError('input/taken', `${alias} ${problem}.`, { field: 'settings.name', fix: 'Choose another name.' });
 }
 
+/** Returns the first unused port name of the form `SWITCH-1`, `SWITCH-2`, and so on. */
 function chooseFreeName({ ports }: LogicalView, onSwitch: string): string {
   const names = new Set(ports.map(({ name }) => name));
   let number = 1;
@@ -162,16 +181,24 @@ function resolveAddress(
   if (requestedAddress === '') {
     const subnet = getSubnet(routerAddresses[0] ?? `${takenAddresses[0]}/24`);
     if (subnet === null)
-      throw invalid('address', `Nothing on ${onSwitch} has an IPv4 address yet.`, 'Give one, e.g. 10.3.0.10/24.');
+      throw invalidSetting(
+        'address',
+        `Nothing on ${onSwitch} has an IPv4 address yet.`,
+        'Give one, e.g. 10.3.0.10/24.',
+      );
     for (const host of iterateHostAddresses(subnet))
       if (!takenAddresses.includes(host)) return `${host}/${subnet.split('/')[1]}`;
-    throw invalid('address', `${subnet} has no free address.`);
+    throw invalidSetting('address', `${subnet} has no free address.`);
   }
-  const address = withLength(requestedAddress, routerAddresses, 24);
+  const address = withPrefixLength(requestedAddress, routerAddresses, 24);
   if (!isIpv4(address) || getSubnet(address) === null)
-    throw invalid('address', `"${requestedAddress}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
+    throw invalidSetting(
+      'address',
+      `"${requestedAddress}" is no IPv4 address.`,
+      'Write it like 10.3.0.10 or 10.3.0.10/24.',
+    );
   if (!isHostAddress(address))
-    throw invalid(
+    throw invalidSetting(
       'address',
       `${stripPrefixLength(address)} is the network or broadcast address of ${getSubnet(address)}.`,
     );
@@ -180,7 +207,7 @@ function resolveAddress(
     routerAddresses.length > 0 &&
     !routerAddresses.some((router) => isInSubnet(router, requestedAddress))
   )
-    throw invalid(
+    throw invalidSetting(
       'address',
       `${requestedAddress} is not in ${formatList(
         routerAddresses.flatMap((router) => getSubnet(router) ?? []),
@@ -195,5 +222,5 @@ function resolveAddress(
   return address;
 }
 
-const invalid = (key: string, message: string, fix?: string) =>
+const invalidSetting = (key: string, message: string, fix?: string) =>
   new LabError('input/invalid', message, { field: `settings.${key}`, ...(fix === undefined ? {} : { fix }) });

@@ -2,7 +2,7 @@ import type { NodeCommand } from '../../../core/steps/step.ts';
 import { on } from '../../../core/recipes/commands.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 
-type Numbered = Pick<OvnNodeAddresses, 'number'>;
+type NumberedNode = Pick<OvnNodeAddresses, 'number'>;
 
 /** Returns the name of a node's demo workload port, e.g. `vm2` for node-2. */
 export const getDemoPortName = (node: string): string => node.replace('node-', 'vm');
@@ -29,7 +29,7 @@ export const ovnInstalledCondition = 'external-ids:ovn-installed=true';
  * Returns the arguments of `ovs-vsctl` that add the internal port `vmK` of node-K. The node sets its address at each
  * start.
  */
-export function buildDemoInterfaceArgs(labNode: Numbered): readonly string[] {
+export function buildDemoInterfaceArgs(labNode: NumberedNode): readonly string[] {
   const port = `vm${labNode.number}`;
   return [
     ...splitArgs(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
@@ -43,7 +43,7 @@ export function buildDemoInterfaceArgs(labNode: Numbered): readonly string[] {
  * Returns the arguments of `ovn-nbctl` that create the logical switch ls0 with the ports of these nodes, if they do not
  * exist.
  */
-export function buildDemoSwitchArgs(labNodes: readonly Numbered[]): readonly string[] {
+export function buildDemoSwitchArgs(labNodes: readonly NumberedNode[]): readonly string[] {
   return [
     ...splitArgs('--may-exist ls-add ls0'),
     ...labNodes.flatMap((labNode) => [
@@ -53,6 +53,6 @@ export function buildDemoSwitchArgs(labNodes: readonly Numbered[]): readonly str
   ];
 }
 
-const workloadMac = (labNode: Numbered) => `02:00:00:00:00:${String(labNode.number).padStart(2, '0')}`;
+const workloadMac = (labNode: NumberedNode) => `02:00:00:00:00:${String(labNode.number).padStart(2, '0')}`;
 
 const splitArgs = (line: string) => line.split(' ');

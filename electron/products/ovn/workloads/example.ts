@@ -29,7 +29,7 @@ type Switch = keyof typeof subnets;
 
 /**
  * Each workload's name, switch, last byte of its address, and the index of its node. The preferred gateway is on the
- * node with index 1, which no ping between `web-1` and `outside` needs.
+ * node with index 1. Neither `web-1` nor `outside` is on that node, so a ping between them can survive its failure.
  */
 const workloads: readonly (readonly [string, Switch, number, number])[] = [
   ['web-1', 'web', 11, 0],
@@ -38,6 +38,7 @@ const workloads: readonly (readonly [string, Switch, number, number])[] = [
   ['outside', 'public', 10, 2],
 ];
 
+/** Splits one command of ovn-nbctl into arguments, after the `--` that separates it from the previous command. */
 const toCommandArgs = (line: string) => ['--', ...line.split(' ')];
 
 /**
@@ -63,28 +64,28 @@ export function exampleNetworkSteps(
     return { onSwitch, workload };
   });
   // The nodes of the gateway, from the highest priority to the lowest.
-  const gateways = [...new Set([1, 2, 0].map(nodeAt))];
+  const gatewayNodes = [...new Set([1, 2, 0].map(nodeAt))];
   const nbctl = (...args: readonly string[]) => on(nodeAt(0), `${prefix}ovn-nbctl`, '--timeout=20', ...args);
   const networkCommands = [
     nbctl('--may-exist', 'lr-add', 'edge'),
     ...(['web', 'db', 'public'] as const).map((name) =>
       nbctl(
-        ...routedSwitch(name),
+        ...buildRoutedSwitchArgs(name),
         ...placedWorkloads
           .filter(({ onSwitch }) => onSwitch === name)
           .flatMap(({ workload }) => buildLogicalPortArgs(name, workload)),
       ),
     ),
     nbctl(
-      ...gateways.flatMap((node, index) =>
+      ...gatewayNodes.flatMap((node, index) =>
         toCommandArgs(`lrp-set-gateway-chassis edge-public ${node} ${30 - 10 * index}`),
       ),
       ...toCommandArgs(`--may-exist lr-nat-add edge snat ${subnets.public}.1 ${subnets.web}.0/24`),
     ),
     nbctl(
-      ...acl('db-postgres', 1002, `ip4.src == ${subnets.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
-      ...acl('db-ping', 1002, 'icmp4', 'allow-related'),
-      ...acl('db-default', 1001, 'ip', 'drop'),
+      ...buildAclArgs('db-postgres', 1002, `ip4.src == ${subnets.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
+      ...buildAclArgs('db-ping', 1002, 'icmp4', 'allow-related'),
+      ...buildAclArgs('db-default', 1001, 'ip', 'drop'),
     ),
   ];
   const plugChains = [...new Set(placedWorkloads.map(({ workload }) => workload.node))].map((node) =>
@@ -93,9 +94,11 @@ export function exampleNetworkSteps(
       .flatMap(({ workload }) => [...plugCommands(request, prefix, workload), installedCommand(prefix, workload)]),
   );
   // Only workloads on other nodes are pinged, because a ping to one on the same node would not leave its kernel.
-  const targets = placedWorkloads.filter(({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0));
-  const addresses = [`${subnets.web}.1`, ...targets.map(({ workload }) => stripPrefixLength(workload.address))];
-  const pings = addresses.map((address) =>
+  const pingTargets = placedWorkloads.filter(
+    ({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0),
+  );
+  const pingAddresses = [`${subnets.web}.1`, ...pingTargets.map(({ workload }) => stripPrefixLength(workload.address))];
+  const pings = pingAddresses.map((address) =>
     on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
   );
   return [
@@ -113,7 +116,8 @@ export function exampleNetworkSteps(
   ];
 }
 
-function routedSwitch(name: Switch): readonly string[] {
+/** Returns the arguments of ovn-nbctl that create a switch, and connect it to the router `edge`. */
+function buildRoutedSwitchArgs(name: Switch): readonly string[] {
   const address = `${subnets[name]}.1`;
   return [
     `--may-exist ls-add ${name}`,
@@ -126,7 +130,7 @@ function routedSwitch(name: Switch): readonly string[] {
 }
 
 /** Returns the arguments that add an ACL for packets to the database workload. */
-const acl = (name: string, priority: number, match: string, action: string) => [
+const buildAclArgs = (name: string, priority: number, match: string, action: string) => [
   ...toCommandArgs(`--may-exist --name=${name} acl-add db to-lport ${priority}`),
   `outport == "db-1" && ${match}`,
   action,

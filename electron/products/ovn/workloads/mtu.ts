@@ -9,19 +9,21 @@ import { on } from '../../../core/recipes/commands.ts';
 const tunnelOverheadBytes = 58;
 
 /**
- * Builds a command that lowers the MTU of all workloads of a node, to leave room for the tunnel headers. Otherwise
- * pings work, but TCP hangs at its first full segment. Open vSwitch gives the smallest MTU of a bridge to each internal
- * port without its own `mtu_request` (ovs-vswitchd.conf.db(5)), so this also covers ports that exist already or are
- * made by hand. The MTU is computed in the node, because only it knows the MTU of its networks: on an Incus cluster, an
- * administrator chose it.
- * @param before other commands of ovs-vsctl for the same transaction, ending with `--`
+ * Builds a command that lowers the MTU of all workloads of a node, to leave room for the tunnel headers. Without that,
+ * pings work, but TCP hangs at its first full segment.
+ * The command only sets the MTU of `br-int`. Open vSwitch gives the smallest MTU of a bridge to each internal port
+ * without its own `mtu_request` (ovs-vswitchd.conf.db(5)), so this also covers ports that exist already or are made by
+ * hand.
+ * The MTU is computed in the node, because only the node knows the MTU of its networks. On an Incus cluster, an
+ * administrator chooses them.
+ * @param precedingArgs other commands of ovs-vsctl for the same transaction, ending with `--`
  */
 export function buildWorkloadMtuCommand(
   node: string,
   vsctl = 'ovs-vsctl',
-  before: readonly string[] = [],
+  precedingArgs: readonly string[] = [],
 ): NodeCommand {
-  const smallest = '$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
-  const set = formatShellLine([vsctl, '--timeout=20', ...before, 'set', 'interface', 'br-int']);
-  return on(node, 'sh', '-c', `${set} mtu_request=$((${smallest} - ${tunnelOverheadBytes}))`);
+  const smallestNodeMtu = '$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
+  const setInterfaceCommand = formatShellLine([vsctl, '--timeout=20', ...precedingArgs, 'set', 'interface', 'br-int']);
+  return on(node, 'sh', '-c', `${setInterfaceCommand} mtu_request=$((${smallestNodeMtu} - ${tunnelOverheadBytes}))`);
 }

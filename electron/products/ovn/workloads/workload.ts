@@ -43,11 +43,12 @@ export function buildLogicalPortArgs(onSwitch: string, { name, mac, address }: W
 }
 
 /** Quotes an IPv6 address, because ovs-vsctl needs quotes around its colons. */
-const quoted = (address: string) => (isIpv6(address) ? `"${address}"` : address);
+const quoteIfIpv6 = (address: string) => (isIpv6(address) ? `"${address}"` : address);
 
 /**
- * Builds the commands that create a workload's interface. The node reads the `quorate-` keys at each start, and sets
- * the address and the routes.
+ * Builds the commands that create a workload's interface. They add it to `br-int`, lower the MTU, and run the node's
+ * script `workload-ports`. That script reads the `quorate-` keys, and sets the address and the routes. It also runs at
+ * each start of the node.
  */
 export function plugCommands(
   request: LabRequest,
@@ -56,7 +57,7 @@ export function plugCommands(
 ): readonly NodeCommand[] {
   const { name, node, mac, address, gateway, version } = workload;
   const device = getWorkloadInterfaceName(name);
-  const bridge = [
+  const ensureBridgeArgs = [
     '--may-exist',
     'add-br',
     'br-int',
@@ -69,13 +70,13 @@ export function plugCommands(
   return [
     on(
       node,
-      ...[`${prefix}ovs-vsctl`, '--timeout=20', ...bridge, '--', '--may-exist', 'add-port', 'br-int', device],
+      ...[`${prefix}ovs-vsctl`, '--timeout=20', ...ensureBridgeArgs, '--', '--may-exist', 'add-port', 'br-int', device],
       ...['--', 'set', 'interface', device, 'type=internal', `mac="${mac}"`],
       `external-ids:iface-id=${/^[\w-]+$/.test(name) ? name : JSON.stringify(name)}`,
       ...(version === undefined ? [] : [`external-ids:iface-id-ver=${JSON.stringify(version)}`]),
-      `external-ids:quorate-address=${quoted(address)}`,
-      `external-ids:quorate-subnet=${quoted(getSubnet(address) ?? '')}`,
-      ...(gateway === null ? [] : [`external-ids:quorate-gateway=${quoted(gateway)}`]),
+      `external-ids:quorate-address=${quoteIfIpv6(address)}`,
+      `external-ids:quorate-subnet=${quoteIfIpv6(getSubnet(address) ?? '')}`,
+      ...(gateway === null ? [] : [`external-ids:quorate-gateway=${quoteIfIpv6(gateway)}`]),
     ),
     buildWorkloadMtuCommand(node, `${prefix}ovs-vsctl`),
     on(node, 'workload-ports'),

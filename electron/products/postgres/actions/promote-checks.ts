@@ -48,9 +48,11 @@ export interface PromotionParticipants {
 }
 
 /**
- * Returns the first check of a promotion, which runs before anything is stopped. It compares the write-ahead log (WAL)
- * of the candidate with that of each other replica (a source). Without `force`, it fails if commits or unlogged tables
- * would be lost.
+ * Returns the first check of a promotion, which runs before anything is stopped.
+ * 1. The guard compares the write-ahead log (WAL) of the candidate with that of each other replica (a source). Without
+ *    `force`, it fails if commits or unlogged tables would be lost.
+ * 2. If a primary still works, the candidate must not be read-only.
+ * 3. Each old primary that will follow the candidate must be able to log in to it.
  */
 export function checkCandidateStep(promotion: PromotionParticipants): Step {
   const {
@@ -72,7 +74,8 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
   const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, node)?.sync?.connected === true;
   return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
     const statesByNode = new Map<string, WalState | null>();
-    const skipped: string[] = [];
+    const skippedSources: string[] = [];
+    // The guard calls this for each source. It returns a description of the commits that the candidate lacks, or null.
     const findMissingWrites: ReplicaComparer['findMissingWrites'] = async (_operator, { source }) => {
       const replicaState = await readWalState(operator, database, source);
       statesByNode.set(source, replicaState);
@@ -82,7 +85,7 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
       const candidateState = await awaitWalCatchUp(operator, node, mayBeInTransit ? replicaState : null);
       const shouldSkip = unresponsive.includes(source) && isLeftBehind(replicaState, candidateState);
       if (!shouldSkip) return describeCommitLoss(operator, source, replicaState, candidateState);
-      skipped.push(source);
+      skippedSources.push(source);
       return null;
     };
     const acceptedLosses = await runGuard(operator, {
@@ -90,20 +93,22 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
       copies: { ...postgresReplicaComparer, findMissingWrites },
       consent: getActionConsent('promote', actionRequest),
       // The advice for a refusal, given the changes that would lose data.
-      instead: (losing) =>
+      instead: (losingChanges) =>
         describeAlternative(
           promotion,
-          losing.flatMap((one) => (one.does === 'replace' ? (statesByNode.get(one.source) ?? []) : [])),
+          losingChanges.flatMap((one) => (one.does === 'replace' ? (statesByNode.get(one.source) ?? []) : [])),
         ),
     });
+    // `acceptedLosses` describes what `force` has agreed to lose, and is null if nothing is lost.
     if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, node);
-    for (const other of oldPrimaries.filter((one) => following.includes(one)))
-      await checkReplicationLogin(operator, other, node, getPostgresHost(actionRequest, node));
-    const compared = sources.filter((other) => !skipped.includes(other));
+    for (const oldPrimary of oldPrimaries.filter((one) => following.includes(one)))
+      await checkReplicationLogin(operator, oldPrimary, node, getPostgresHost(actionRequest, node));
+    const compared = sources.filter((other) => !skippedSources.includes(other));
     const { end } = await queryWalState(operator, node);
     const comparedClause = compared.length === 0 ? '' : `, and lacks no commit of ${formatList(compared)}`;
     const summary = `${node} is at ${formatWalPosition(end)}${comparedClause}.`;
-    const skippedNote = skipped.length === 0 ? '' : ` Not compared, and not erased: ${formatList(skipped)}.`;
+    const skippedNote =
+      skippedSources.length === 0 ? '' : ` Not compared, and not erased: ${formatList(skippedSources)}.`;
     return `${acceptedLosses ?? summary}${skippedNote}`;
   });
 }
@@ -134,19 +139,21 @@ function describeAlternative(
   { actionRequest, database, node, hung }: PromotionParticipants,
   ahead: readonly WalState[],
 ): string | null {
-  const command = (action: string, on: string) =>
+  const quoteAction = (action: string, on: string) =>
     `${quoteRemedy(actionRequest.request.name, actionRemedy(action, on))}.`;
   const getEnd = ({ end }: WalState) => end ?? 0n;
   // Prefer a primary, and then the replica with the most WAL.
-  const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getEnd(b) - getEnd(a)));
-  if (best === undefined) return null;
-  if (hung.includes(best.node))
-    return `Bring back the server of ${best.node}: ${quoteRemedy(actionRequest.request.name, { do: 'restart', nodes: [best.node] })}.`;
-  if (!respondsWithRole(database, best.node))
-    return `Bring back the server of ${best.node}: ${command('start-server', best.node)}`;
-  return best.isPrimary
-    ? `${best.node} stays the primary. Let ${node} replicate from it first.`
-    : `Promote ${best.node} instead: ${command('promote', best.node)}`;
+  const [bestReplica] = ahead.toSorted(
+    (a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getEnd(b) - getEnd(a)),
+  );
+  if (bestReplica === undefined) return null;
+  if (hung.includes(bestReplica.node))
+    return `Bring back the server of ${bestReplica.node}: ${quoteRemedy(actionRequest.request.name, { do: 'restart', nodes: [bestReplica.node] })}.`;
+  if (!respondsWithRole(database, bestReplica.node))
+    return `Bring back the server of ${bestReplica.node}: ${quoteAction('start-server', bestReplica.node)}`;
+  return bestReplica.isPrimary
+    ? `${bestReplica.node} stays the primary. Let ${node} replicate from it first.`
+    : `Promote ${bestReplica.node} instead: ${quoteAction('promote', bestReplica.node)}`;
 }
 
 /**
@@ -183,8 +190,9 @@ export function recheckCandidateStep({
 }
 
 /**
- * Returns the step after the promotion that removes what would keep the others from following: it creates missing
- * replication slots, and rewinds standbys that are ahead of the new primary.
+ * Returns the step after the promotion that lets the other servers follow the new primary. It creates missing
+ * replication slots. It also rewinds each standby that has WAL beyond the fork, the point at which the new primary's
+ * history diverges from the standby's.
  */
 export function unblockFollowersStep({
   actionRequest,
@@ -195,28 +203,28 @@ export function unblockFollowersStep({
 }: PromotionParticipants): Step {
   return procedureStep('unblock', `Check that ${formatList(following)} can follow`, async (operator) => {
     const results: string[] = [];
-    for (const other of following) {
-      const slot = await ensureReplicationSlot(operator, other, node);
-      if (slot !== null) results.push(`${other} has its slot ${slot}.`);
-      if (!standbys.includes(other)) continue;
-      const replicaState = await queryWalState(operator, other);
+    for (const follower of following) {
+      const slot = await ensureReplicationSlot(operator, follower, node);
+      if (slot !== null) results.push(`${follower} has its slot ${slot}.`);
+      if (!standbys.includes(follower)) continue;
+      const replicaState = await queryWalState(operator, follower);
       const candidateState = await queryWalState(operator, node);
       const fork = computeFork(replicaState, candidateState);
       // The standby has nothing that the new primary lacks, so it can follow without a rewind.
       if (fork !== null && endsBeforeFork(replicaState, fork)) continue;
       await runGuard(operator, {
-        changes: [{ does: 'replace', database, source: other, survivor: node }],
-        copies: { findMissingWrites: () => describeCommitLoss(operator, other, replicaState, candidateState) },
-        consent: getActionConsent('rejoin', { ...actionRequest, node: other }),
+        changes: [{ does: 'replace', database, source: follower, survivor: node }],
+        copies: { findMissingWrites: () => describeCommitLoss(operator, follower, replicaState, candidateState) },
+        consent: getActionConsent('rejoin', { ...actionRequest, node: follower }),
         instead: `${node} is the primary now. Save them first.`,
       });
       for (const command of [
-        stopServer(other),
-        rewindCommand(other, getPostgresHost(actionRequest, node)),
-        startServer(other),
+        stopServer(follower),
+        rewindCommand(follower, getPostgresHost(actionRequest, node)),
+        startServer(follower),
       ])
         await operator.run(command);
-      results.push(`${other} was ahead of ${node}, and was rewound.`);
+      results.push(`${follower} was ahead of ${node}, and was rewound.`);
     }
     return results.join(' ');
   });

@@ -66,18 +66,22 @@ export const promoteAction = nodeAction({
 });
 
 /**
- * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate, and lets the other
- * servers follow it.
+ * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate (`node`), and lets the
+ * other servers follow it. The other nodes fall into these groups:
+ * - `oldPrimaries` and `standbys` respond. Those that can reach the candidate are also `following`.
+ * - `unresponsive` nodes run, but their server does not respond.
+ * - `partitioned` nodes are beyond a partition, and are not changed.
+ * - `demoted` nodes are the primaries that lose their role.
  */
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
   const { node, oldPrimaries, standbys, following, unresponsive, partitioned, partitionedStandbys, demoted, database } =
     promotion;
   const host = getPostgresHost(actionRequest, node);
-  const rewound = oldPrimaries.filter((one) => following.includes(one));
+  const primariesToRewind = oldPrimaries.filter((one) => following.includes(one));
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
   const replayPaused = following.filter((one) => findReplica(database, one)?.sync?.paused === true);
-  const awaited = following.filter((one) => !replayPaused.includes(one));
+  const awaitedFollowers = following.filter((one) => !replayPaused.includes(one));
   const hasNothingToCompare = demoted.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0;
   return [
     ...unreachableNodesSteps(
@@ -89,8 +93,9 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
     ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
-      // The restart ends a promotion that is still in progress. After it, `standby.signal` shows for certain which role
-      // the server has.
+      // The rollback's restart ends a promotion that is still in progress. After that, `standby.signal` shows for
+      // certain which role the server has. If the file still exists, the promotion had no effect. Otherwise there is no
+      // rollback, and the run must finish.
       undo: [restartServer(node)],
       undoAtOnce: true,
       noWayBack: {
@@ -99,19 +104,20 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
       },
     }),
     ...withoutEmptySteps(
-      commandsStep('follow', `Let ${formatList([...standbys, ...rewound].toSorted())} follow ${node}`, [
+      commandsStep('follow', `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${node}`, [
         ...standbys.map((one) => [followPrimaryCommand(one, host)]),
-        ...rewound.map((one) => [rewindCommand(one, host), startServer(one)]),
+        ...primariesToRewind.map((one) => [rewindCommand(one, host), startServer(one)]),
       ]),
     ),
     ...(following.length === 0 ? [] : [unblockFollowersStep(promotion)]),
     {
       kind: 'wait',
       id: 'settled',
-      title: awaited.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
+      title:
+        awaitedFollowers.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
       node,
       timeout: 60_000,
-      unmet: (view) => findUnmetCondition(view, node, awaited),
+      unmet: (view) => findUnmetCondition(view, node, awaitedFollowers),
       tells: (view) =>
         [
           describeResult(view, node, partitioned),
@@ -122,7 +128,10 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   ];
 }
 
-/** Returns the steps that fence the old primaries, so that no other server accepts writes, now or when it resumes. */
+/**
+ * Returns the steps that fence the old primaries, so that no other server accepts writes, now or when it resumes. A
+ * responding primary is stopped, a `hung` server is killed, and the whole node of a `paused` one is killed.
+ */
 function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
   const { oldPrimaries, hung, paused } = promotion;
   const killHungServersStep = commandsStep(
@@ -186,8 +195,8 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     });
   const isRunning = (name: string) =>
     actionRequest.found.nodes.some((one) => one.node === name && one.state === 'running');
-  const names = (replicas: typeof sameSide) => replicas.map((one) => one.node);
-  const oldPrimaries = names(responding.filter(({ leads }) => leads === true));
+  const toNodeNames = (replicas: typeof sameSide) => replicas.map((one) => one.node);
+  const oldPrimaries = toNodeNames(responding.filter(({ leads }) => leads === true));
   const unresponsive = sameSide.filter(
     (one) => !responding.includes(one) && one.kind !== 'none' && isRunning(one.node),
   );
@@ -200,18 +209,19 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     database,
     node,
     oldPrimaries,
-    standbys: names(responding.filter(({ leads }) => leads === false)),
-    following: names(connected.filter((one) => !isCutFrom(one, node))),
-    partitioned: names(partitioned),
-    partitionedStandbys: names(
+    standbys: toNodeNames(responding.filter(({ leads }) => leads === false)),
+    following: toNodeNames(connected.filter((one) => !isCutFrom(one, node))),
+    partitioned: toNodeNames(partitioned),
+    // The standbys beyond the partition that have lost their primary too.
+    partitionedStandbys: toNodeNames(
       partitioned.filter(
         (one) => one.answers && one.leads === false && !listReplicatingBackups(database).includes(one),
       ),
     ),
-    unresponsive: names(unresponsive),
-    hung: names(unresponsive.filter((one) => one.kind === 'unknown' && isPrimary(one))),
-    paused: names(sameSide.filter((one) => one.kind === 'frozen' && isPrimary(one))),
-    demoted: names(
+    unresponsive: toNodeNames(unresponsive),
+    hung: toNodeNames(unresponsive.filter((one) => one.kind === 'unknown' && isPrimary(one))),
+    paused: toNodeNames(sameSide.filter((one) => one.kind === 'frozen' && isPrimary(one))),
+    demoted: toNodeNames(
       sameSide.filter((one) => {
         if (responding.includes(one)) return one.leads === true;
         // If a newer primary responds, a stopped primary is not demoted here: it keeps its tables until `rejoin`
@@ -229,16 +239,19 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
  */
 function dropUnresponsiveStandbys({ actionRequest, database }: PromotionParticipants, primary: string) {
   const isPrimaryCut = findReplica(database, primary)?.cut === true;
+  const cannotConfirm = (standby: Replica) =>
+    isPrimaryCut || !standby.answers || standby.cut || standby.impaired || isCutFrom(standby, primary);
   const hosts = database.replicas
-    .filter(
-      (one) =>
-        one.node !== primary && (isPrimaryCut || !one.answers || one.cut || one.impaired || isCutFrom(one, primary)),
-    )
+    .filter((replica) => replica.node !== primary && cannotConfirm(replica))
     .map(({ node }) => `'${getPostgresHost(actionRequest, node)}'`);
   const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;
   return hosts.length === 0 ? [] : [psqlCommand(primary, statement)];
 }
 
+/**
+ * Describes what the promotion is still waiting for, or returns null once `node` is a primary and the `others`
+ * replicate.
+ */
 function findUnmetCondition({ databases }: LabView, node: string, others: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined || !getQuorum(database).leaders.includes(node)) return `${node} is still a standby`;

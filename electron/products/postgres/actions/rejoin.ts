@@ -85,6 +85,8 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const primary = requirePrimaryToFollow(database, node);
   refuseCutSource(actionRequest.request.name, database, node, primary);
   const host = getPostgresHost(actionRequest, primary);
+  // A replica's kind is `active` (a primary), `standby`, `stopped`, or `none` (no data), among others. `kind` is the
+  // kind after the safe return.
   const initialKind = findReplica(database, node)?.kind;
   const kind = safeReturn?.kind ?? initialKind;
   if (kind === 'none')
@@ -94,6 +96,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     });
   const isStopped = kind === 'stopped';
   const usesBaseBackup = actionRequest.settings['how'] === 'copy';
+  // The command for a rejoin with a full copy, which is advised if `pg_rewind` cannot repair the node.
   const copySettings = { how: 'copy', ...(actionRequest.settings['force'] === true ? { force: true } : {}) };
   const copyCommand = quoteRemedy(actionRequest.request.name, {
     do: 'action',
@@ -107,14 +110,17 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
 
   const isUnresponsive = !respondsWithRole(database, node);
   const demotion = { does: 'demote', database, node } as const;
-  // The description of the node's extra commits, if they were found to change no user data, e.g. those of a drill's
-  // clients. The description contains the number of commits, so it no longer matches after any later commit.
+  // The description of the node's extra commits (those that the primary lacks), if they were found to change no user
+  // data. That is so for the commits of a drill's clients. The description contains the number of commits, so it no
+  // longer matches after any later commit.
   let harmlessCommits: string | null = null;
   // The state of the node's replica when it last had nothing to lose.
   let lastSafeState: WalState | null = null;
 
-  // Fails without `force` if the node has commits or unlogged tables that would be lost. `role` is the kind of the
-  // node's replica at the time of the check, where 'active' means a primary.
+  // Runs the guard, which fails without `force` if the node has commits or unlogged tables that would be lost. Extra
+  // commits are first checked for being harmless. Before the stop, this also fails if `pg_rewind` could not repair the
+  // node. Returns the step's result text. `role` is the kind of the node's replica at the time of the check, where
+  // 'active' means a primary.
   async function compare(
     operator: Operator,
     replicaState: WalState | null,
@@ -132,12 +138,13 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       !(await mayHaveWrittenSinceFork(operator, replicaState, primaryState));
     if (mayBeHarmless && (await hasOnlyTestRows(computeDataDigest, operator, pair, null)) === true)
       harmlessCommits = extraCommits;
-    if (extraCommits === null || extraCommits === harmlessCommits) lastSafeState = replicaState;
+    const hasNothingToLose = extraCommits === null || extraCommits === harmlessCommits;
+    if (hasNothingToLose) lastSafeState = replicaState;
     // Autovacuum may have committed an ANALYZE since the previous check, which is no loss either.
     else if (!isBeforeStop && (await hasOnlyAnalyzed(operator, lastSafeState, replicaState)))
       harmlessCommits = extraCommits;
     const mayStillBePrimary = role === 'active' || (isUnresponsive && safeReturn === null);
-    const obstacle =
+    const rewindObstacle =
       isBeforeStop && !usesBaseBackup ? await findRewindObstacle(operator, replicaState, primaryState) : null;
     const readOnlyNote = safeReturn !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
     const acceptedLosses = await runGuard(operator, {
@@ -150,14 +157,19 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
         ...postgresReplicaComparer,
         findMissingWrites: () => Promise.resolve(extraCommits === harmlessCommits ? null : extraCommits),
       },
-      consent: getActionConsent('rejoin', actionRequest, usesBaseBackup || obstacle !== null ? { how: 'copy' } : {}),
-      instead: (losing) =>
-        isUnresponsive && losing.includes(demotion)
+      consent: getActionConsent(
+        'rejoin',
+        actionRequest,
+        usesBaseBackup || rewindObstacle !== null ? { how: 'copy' } : {},
+      ),
+      // The advice for a refusal. There is none for unlogged tables on a server that `pg_dump` cannot reach.
+      instead: (losingChanges) =>
+        isUnresponsive && losingChanges.includes(demotion)
           ? null
           : `${readOnlyNote}Save them first, e.g. with \`pg_dump\` on ${node}.`,
     });
-    if (obstacle !== null)
-      throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: copyCommand });
+    if (rewindObstacle !== null)
+      throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${rewindObstacle}.`, { fix: copyCommand });
     return (
       acceptedLosses ??
       `${primary} has ${extraCommits === null ? `every commit of ${node}` : `all data of ${node}, apart from rows of test clients`}.`
@@ -173,6 +185,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
           ),
         ]
       : []),
+    // An old primary that cannot be queried is checked for unlogged tables by its files, for the same reason.
     ...(safeReturn !== null && isUnresponsive
       ? guardSteps(
           'unlogged',
@@ -233,7 +246,7 @@ export function requirePrimaryToFollow(database: DatabaseView, node: string): st
   const { leaders } = getQuorum(database);
   const [otherPrimary, thirdPrimary] = leaders.filter((leader) => leader !== node);
   if (otherPrimary !== undefined && thirdPrimary === undefined) return otherPrimary;
-  const isOnlyPrimary = leaders.join() === node;
+  const isOnlyPrimary = leaders.length === 1 && leaders[0] === node;
   if (isOnlyPrimary)
     throw new LabError('input/invalid', `${node} is the only primary.`, {
       field: 'node',
@@ -248,15 +261,18 @@ export function requirePrimaryToFollow(database: DatabaseView, node: string): st
  */
 function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView): SafeReturn | null {
   const { node } = actionRequest;
-  // The file is writable for all, because the engine creates it as root and pg_rewind writes it again as postgres.
+  // The node gets an empty `standby.signal`, so that it starts as a standby. The file is writable for all, because the
+  // engine creates it as root and pg_rewind writes it again as postgres.
   const isolation = planIsolatedRestart(actionRequest, [database], {
     file: { path: standbySignal, mode: 0o666, edit: () => '' },
   });
-  // `wake` runs the node while it is still isolated from the others, and `reconnect` ends the isolation. `starts` says
-  // whether the node has to be started for that.
+  // `wake` runs the node while it is still isolated from the others, and `reconnect` ends the isolation.
+  // `startsServers` says whether the node has to be started for that.
   if (isolation === null) return null;
   if (!isolation.startsServers && findReplica(database, node)?.kind === 'stopped')
     return { steps: [...isolation.wake, isolation.reconnect], kind: 'stopped' };
+  // Makes sure that the server runs as a standby before it is reconnected. A server that is still a primary gets
+  // `standby.signal` and a restart, which empties its unlogged tables.
   const blockWritesStep = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
     if (isolation.startsServers) await operator.run(awaitServer(node));
     const canQuery = isolation.startsServers || respondsWithRole(database, node);

@@ -28,19 +28,20 @@ const [newFolder, oldFolder] = [`${postgresDataFolder}.new`, `${postgresDataFold
  * runs on the new data.
  */
 export function planBaseBackupReplacement(node: string, host: string): DataReplacement {
-  const remove = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
+  const removeFolders = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
   const shell = (line: string) => asPostgres(node, 'sh', '-c', line);
-  const stop = `${postgresBinFolder}/pg_ctl stop --pgdata=${postgresDataFolder} --mode=immediate`;
+  const stopCommand = `${postgresBinFolder}/pg_ctl stop --pgdata=${postgresDataFolder} --mode=immediate`;
+  // If the action fails, `undo` runs without asking the user, and every failure of `undo` is reported.
   const rollbackOptions = { undoAtOnce: true, nothingToUndo: () => false, timeout: timeoutMs } as const;
   return {
     prepare: [
       commandsStep(
         'copy',
         `Copy the database to ${node}`,
-        [[remove(newFolder, oldFolder), baseBackupCommand(node, host, newFolder)]],
+        [[removeFolders(newFolder, oldFolder), baseBackupCommand(node, host, newFolder)]],
         {
           ...rollbackOptions,
-          undo: [remove(newFolder)],
+          undo: [removeFolders(newFolder)],
         },
       ),
     ],
@@ -58,12 +59,12 @@ export function planBaseBackupReplacement(node: string, host: string): DataRepla
           ...rollbackOptions,
           undo: [
             shell(
-              `test ! -d ${oldFolder} || { ${stop}; rm -rf ${postgresDataFolder} && mv -T ${oldFolder} ${postgresDataFolder}; }`,
+              `test ! -d ${oldFolder} || { ${stopCommand}; rm -rf ${postgresDataFolder} && mv -T ${oldFolder} ${postgresDataFolder}; }`,
             ),
           ],
         },
       ),
-      commandsStep('tidy', `Delete the old data of ${node}`, [[remove(oldFolder)]], { noWayBack: {} }),
+      commandsStep('tidy', `Delete the old data of ${node}`, [[removeFolders(oldFolder)]], { noWayBack: {} }),
     ],
   };
 }
@@ -120,6 +121,7 @@ export async function findRewindObstacle(
   if (fork.isTwin === true || (hasSameTimelineNumber && forksBeforeCurrentTimeline))
     return `it has its own timeline ${getCurrentTimeline(replicaState)}, and ${primary.node} has another one with that number`;
   if (fork.mayBeTwin === true) return `it has no write-ahead log in common with ${primary.node} any more`;
+  // The rewound server replays the primary's WAL from the fork, or from its own end if that comes earlier.
   const neededPosition = endsBeforeFork(replicaState, fork) ? (replicaState.end ?? fork.position) : fork.position;
   const [oldestSegment] = await listWalSegments(operator, primary);
   return oldestSegment !== undefined && oldestSegment.begin > neededPosition

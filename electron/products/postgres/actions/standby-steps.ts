@@ -53,9 +53,12 @@ export async function ensureReplicationSlot(
   const slot = await operator.run(psqlQueryCommand(standby, 'SHOW primary_slot_name'));
   // An empty name means no slot, and the server accepts no other characters (PostgreSQL 17 documentation, 26.2.6.1).
   if (!/^[a-z0-9_]+$/.test(slot)) return null;
-  const missing = `NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '${slot}')`;
+  const isMissingCondition = `NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '${slot}')`;
   await operator.run(
-    psqlQueryCommand(primary, `SELECT pg_create_physical_replication_slot('${slot}', true) WHERE ${missing}`),
+    psqlQueryCommand(
+      primary,
+      `SELECT pg_create_physical_replication_slot('${slot}', true) WHERE ${isMissingCondition}`,
+    ),
   );
   return slot;
 }

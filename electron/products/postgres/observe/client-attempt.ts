@@ -8,14 +8,14 @@ import { mayBeTlsMismatch, PostgresClient } from './postgres-client.ts';
 import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
 
 /** Returns a subquery for the name of one permanent user table that meets the SQL condition. */
-const firstTable = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
+const buildFirstTableSubquery = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
   WHERE oid >= 16384 AND relkind IN ('r', 'p') AND relpersistence <> 't' AND relname <> 'quorate_canary' AND ${condition} LIMIT 1)`;
 
 /** The query for what this session may write. User objects have OIDs from 16384 (`FirstNormalObjectId`). */
 const rightsQuery = `SELECT current_setting('transaction_read_only')::bool AS "isReadOnly",
   coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AS "mayCreate",
-  ${firstTable("has_schema_privilege(relnamespace, 'USAGE') AND has_any_column_privilege(oid, 'INSERT')")} AS writable,
-  ${firstTable('relowner = quote_ident(current_user)::regrole')} AS own,
+  ${buildFirstTableSubquery("has_schema_privilege(relnamespace, 'USAGE') AND has_any_column_privilege(oid, 'INSERT')")} AS writable,
+  ${buildFirstTableSubquery('relowner = quote_ident(current_user)::regrole')} AS own,
   has_table_privilege('pg_settings', 'UPDATE') AS "mayLock"`;
 
 const rightsSchema = v.object({
@@ -48,7 +48,9 @@ export function buildProbeStatements({
   mayLock,
 }: v.InferOutput<typeof rightsSchema>): readonly string[] {
   const table = writable ?? ownedTable;
-  const isAllowed = !isReadOnly && (table === null ? mayCreate : writable !== null);
+  // A role with a table must be able to insert into one. A role without any must be able to create one.
+  const hasWriteRight = table === null ? mayCreate : writable !== null;
+  const isAllowed = !isReadOnly && hasWriteRight;
   if (isAllowed) return mayLock ? [emptyWrite] : [];
   return [
     'BEGIN',
@@ -59,7 +61,8 @@ export function buildProbeStatements({
 
 /**
  * Creates `ClientProbe.attempt` for PostgreSQL: a function that logs in to a server as the lab's clients do, and tests
- * a write. It rejects with the error that a client would get.
+ * a write. It rejects with the error that a client would get. If that error may be due to the wrong TLS setting, it
+ * tries once more with the opposite setting.
  */
 export function createClientAttempt(clients: PostgresClientProfile): (attempt: ClientAttempt) => Promise<void> {
   // The routes that need TLS. The choice is remembered, because each wrong one leaves a line in the server's log.
@@ -104,6 +107,7 @@ async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt
   restartTimer();
   const login = { user: clients.name, database: clients.name, password: () => readPassword(clients, attempt), tls };
   const client = new PostgresClient(stream, login, () => undefined);
+  // The first query includes the five round trips of the login.
   const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
   try {
     // Without a test write, an empty query only completes the login.
@@ -118,6 +122,7 @@ async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt
   }
 }
 
+/** Reads the clients' password from their password file on the node `from`. Throws if libpq would find none there. */
 async function readPassword(
   clients: PostgresClientProfile,
   { sockets, node, from, address, timeout: timeoutMs }: ClientAttempt,

@@ -28,6 +28,7 @@ export interface RefusalContext {
 export function adviseOnClientError({ node, address, quote, error }: ClientFailure, context: RefusalContext): Advice {
   const { clients, report, primary } = context;
   const { name, passwordFile, recreate = { fix: `The role or the database ${name} does not exist.` } } = clients;
+  // Returns an `advice` function that suggests running this statement on the primary. `lead` introduces the command.
   const adviseSql = (lead: string, statement: string) => () =>
     adviseShellCommand(lead, primary, formatPsqlCommand(statement));
   const knownCauses: readonly KnownCause[] = [
@@ -112,6 +113,8 @@ function readOnlyAdvice({ clients: { name }, report, primary }: RefusalContext):
     return report.readOnly
       ? adviseShellCommand(`${setting} is on`, primary, formatSetAndReload(setting, 'off'))
       : unknownCause();
+  // An override applies to the role, the database, both, or neither (all roles). `target` is that level in an ALTER
+  // statement, and `scope` is the same level in words.
   const roleTarget = override.forRole
     ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}`
     : 'ROLE ALL';

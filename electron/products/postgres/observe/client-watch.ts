@@ -12,6 +12,10 @@ import type { PostgresServerFacts } from './database-view.ts';
 /** The time that a deployment may need from the start of the first server until the clients' database exists. */
 const databaseCreationMs = 6000;
 
+/**
+ * Adds the probes' results to a database view. `hasPersisted` tells whether a named condition has lasted for a given
+ * time.
+ */
 type ApplyProbes = (
   database: DatabaseView,
   servers: readonly PostgresServerFacts[],
@@ -27,9 +31,11 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
   let primary: string | null = null;
   let isSetUp = false;
   const findReport = (node: string | null) => servers.find((one) => one.node.name === node)?.report ?? null;
+  // By default, a client can run on any node with a replica, even if its server is stopped.
   const canRunOn = (node: string) =>
     clients.canRunOn?.(node) ??
     servers.some((one) => one.node.name === node && (one.answers || one.absence === 'stopped'));
+  // Whether no other node that is running and connected can run the client.
   const isAlone = (server: string) =>
     !servers.some(
       ({ node: { name, state, detached } }) =>
@@ -57,11 +63,10 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     // database only counts once it should exist: when another node is set up, which happens after its creation, or when
     // a single server has had enough time.
     const databases = findReport(primary)?.databases;
-    isSetUp ||=
-      databases !== undefined &&
-      (databases.some(({ name }) => name === clients.name) ||
-        servers.some(({ node }) => node.name !== primary && canRunOn(node.name)) ||
-        (servers.length === 1 && hasPersisted('no database', databaseCreationMs)));
+    const hasClientDatabase = () => databases?.some(({ name }) => name === clients.name) === true;
+    const isOtherNodeSetUp = () => servers.some(({ node }) => node.name !== primary && canRunOn(node.name));
+    const isSingleServerOverdue = () => servers.length === 1 && hasPersisted('no database', databaseCreationMs);
+    isSetUp ||= databases !== undefined && (hasClientDatabase() || isOtherNodeSetUp() || isSingleServerOverdue());
     return deduplicateRefusals(applyProbes(database), primary);
   };
 }

@@ -13,22 +13,26 @@ const listPrimaries = (servers: readonly PostgresServerFacts[]) =>
  * In a split brain, returns the primaries that acknowledge no commits because their synchronous standbys are missing.
  * Returns none if there are fewer than two primaries.
  */
-export function listWaitingPrimaries(servers: readonly PostgresServerFacts[], book: AddressBook): readonly string[] {
+export function listWaitingPrimaries(
+  servers: readonly PostgresServerFacts[],
+  addressBook: AddressBook,
+): readonly string[] {
   const primaries = listPrimaries(servers);
-  const waits = ({ node, report }: PostgresServerFacts) =>
+  const hasWaitingCommits = ({ node, report }: PostgresServerFacts) =>
     report !== null &&
     waitsForStandbys(report) &&
-    readConfirmations(servers, node.name, report, book).outage !== undefined;
-  return primaries.length < 2 ? [] : primaries.filter(waits).map(({ node }) => node.name);
+    readConfirmations(servers, node.name, report, addressBook).outage !== undefined;
+  return primaries.length < 2 ? [] : primaries.filter(hasWaitingCommits).map(({ node }) => node.name);
 }
 
 /**
  * Determines whether commits on the PostgreSQL primary work. Returns the standbys that they depend on, or the outage if
  * they already wait or fail.
  */
-export function assessCommits(servers: readonly PostgresServerFacts[], book: AddressBook): CommitStatus {
+export function assessCommits(servers: readonly PostgresServerFacts[], addressBook: AddressBook): CommitStatus {
   const primaries = listPrimaries(servers);
   const [primary] = primaries;
+  // The role of a stalled server is taken from its files (`startsAsPrimary`), or else from its last report.
   const hungPrimary = servers.find(
     ({ isStalled, startsAsPrimary, report }) => isStalled === true && (startsAsPrimary ?? report?.recovery === false),
   );
@@ -45,7 +49,10 @@ export function assessCommits(servers: readonly PostgresServerFacts[], book: Add
     lowDisk?.holds === 'data'
       ? { outage: { why: `Tables on ${node.name} cannot grow: ${describeLowDisk(lowDisk)}`, partly: true } }
       : {};
-  return { ...diskOutage, ...(waitsForStandbys(report) ? readConfirmations(servers, node.name, report, book) : {}) };
+  return {
+    ...diskOutage,
+    ...(waitsForStandbys(report) ? readConfirmations(servers, node.name, report, addressBook) : {}),
+  };
 }
 
 /**
@@ -59,8 +66,10 @@ function readConfirmations(
   report: ServerReport,
   { nodeAt, isCut }: AddressBook,
 ): CommitStatus {
-  const needed = countRequiredStandbys(report.synchronous);
-  if (needed === 0) return {};
+  const requiredCount = countRequiredStandbys(report.synchronous);
+  if (requiredCount === 0) return {};
+  // The standbys that take part in synchronous commits. `node` is null for a standby outside the lab. With the commit
+  // mode `remote_apply`, a standby must also apply each commit, and `applyBlocker` says why it does not.
   const syncStandbys = report.standbys.flatMap(({ state, sync, address }) => {
     const node = address === null ? null : nodeAt(address);
     if (state !== 'streaming' || sync === null || sync === 'async') return [];
@@ -73,31 +82,32 @@ function readConfirmations(
   const externalStandbyCount = confirming.length - confirmingNodes.length;
   // A confirming standby outside the lab is not lost with any node, so it reduces the number that is needed within the
   // lab.
-  const needsFollowers = { count: Math.max(0, needed - externalStandbyCount), among: confirmingNodes };
+  const needsFollowers = { count: Math.max(0, requiredCount - externalStandbyCount), among: confirmingNodes };
   const outageBecause = (why: DatabaseOutage['why']): CommitStatus => ({ outage: { why } });
   // A standby that does not apply commits blocks them even if others could confirm: a `potential` standby only replaces
   // a `sync` one that has lost its connection.
   const blocking = syncStandbys.find(
     ({ sync, applyBlocker, isAvailable }) =>
-      isAvailable && applyBlocker !== null && (sync === 'sync' || confirming.length < needed),
+      isAvailable && applyBlocker !== null && (sync === 'sync' || confirming.length < requiredCount),
   );
   if (blocking !== undefined)
     return outageBecause(
       `Commits wait until ${blocking.node} has applied them (remote_apply), but ${blocking.applyBlocker}`,
     );
-  if (confirming.length < needed)
+  if (confirming.length < requiredCount)
     return outageBecause(
-      `Commits wait for ${needed === 1 ? 'a synchronous standby' : `${needed} synchronous standbys`}: ${confirming.length} connected`,
+      `Commits wait for ${requiredCount === 1 ? 'a synchronous standby' : `${requiredCount} synchronous standbys`}: ${confirming.length} connected`,
     );
   const unreachable = syncStandbys.find(({ sync, isAvailable }) => sync === 'sync' && !isAvailable);
   if (unreachable !== undefined)
     return outageBecause(`Commits wait for ${unreachable.node} until the primary gives up on it (wal_sender_timeout)`);
-  return confirming.length === needed ? { needsFollowers, commitsNeed: confirmingNodes } : { needsFollowers };
+  return confirming.length === requiredCount ? { needsFollowers, commitsNeed: confirmingNodes } : { needsFollowers };
 }
 
 /** An apply delay of this length or more counts as blocking commits. */
 const blockingDelayMs = 5000;
 
+/** Describes why a standby does not apply commits promptly, or returns null if it does. */
 function findApplyBlocker(servers: readonly PostgresServerFacts[], name: string | null): string | null {
   const report = servers.find(({ node }) => node.name === name)?.report;
   if (report?.paused === true) return 'its replay is paused';
@@ -106,8 +116,8 @@ function findApplyBlocker(servers: readonly PostgresServerFacts[], name: string 
 }
 
 /**
- * Whether a standby's node is running, connected and not stalled. The engine's state is used because the primary
- * notices only after a minute that a standby is gone.
+ * Whether a standby's node is running, connected and not stalled. A standby outside the lab counts as reachable. The
+ * engine's state is used because the primary notices only after a minute that a standby is gone.
  */
 function isReachable(servers: readonly PostgresServerFacts[], name: string | null): boolean {
   const facts = servers.find(({ node }) => node.name === name);

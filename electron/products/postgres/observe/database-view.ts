@@ -56,6 +56,10 @@ export function buildPostgresReplicas(
   return servers.map((facts) => buildReplica(facts, servers, addressBook));
 }
 
+/**
+ * Builds the replica of one server. A report with `recovery` is that of a standby, and only a standby gets `sync`, the
+ * state of its replication.
+ */
 function buildReplica(
   facts: PostgresServerFacts,
   servers: readonly PostgresServerFacts[],
@@ -83,6 +87,7 @@ function buildReplica(
     ...(node.detached.length > 0 ? { cut: true as const } : {}),
     address: address === null ? null : `${address}:5432`,
     log: report?.position ?? null,
+    // `unset` marks a standby without a configured source. `cascades` says that the source may be another standby.
     ...(isPrimary !== false || report === null
       ? {}
       : {
@@ -115,18 +120,21 @@ function findImpairment(
   servers: readonly PostgresServerFacts[],
 ): Impairment | null {
   const primaries = servers.flatMap((one) => (one.answers && one.report?.recovery === false ? [one.report] : []));
-  // In a split brain, ignore the primaries' settings, because those of the other side do not apply.
+  // The limits that the standby needs are the primary's, or higher ones that the standby's own log has named. In a
+  // split brain, the primaries' limits are ignored, because those of the other side do not apply.
   const neededLimits = { ...(primaries.length === 1 ? primaries[0]?.limits : {}) };
   for (const [name, value] of Object.entries(report?.neededLimits ?? {}))
     neededLimits[name] = Math.max(neededLimits[name] ?? 0, value);
-  const tooLow = Object.entries(neededLimits).filter(([name, value]) => (report?.limits[name] ?? value) < value);
-  if (tooLow.length === 0 && isStalled === true) return stalledImpairment(node.name);
-  if (tooLow.length === 0) return lowDisk == null ? null : fullDiskImpairment(node.name, lowDisk);
-  const differences = tooLow.map(([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`);
+  const tooLowLimits = Object.entries(neededLimits).filter(([name, value]) => (report?.limits[name] ?? value) < value);
+  if (tooLowLimits.length === 0 && isStalled === true) return stalledImpairment(node.name);
+  if (tooLowLimits.length === 0) return lowDisk == null ? null : fullDiskImpairment(node.name, lowDisk);
+  const differences = tooLowLimits.map(
+    ([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`,
+  );
   return {
     cause: 'blocked',
     message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
-    ...adviseShellCommand('Raise the setting', node.name, formatSetAndRestart(...tooLow)),
+    ...adviseShellCommand('Raise the setting', node.name, formatSetAndRestart(...tooLowLimits)),
     ...(report?.limitsQuote == null ? {} : { quote: report.limitsQuote }),
   };
 }
@@ -143,6 +151,10 @@ const stalledImpairment = (node: string): Impairment => ({
   ...unknownCause(`Check the network, the disk and the process \`walreceiver\` of ${node}.`),
 });
 
+/**
+ * Returns a replica's kind: from its node's state if the node does not run, then from why its server does not respond,
+ * and otherwise from its role (`active` is a primary).
+ */
 function classifyReplica({ node, answers, absence, report }: PostgresServerFacts): ReplicaKind {
   if (node.state === 'paused') return 'frozen';
   if (node.state === 'stopped' || node.state === 'gone') return 'gone';

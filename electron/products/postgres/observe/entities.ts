@@ -2,29 +2,29 @@ import type { EntitiesView, EntityView } from '../../../../shared/model/entity.t
 import type { PostgresServerFacts } from './database-view.ts';
 
 /**
- * Builds the views of PostgreSQL's databases and login roles, as the primary lists them. In a split brain, it lists
- * those of all primaries, and without a primary those of a standby.
+ * Builds the views of PostgreSQL's databases and login roles (the entities), as the primary lists them. In a split
+ * brain, the lists of all primaries are merged. Without a primary, a standby's list is used.
  */
 export function buildPostgresEntities(servers: readonly PostgresServerFacts[]): EntitiesView {
-  const withReport = servers.filter(({ report }) => report !== null);
+  const reportingServers = servers.filter(({ report }) => report !== null);
   // A server that responds ranks highest, and among those a primary (a server that is not in recovery).
   const rank = ({ answers, report }: PostgresServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
-  const [bestServer] = withReport.toSorted((a, b) => rank(b) - rank(a));
-  const report = bestServer?.report ?? null;
-  const otherPrimaries = withReport.filter(
+  const [bestServer] = reportingServers.toSorted((a, b) => rank(b) - rank(a));
+  const bestReport = bestServer?.report ?? null;
+  const otherPrimaries = reportingServers.filter(
     (one) => one !== bestServer && one.answers && one.report?.recovery === false,
   );
   const reports = [bestServer, ...otherPrimaries].flatMap((one) => one?.report ?? []);
   // List only the servers that have the object: a standby that lags, or is on the other side of a split brain, may lack
   // it.
   const listServersWithObject = (kind: string, name: string) =>
-    withReport
-      .filter(({ answers, report: serverReport }) => answers && serverReport?.system === report?.system)
+    reportingServers
+      .filter(({ answers, report: serverReport }) => answers && serverReport?.system === bestReport?.system)
       .filter(({ report: serverReport }) =>
         (kind === 'role' ? serverReport?.roles : serverReport?.databases)?.some((one) => one.name === name),
       )
       .map(({ node }) => ({ node: node.name, state: null }));
-  const entity = (kind: string, name: string, label: string, value: string): EntityView => ({
+  const buildEntity = (kind: string, name: string, label: string, value: string): EntityView => ({
     kind,
     name,
     on: listServersWithObject(kind, name),
@@ -40,10 +40,10 @@ export function buildPostgresEntities(servers: readonly PostgresServerFacts[]): 
     replicated: true,
     entities: [
       ...uniqueByName(reports.flatMap(({ databases }) => databases)).map(({ name, owner }) =>
-        entity('database', name, 'Owner', owner),
+        buildEntity('database', name, 'Owner', owner),
       ),
       ...uniqueByName(reports.flatMap(({ roles }) => roles)).map((role) =>
-        entity('role', role.name, 'For', describePurpose(role)),
+        buildEntity('role', role.name, 'For', describePurpose(role)),
       ),
     ],
   };

@@ -40,7 +40,8 @@ const stallThresholdMs = { standby: 4000, primary: 2000 };
 
 /**
  * Starts observing a PostgreSQL primary and its standbys: polls each server, probes it as a client, and derives the
- * database view and the warnings.
+ * database view and the warnings. In the result, `react` records since when the lab has had no primary, and `current`
+ * builds the present view. `hasPersisted(name, ms)` says whether the condition with that name has held for that long.
  */
 export function watchPostgres(
   lab: ObservedLab,
@@ -55,27 +56,28 @@ export function watchPostgres(
   });
   // Do not probe as a client if the user sets up the servers by hand, because the clients are then unknown.
   const applyClientProbes = shouldSetUpServers(lab.request) ? watchPostgresClients(lab, clients) : null;
-  const stalls = new ProblemDebouncer(lab.changed);
+  const stallDebouncer = new ProblemDebouncer(lab.changed);
   lab.add({
     // While `waiting` is true, views wait for the stall detection. That is limited in time, because a busy standby is
     // always behind, each time at a new position.
     get waiting() {
-      return stalls.waiting && lab.settledFor() < initialStallWaitMs;
+      return stallDebouncer.waiting && lab.settledFor() < initialStallWaitMs;
     },
-    close: () => stalls.close(),
+    close: () => stallDebouncer.close(),
   });
-  const leaderless = new LeaderlessTimer();
+  const leaderlessTimer = new LeaderlessTimer();
   const addressBook: AddressBook = {
     nodeAt: (host) => nodes.findByAddress(host) ?? nodes.findByName(host.split('.')[0] ?? '')?.node ?? null,
     addressOf: (node) => nodes.listAddresses(node)[0] ?? null,
     isCut: (a, b) => lab.links.isCut(a, b, { port }),
   };
 
+  // Each call is one round of the stall detection, which forgets the conditions that the round no longer reports.
   const collectServerFacts = () =>
-    stalls.round(lab.now(), (hasPersisted) => withStalls(readServerFacts(sources), addressBook, hasPersisted));
+    stallDebouncer.round(lab.now(), (hasPersisted) => withStalls(readServerFacts(sources), addressBook, hasPersisted));
 
   const buildDatabaseView = (facts: readonly PostgresServerFacts[]): DatabaseView => {
-    const { since } = leaderless;
+    const { since } = leaderlessTimer;
     const waitingPrimaries = listWaitingPrimaries(facts, addressBook);
     const database = {
       ...subject,
@@ -102,7 +104,7 @@ export function watchPostgres(
     react: () => {
       const { state } = getQuorum(buildDatabaseView(collectServerFacts()));
       // If no server responds, it is unknown whether there is a primary.
-      if (state !== 'unknown') leaderless.record(state !== 'no-leader', lab.now());
+      if (state !== 'unknown') leaderlessTimer.record(state !== 'no-leader', lab.now());
     },
     current: (hasPersisted) => {
       const servers = collectServerFacts();
@@ -151,7 +153,7 @@ export function withStalls(
   { nodeAt }: AddressBook,
   hasPersisted: HasPersisted,
 ): readonly PostgresServerFacts[] {
-  const standbys = servers.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
+  const reportedConnections = servers.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
   const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: PostgresServerFacts) => {
     // A server that only locks out the superuser may still serve clients.
     if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(refusal ?? '')) return false;
@@ -161,7 +163,7 @@ export function withStalls(
     // The standby itself reports that it has received nothing for too long.
     if (answers && report.isDeaf) return true;
     // A standby can have several entries: after a restart, the primary lists the old connection beside the new one.
-    const connections = standbys.filter(
+    const connections = reportedConnections.filter(
       ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,
     );
     // `behindAt` is the last confirmed position of a standby that is behind. It is part of the condition's name, so any

@@ -58,16 +58,16 @@ export class PostgresClient {
       password: typeof password === 'string' ? () => password : password,
       stream: () => asSocket(stream),
     });
-    const end = (reason: string) => {
+    const recordEnd = (reason: string) => {
       if (this.#endReason !== null) return;
       this.#endReason = reason;
       onEnd(reason);
     };
-    this.#client.on('error', (error) => end(error.message));
+    this.#client.on('error', (error) => recordEnd(error.message));
     this.#client.on('connect', () => (this.#isLoggedIn = true));
-    this.#client.on('end', () => end('end of file'));
+    this.#client.on('end', () => recordEnd('end of file'));
     this.#ready = this.#client.connect().catch((error: unknown) => {
-      end(getErrorMessage(error));
+      recordEnd(getErrorMessage(error));
       throw error;
     });
     // Avoid an unhandled rejection. A failed login is reported by each query instead.

@@ -8,14 +8,17 @@ const logFile = postgresServerLog.path;
 
 /**
  * The query with which the observer polls a PostgreSQL server. It returns one JSON object about the server and its
- * standbys, from the views `pg_stat_replication` and `pg_stat_wal_receiver` and the functions `pg_control_*`
- * (PostgreSQL 17 documentation, 27.2 and 9.28). `$1` is the name of the clients' role and database.
+ * standbys, whose fields `reportSchema` below describes. They come from the views `pg_stat_replication` and
+ * `pg_stat_wal_receiver` and the functions `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). `$1` is the
+ * name of the clients' role and database.
  * - `primary`: only the host is read from `primary_conninfo`, which can contain a password.
- * - `timeline`: for a standby that does not stream, it is taken from its newest WAL file, because its last checkpoint
- *   can be minutes older.
- * - `log`: a standby that does not replicate or replay adds the end of its log, the only place that has the reason.
+ * - `timeline`: the first eight hexadecimal digits of a WAL file's name. For a standby that does not stream, its newest
+ *   WAL file is used, because its last checkpoint can be minutes older.
+ * - `log`: a standby that does not replicate or replay adds the last 16 KiB of its log in Base64, the only place that
+ *   has the reason.
  * - `isDeaf`: a working receiver requests a message after half of `wal_receiver_timeout` (19.6.3), so a longer silence
  *   means that it hangs or is disconnected.
+ * - `standbys`: `bytes` and `seconds` are each standby's lag in replay.
  */
 export const reportQuery = `SELECT json_build_object(
   'recovery', pg_is_in_recovery(),

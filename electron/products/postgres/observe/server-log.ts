@@ -40,18 +40,19 @@ interface LogEntry {
 }
 
 /** Matches Debian's `log_line_prefix` after the time. Sessions have `user@database` after the process ID. */
-const prefix = /^\[\d+\] (\S*@\S* )?([A-Z]+): +(.*)$/;
+const linePrefixPattern = /^\[\d+\] (\S*@\S* )?([A-Z]+): +(.*)$/;
 
 function parseEntries(lines: readonly LogLine[]): readonly LogEntry[] {
   return lines.flatMap((line) => {
-    const [, session, level, message = ''] = (line.untimed === true ? null : prefix.exec(line.text)) ?? [];
+    const [, session, level, message = ''] = (line.untimed === true ? null : linePrefixPattern.exec(line.text)) ?? [];
     return level === undefined ? [] : [{ line, isSession: session !== undefined, level, message }];
   });
 }
 
 /** Matches the messages after which earlier replication errors no longer apply. */
-const freshStart = /^(entering standby mode|started streaming WAL|parameter "primary_(conninfo|slot_name)" )/;
-const forked = /^new timeline \d+ forked off/;
+const freshStartMessage = /^(entering standby mode|started streaming WAL|parameter "primary_(conninfo|slot_name)" )/;
+/** Matches the message of a standby that is already past the point at which its new source's timeline begins. */
+const timelineForkedError = /^new timeline \d+ forked off/;
 
 /** Matches the message about a setting that is too low, and captures its name and the primary's value. */
 export const settingTooLowError = /(\w+) = \d+ is a lower setting than on the primary server, .* (\d+)\.$/;
@@ -70,9 +71,9 @@ export function analyseStandbyLog(lines: readonly LogLine[]): StandbyLogFindings
       neededLimits = {};
       limitsQuote = null;
     }
-    if (freshStart.test(message)) error = null;
+    if (freshStartMessage.test(message)) error = null;
     // Ignore the termination of the WAL receiver, which happens at every change of its source.
-    else if ((level === 'FATAL' && !message.startsWith('terminating walreceiver')) || forked.test(message))
+    else if ((level === 'FATAL' && !message.startsWith('terminating walreceiver')) || timelineForkedError.test(message))
       error = quoteLogLine(line);
     const [, name, value] = settingTooLowError.exec(message) ?? [];
     if (name === undefined) continue;
@@ -85,11 +86,12 @@ export function analyseStandbyLog(lines: readonly LogLine[]): StandbyLogFindings
 /** Matches FATAL messages that the server survives, or that are only a consequence of its shutdown. */
 const notFatalToServer =
   /^terminating |^could not (connect to the primary|start WAL streaming|receive data from WAL|send end-of-streaming)/;
-const startupFailed = /^startup process \(PID \d+\) (exited|was terminated)/;
+const startupFailedMessage = /^startup process \(PID \d+\) (exited|was terminated)/;
 
 /**
  * Finds the log line that says why a stopped server has exited or has failed to start. Returns null if there is none,
- * as after SIGKILL.
+ * as after SIGKILL. It reads the log from the oldest line, and keeps the best explanation since the last start: a
+ * panic, a shutdown request, or the last fatal error before an exit.
  */
 export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
   // The best explanation so far. A new start of the server clears it.
@@ -107,7 +109,7 @@ export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
       lastError = null;
       isRunning = message.includes('is ready');
     } else if (/^received \w+ shutdown request/.test(message)) reason = line;
-    else if (startupFailed.test(message)) reason = lastError ?? reason ?? line;
+    else if (startupFailedMessage.test(message)) reason = lastError ?? reason ?? line;
     else if (message === 'database system is shut down') {
       reason ??= lastError;
       isRunning = false;

@@ -89,6 +89,10 @@ export class PostgresServerSource extends PolledSource {
     return this.#refusal;
   }
 
+  /**
+   * Whether the server's state is known: the initial poll is over, and neither a slow response nor the reason for a
+   * stop is outstanding.
+   */
   override get settled(): boolean {
     const isSearchingStopReason = this.#stopReasonFinder?.found === null;
     const mayStillRespond = this.#absence === 'unknown' && this.mayBeSlow;
@@ -102,10 +106,13 @@ export class PostgresServerSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     await Promise.all([this.#queryServer(), this.#checkDisks()]);
-    this.#stopReasonFinder =
-      this.#absence === 'stopped' ? (this.#stopReasonFinder ?? new StopReasonFinder(this.options)) : null;
+    // The finder exists for as long as the server is stopped.
+    if (this.#absence === 'stopped') this.#stopReasonFinder ??= new StopReasonFinder(this.options);
+    else this.#stopReasonFinder = null;
     void this.#stopReasonFinder?.refresh();
-    this.#hasLostData = this.#absence === 'none' ? (this.#hasLostData ?? (await this.#hasLog())) : null;
+    // A node without data is only checked once for the log of an earlier server.
+    if (this.#absence === 'none') this.#hasLostData = this.#hasLostData ?? (await this.#hasLog());
+    else this.#hasLostData = null;
   }
 
   protected afterPoll(): void {
@@ -124,9 +131,14 @@ export class PostgresServerSource extends PolledSource {
 
   protected getPollIntervalMs(): number {
     if (this.answers) return timingMs.responsive;
-    return this.#refusal !== null && !this.mayBeSlow ? timingMs.refused : timingMs.unresponsive;
+    const isPersistentRefusal = this.#refusal !== null && !this.mayBeSlow;
+    return isPersistentRefusal ? timingMs.refused : timingMs.unresponsive;
   }
 
+  /**
+   * Queries the server for its report. If that fails, it records why, and reads the server's role from its files if
+   * necessary.
+   */
   async #queryServer(): Promise<void> {
     const { sockets, node } = this.options;
     try {
@@ -181,10 +193,10 @@ export class PostgresServerSource extends PolledSource {
     const { sockets } = this.options;
     const hasData = await hasDataFile(sockets, 'PG_VERSION');
     if (hasData !== true) return hasData === false ? 'none' : 'unknown';
-    const running = await findRunningServer(sockets);
-    if (running === null) return 'stopped';
-    if (running.socket === null || running.socket === this.#socket) return 'unknown';
-    this.#socket = running.socket;
+    const runningServer = await findRunningServer(sockets);
+    if (runningServer === null) return 'stopped';
+    if (runningServer.socket === null || runningServer.socket === this.#socket) return 'unknown';
+    this.#socket = runningServer.socket;
     return 'moved';
   }
 }

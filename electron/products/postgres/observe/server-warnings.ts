@@ -47,6 +47,7 @@ export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: H
   );
 }
 
+/** Warns of a server that is stopped on a running node, once the search for the reason (`stop`) has a result. */
 function stoppedWarning(
   { node: { name }, stop }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
@@ -60,11 +61,11 @@ function stoppedWarning(
   const otherPrimaries = database.replicas
     .filter(({ node, leads }) => node !== name && leads === true)
     .map(({ node }) => node);
-  const how = canServerStart(stop) ? 'is stopped' : 'has failed';
+  const stateText = canServerStart(stop) ? 'is stopped' : 'has failed';
   const noReasonNote = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
   return {
     code: 'replica/stopped',
-    message: `The server on ${name} ${how}.${noReasonNote}`,
+    message: `The server on ${name} ${stateText}.${noReasonNote}`,
     ...adviseOnStoppedServer({ lab, replica, stop, primary: leaders[0] ?? null, rivals: otherPrimaries }),
     // Mark the warning as `unfinished`, because deployments and actions stop servers on purpose.
     ...(stop.neverRan || stop.quote?.text.includes('shutdown request') === true ? { unfinished: true } : {}),
@@ -156,14 +157,12 @@ function waitingCommitsWarning(
   const streamingStandbys = report.standbys.filter(({ state }) => state === 'streaming');
   const synchronousStandbys = streamingStandbys.filter(({ sync }) => sync !== 'async');
   const replicaCount = replicas.filter(({ kind }) => kind !== 'none').length;
+  // Whether every replica other than the primary replicates. That is also true in a lab with only the primary.
   const doAllReplicate =
     (streamingStandbys.length > 0 || replicaCount === 1) &&
     listFailoverReadyNodes(database).length === replicaCount - 1;
-  if (
-    !doAllReplicate ||
-    synchronousStandbys.length >= countRequiredStandbys(report.synchronous) ||
-    !hasPersisted('unconfirmed', debounceMs.confirmation)
-  )
+  const hasEnoughSynchronousStandbys = synchronousStandbys.length >= countRequiredStandbys(report.synchronous);
+  if (!doAllReplicate || hasEnoughSynchronousStandbys || !hasPersisted('unconfirmed', debounceMs.confirmation))
     return null;
   if (streamingStandbys.length === 0)
     return {

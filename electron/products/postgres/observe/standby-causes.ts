@@ -21,8 +21,8 @@ export function adviseOnStandby(
   const findReport = (name: string) => servers.find((one) => one.node.name === name)?.report ?? null;
   const error = findReport(node)?.error ?? null;
   const quote = error === null ? {} : { quote: error };
-  const { leader } = getQuorum(database);
-  if (leader === null) return quote;
+  const { leader: primary } = getQuorum(database);
+  if (primary === null) return quote;
   if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quote };
   // A standby whose replay is paused never reconnects, so suggest resuming it. The exception is a standby that has
   // paused itself because a setting is too low (an impairment): it would shut down.
@@ -31,18 +31,19 @@ export function adviseOnStandby(
       ...adviseShellCommand('Its replay is paused', node, formatPsqlCommand('SELECT pg_wal_replay_resume()')),
       ...quote,
     };
-  const rejoinAdvice = advise(lab, `Let it follow ${leader}`, actionRemedy('rejoin', node));
+  const rejoinAdvice = advise(lab, `Let it follow ${primary}`, actionRemedy('rejoin', node));
+  // Returns an `advice` function that suggests running this statement on the primary. `lead` introduces the command.
   const adviseSql = (lead: string, statement: string) => () =>
-    adviseShellCommand(lead, leader, formatPsqlCommand(statement));
+    adviseShellCommand(lead, primary, formatPsqlCommand(statement));
   // These causes take precedence over suggesting `rejoin`, because that has to log in too.
   const loginCauses: readonly KnownCause[] = [
     {
       pattern: /password authentication failed|no password supplied/,
       advice: () =>
-        findReport(leader)?.expired.includes('replicator') === true
+        findReport(primary)?.expired.includes('replicator') === true
           ? adviseSql('The password of replicator has expired', "ALTER ROLE replicator VALID UNTIL 'infinity'")()
           : {
-              fix: `Put the password that replicator has on ${leader} into /var/lib/postgresql/.pgpass on ${node}. That file only counts with the mode 600.`,
+              fix: `Put the password that replicator has on ${primary} into /var/lib/postgresql/.pgpass on ${node}. That file only counts with the mode 600.`,
             },
     },
     {
@@ -58,14 +59,14 @@ export function adviseOnStandby(
       advice: () =>
         adviseShellCommand(
           'Allow replication in pg_hba.conf',
-          sync?.node ?? leader,
+          sync?.node ?? primary,
           formatAllowRole('replication', 'replicator'),
         ),
     },
     { pattern: noSpaceError, advice: ({ input }) => ({ fix: adviseOnNoSpaceError(node, input) }) },
   ];
   const isLoginError = loginCauses.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
-  const followsPrimary = sync?.node === leader;
+  const followsPrimary = sync?.node === primary;
   if (!followsPrimary && !isLoginError) return { ...rejoinAdvice, ...quote };
   return explainError(error, [
     ...loginCauses,
@@ -73,7 +74,7 @@ export function adviseOnStandby(
     {
       pattern: /has already been removed|can no longer get changes from replication slot/,
       advice: () =>
-        advise(lab, `Copy everything from ${leader}`, {
+        advise(lab, `Copy everything from ${primary}`, {
           do: 'action',
           action: 'rejoin',
           node,
@@ -82,15 +83,17 @@ export function adviseOnStandby(
     },
     {
       pattern: /replication slot "\w+" does not exist/,
-      advice: () => advise(lab, `This creates the slot on ${leader}`, actionRemedy('rejoin', node)),
+      advice: () => advise(lab, `This creates the slot on ${primary}`, actionRemedy('rejoin', node)),
     },
     {
+      // E.g. `at "172.28.31.11", port 5432 failed: …`, or for a host name
+      // `at "node-1" (172.28.31.11), port 5432 failed: …`.
       pattern: /(?:at "([\d.]+)"|\(([\d.]+)\)), port (\d+) failed: Connection refused/,
       advice: ([, address, resolved, port]) => {
-        const report = findReport(leader);
+        const report = findReport(primary);
         // The primary has the default port, so the standby's setting is wrong.
         if (report?.port === 5432 && port !== '5432') return rejoinAdvice;
-        return (report && listenAdvice(leader, address ?? resolved ?? '', report)) ?? unknownCause();
+        return (report && listenAdvice(primary, address ?? resolved ?? '', report)) ?? unknownCause();
       },
     },
   ]);

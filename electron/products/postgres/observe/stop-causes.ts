@@ -34,8 +34,9 @@ export interface StoppedServer {
  */
 export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: StoppedServer): Advice {
   const { node } = replica;
+  // The stopped server was a primary, and another one has taken over.
   const isReplaced = replica.leads === true && primary !== null;
-  const start = actionRemedy(isReplaced ? 'rejoin' : 'start-server', node);
+  const startRemedy = actionRemedy(isReplaced ? 'rejoin' : 'start-server', node);
   const startHint = isReplaced ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
   const quote = stop.quote === null ? {} : { quote: stop.quote };
   if (replica.leads === true && primary === null && rivals.length > 0)
@@ -43,11 +44,11 @@ export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: S
       fix: `${formatList([node, ...rivals].toSorted())} are primaries. Start only the one that was promoted last.`,
       ...quote,
     };
-  if (canServerStart(stop)) return { ...advise(lab, startHint, start), ...quote };
-  const thenStart = `Then: ${quoteRemedy(lab, start)}`;
+  if (canServerStart(stop)) return { ...advise(lab, startHint, startRemedy), ...quote };
+  const thenStart = `Then: ${quoteRemedy(lab, startRemedy)}`;
   const repairThenStart = (repair: string): Advice => ({ fix: `${repair} ${thenStart}` });
-  const runThenStart = (what: string, command: string): Advice => {
-    const { fix, remedies } = adviseShellCommand(what, node, command);
+  const runThenStart = (lead: string, command: string): Advice => {
+    const { fix, remedies } = adviseShellCommand(lead, node, command);
     return { fix: `${fix}. ${thenStart}`, remedies };
   };
   const knownCauses: readonly KnownCause[] = [
@@ -89,6 +90,7 @@ export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: S
         ),
     },
   ];
+  // Damaged data can only be repaired by copying a running primary.
   const damaged: KnownCause = {
     pattern: /could not locate a valid checkpoint record/,
     advice: () =>

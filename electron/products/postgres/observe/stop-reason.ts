@@ -49,8 +49,8 @@ export class StopReasonFinder {
   found: ServerStop | null = null;
   #isRefreshing = false;
   #refreshedAt: Millis = Number.NEGATIVE_INFINITY;
-  #checkedAt: Millis = Number.NEGATIVE_INFINITY;
-  #badSetting: Quote | null = null;
+  #settingsCheckedAt: Millis = Number.NEGATIVE_INFINITY;
+  #settingsError: Quote | null = null;
 
   constructor(private readonly options: ServerSourceOptions) {}
 
@@ -60,9 +60,9 @@ export class StopReasonFinder {
     if (this.#isRefreshing || now() - this.#refreshedAt < intervalsMs.log) return;
     this.#isRefreshing = true;
     const lines = await readLastLogLines(sockets, node, postgresServerLog);
-    if (lines !== null && now() - this.#checkedAt >= intervalsMs.settings) await this.#checkSettings();
-    const previous = JSON.stringify(this.found);
-    const quote = this.#badSetting ?? findStopReasonInLog(lines ?? []);
+    if (lines !== null && now() - this.#settingsCheckedAt >= intervalsMs.settings) await this.#checkSettings();
+    const previousJson = JSON.stringify(this.found);
+    const quote = this.#settingsError ?? findStopReasonInLog(lines ?? []);
     // Once true, `neverRan` stays true until the log names a reason, because the log of a first start exists a moment
     // before the server does.
     this.found = {
@@ -71,16 +71,20 @@ export class StopReasonFinder {
     };
     this.#refreshedAt = now();
     this.#isRefreshing = false;
-    if (JSON.stringify(this.found) !== previous) onChange();
+    if (JSON.stringify(this.found) !== previousJson) onChange();
   }
 
+  /**
+   * Lets `postgres` parse its configuration, and stores the first error line, e.g.
+   * `LOG:  invalid value for parameter …`.
+   */
   async #checkSettings(): Promise<void> {
     const { exec, node, now } = this.options;
-    this.#checkedAt = now();
+    this.#settingsCheckedAt = now();
     try {
       const { exitCode, stderr } = await exec(checkConfigCommand);
       const text = /(?:LOG|FATAL): {2}.*/.exec(stderr)?.[0];
-      this.#badSetting = exitCode === 0 || text === undefined ? null : { node, text };
+      this.#settingsError = exitCode === 0 || text === undefined ? null : { node, text };
     } catch (error) {
       // The node has stopped in the meantime, which the view shows anyway.
       if (!(error instanceof LabError)) throw error;

@@ -29,6 +29,7 @@ export function readStreamStatus(
   servers: readonly Server[],
   nodeAt: (host: string) => string | null,
 ): Pick<ReplicaSync, 'lag' | 'mode' | 'synchronous' | 'lacks'> {
+  // Finds the standby's row in a server's `pg_stat_replication`. A row in the state `backup` is a base backup.
   const findEntry = ({ report }: Server) =>
     report?.standbys.find(
       ({ address, state }) => state !== 'backup' && address !== null && nodeAt(address) === standby.node.name,
@@ -36,6 +37,7 @@ export function readStreamStatus(
   const sender = servers.find((one) => (source === null ? one.answers && findEntry(one) : one.node.name === source));
   const entry = sender === undefined ? undefined : findEntry(sender);
   const mode = entry?.sync ?? null;
+  // Whether commits wait for this standby.
   const isAwaited = (mode === 'sync' || mode === 'quorum') && sender?.report != null && waitsForStandbys(sender.report);
   const missingBytes = countMissingBytes(standby, servers);
   return {

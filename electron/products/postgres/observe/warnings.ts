@@ -29,6 +29,10 @@ export function buildPostgresWarnings(facts: PostgresWarningFacts, hasPersisted:
   return [...roleWarnings(facts, hasPersisted), ...buildServerWarnings(facts, hasPersisted)];
 }
 
+/**
+ * Returns the warnings about the roles of the servers. The cases, in order, are: a split brain, a primary that hangs, a
+ * working primary whose standbys may not replicate, and no primary.
+ */
 function roleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { database } = facts;
   const quorum = getQuorum(database);
@@ -36,21 +40,21 @@ function roleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): 
   const hungServer = facts.servers.find(
     ({ isStalled, answers, refusal }) => isStalled === true && !answers && refusal === null,
   );
-  if (
+  const isPrimaryHung =
     quorum.state === 'unknown' &&
     hungServer !== undefined &&
-    findReplica(database, hungServer.node.name)?.leads === true
-  )
-    return [hangingPrimaryWarning(hungServer.node.name, facts)];
+    findReplica(database, hungServer.node.name)?.leads === true;
+  if (isPrimaryHung) return [hangingPrimaryWarning(hungServer.node.name, facts)];
   if (quorum.state !== 'no-leader')
     return database.replicas.flatMap((one) => notReplicatingWarnings(one, facts, hasPersisted));
-  const blocked = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
+  const blockedReplicas = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
   return [
     ...noPrimaryWarnings(facts, quorum, hasPersisted),
-    ...listImpairmentWarnings({ ...database, replicas: blocked }),
+    ...listImpairmentWarnings({ ...database, replicas: blockedReplicas }),
   ];
 }
 
+/** Warns of several primaries, and advises keeping the one on the newest timeline. */
 function splitBrainWarnings(
   { lab, database }: PostgresWarningFacts,
   quorum: Quorum,
@@ -59,29 +63,29 @@ function splitBrainWarnings(
   const { leaders } = quorum;
   const { id, short, replicas } = database;
   if (!hasPersisted('split', debounceMs.role)) return [];
-  const timeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
-  const [newest = '', ...older] = leaders.toSorted((a, b) => timeline(b) - timeline(a));
-  const rejoin = actionRemedy('rejoin', older[0]);
+  const getTimeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
+  const [newestPrimary = '', ...olderPrimaries] = leaders.toSorted((a, b) => getTimeline(b) - getTimeline(a));
+  const rejoinRemedy = actionRemedy('rejoin', olderPrimaries[0]);
   const isCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
   const waitingNote = describeBlockedCommits(quorum);
   const acceptClause = waitingNote === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
-  const timelines = leaders.map((node) => `${node} on timeline ${timeline(node)}`);
+  const timelines = leaders.map((node) => `${node} on timeline ${getTimeline(node)}`);
   return [
     {
       code: 'database/split',
       message: `${short} is split: ${formatList(leaders)} are primaries${acceptClause} (${formatList(timelines)}).${waitingNote === null ? '' : ` ${waitingNote}.`}`,
-      fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newest}, which was promoted last: ${quoteRemedy(lab, rejoin)}. If ${older[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
-      remedies: isCut ? [] : [rejoin],
+      fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newestPrimary}, which was promoted last: ${quoteRemedy(lab, rejoinRemedy)}. If ${olderPrimaries[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
+      remedies: isCut ? [] : [rejoinRemedy],
       database: id,
     },
   ];
 }
 
 function hangingPrimaryWarning(node: string, { lab, database, servers }: PostgresWarningFacts): Warning {
-  const promote = adviseOnPostgresFailover(lab, database, servers).remedies?.find(
+  const promoteRemedy = adviseOnPostgresFailover(lab, database, servers).remedies?.find(
     (one) => one.do === 'action' && one.action === 'promote',
   );
-  const restart = advise(lab, `A restart of ${node} keeps all its writes`, {
+  const restartAdvice = advise(lab, `A restart of ${node} keeps all its writes`, {
     do: 'restart',
     nodes: [node],
   });
@@ -89,13 +93,19 @@ function hangingPrimaryWarning(node: string, { lab, database, servers }: Postgre
     code: 'database/no-active',
     message: `The server on ${node} is the primary of ${database.short}, but does not respond.`,
     ...unknownCause(
-      promote === undefined ? restart.fix : `${restart.fix}. Or replace it: ${quoteRemedy(lab, promote)}`,
+      promoteRemedy === undefined
+        ? restartAdvice.fix
+        : `${restartAdvice.fix}. Or replace it: ${quoteRemedy(lab, promoteRemedy)}`,
     ),
-    remedies: [...restart.remedies, ...(promote === undefined ? [] : [promote])],
+    remedies: [...restartAdvice.remedies, ...(promoteRemedy === undefined ? [] : [promoteRemedy])],
     database: database.id,
   };
 }
 
+/**
+ * Warns that no primary accepts writes. The quorum's `leaders` can only hold a primary that is cut off here, and
+ * `voting` holds the servers that work.
+ */
 function noPrimaryWarnings(
   { lab, database, servers }: PostgresWarningFacts,
   { leaders, voting }: Quorum,
@@ -105,21 +115,22 @@ function noPrimaryWarnings(
   const standbys = voting.filter((node) => !leaders.includes(node));
   if (!hasPersisted('none', debounceMs.role)) return [];
   const [cutOffPrimary] = leaders;
-  const [standby] = standbys;
+  const [firstStandby] = standbys;
   const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
   const why =
     cutOffPrimary !== undefined
       ? `${cutOffPrimary} is the primary of ${short}, but is cut off, so writes from other nodes fail.`
       : `${short} has no primary, so writes fail.`;
   const serversNote =
-    standby === undefined
+    firstStandby === undefined
       ? `Its ${plural(stopped.length, 'server', 'servers')} on ${formatList(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
       : `The ${plural(standbys.length, 'standby', 'standbys')} on ${formatList(standbys)} can only be read.`;
   const advice = adviseOnPostgresFailover(lab, database, servers);
   // Mark the warning as `unfinished` if no stopped server has ever run: `initdb` leaves data without a server for a
   // moment.
   const hasNoServerRun =
-    standby === undefined && servers.every(({ absence, stop }) => absence !== 'stopped' || stop?.neverRan !== false);
+    firstStandby === undefined &&
+    servers.every(({ absence, stop }) => absence !== 'stopped' || stop?.neverRan !== false);
   return [
     {
       code: 'database/no-active',
@@ -131,6 +142,10 @@ function noPrimaryWarnings(
   ];
 }
 
+/**
+ * Returns the warnings about one standby. The cases, in order, are: its replay is paused; it cannot take over (it is
+ * `impaired`) or it works; it does not replicate (`outOfSync`).
+ */
 function notReplicatingWarnings(
   replica: Replica,
   { lab, database, servers }: PostgresWarningFacts,

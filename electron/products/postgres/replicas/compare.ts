@@ -34,6 +34,7 @@ export async function describeCommitLoss(
     : describeUnreplicatedCommits(operator, replicaState, survivor).catch(ifUnreadable(unreadableMessage));
 }
 
+/** Returns a `catch` handler that gives the fallback if a replica's data cannot be read, and rethrows other errors. */
 const ifUnreadable =
   <T>(fallback: T) =>
   (error: unknown): T => {

@@ -28,14 +28,15 @@ export async function findFork(operator: Operator, replica: WalState, other: Liv
     ];
     return record === '' || otherRecord === '' ? null : record === otherRecord;
   };
-  // If the timeline's first record is gone, rely on `computeFork`, which has compared the timeline's length. It cannot
-  // do that for a crashed primary, whose WAL has no known end, so compare the last shared segment then.
+  // Compare the timeline's first record. If that record is gone, `computeFork` is trusted, because it has compared the
+  // timeline's length. A crashed primary has no known end of its WAL and so no length. For it, the first record of the
+  // last shared segment (WAL file) is compared instead.
   const hasCrashed = replica.isPrimary && replica.end === null;
   const lastSegmentBegin = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
-  const isSame =
-    (await hasSameRecord(currentTimeline.begin)) ?? (hasCrashed ? await hasSameRecord(lastSegmentBegin) : true);
-  if (isSame === null) return { ...fork, mayBeTwin: true };
-  return isSame ? fork : { index: fork.index, position: currentTimeline.begin, isTwin: true };
+  let isSameTimeline = await hasSameRecord(currentTimeline.begin);
+  isSameTimeline ??= hasCrashed ? await hasSameRecord(lastSegmentBegin) : true;
+  if (isSameTimeline === null) return { ...fork, mayBeTwin: true };
+  return isSameTimeline ? fork : { index: fork.index, position: currentTimeline.begin, isTwin: true };
 }
 
 /**

@@ -73,7 +73,8 @@ export function computeFork(replica: WalState, other: WalState & { readonly end:
   const firstDifference = replica.history.findIndex(
     ({ number, begin }, at) => other.history[at]?.number !== number || other.history[at].begin !== begin,
   );
-  const index = (firstDifference === -1 ? replica.history.length : firstDifference) - 1;
+  const sharedTimelineCount = firstDifference === -1 ? replica.history.length : firstDifference;
+  const index = sharedTimelineCount - 1;
   const lastSharedTimeline = replica.history[index];
   if (lastSharedTimeline === undefined) return null;
   // Where each replica has left the shared timeline. Undefined if it is still on it.
@@ -88,6 +89,7 @@ export function computeFork(replica: WalState, other: WalState & { readonly end:
   const isOtherPrimaryOfTimeline = otherTimelineEnd === undefined && other.isPrimary;
   if (isPrimaryOfTimeline && (hasOtherMoreOfTimeline || isOtherPrimaryOfTimeline))
     return { index, position: lastSharedTimeline.begin, isTwin: true };
+  // The fork is where the first of the two leaves the shared timeline, or where the WAL of `other` ends.
   const otherEnd = otherTimelineEnd ?? other.end;
   return { index, position: timelineEnd !== undefined && timelineEnd < otherEnd ? timelineEnd : otherEnd };
 }
@@ -108,9 +110,12 @@ export interface WalSegment {
  */
 export function parseWalSegments(names: readonly string[], segmentBytes: bigint): readonly WalSegment[] {
   // A name has three numbers of eight digits: the timeline, the upper 32 bits of the position, and the segment.
-  const hex = (name: string, at: number) => BigInt(`0x${name.slice(at, at + 8)}`);
+  const readHexField = (name: string, at: number) => BigInt(`0x${name.slice(at, at + 8)}`);
   return names
     .filter((name) => /^[0-9A-F]{24}$/.test(name))
-    .map((name) => ({ timeline: Number(hex(name, 0)), begin: (hex(name, 8) << 32n) + hex(name, 16) * segmentBytes }))
+    .map((name) => ({
+      timeline: Number(readHexField(name, 0)),
+      begin: (readHexField(name, 8) << 32n) + readHexField(name, 16) * segmentBytes,
+    }))
     .toSorted((a, b) => Number(a.begin - b.begin));
 }

@@ -16,18 +16,22 @@ export interface LiveWalState extends WalState {
 const walEndExpression = `CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_flush_lsn() END`;
 
 /** The query for the newest segment of each timeline. */
-const newestSegments = `SELECT string_agg(name, ',') FROM (SELECT max(name) AS name FROM pg_ls_waldir() WHERE length(name) = 24 GROUP BY left(name, 8)) AS newest`;
+const newestSegmentsQuery = `SELECT string_agg(name, ',') FROM (SELECT max(name) AS name FROM pg_ls_waldir() WHERE length(name) = 24 GROUP BY left(name, 8)) AS newest`;
 
-const walStateQuery = `SELECT system_identifier, pg_is_in_recovery(), ${walEndExpression}, (${newestSegments}), bytes_per_wal_segment FROM pg_control_system(), pg_control_init()`;
+const walStateQuery = `SELECT system_identifier, pg_is_in_recovery(), ${walEndExpression}, (${newestSegmentsQuery}), bytes_per_wal_segment FROM pg_control_system(), pg_control_init()`;
 
 /** Queries the running server of a node for its WAL state. @throws LabError 'command/*' | 'source/unreadable' */
 export async function queryWalState(operator: Operator, node: string): Promise<LiveWalState> {
   const row = await operator.run(psqlQueryCommand(node, walStateQuery));
-  const [system = '', recovery, endText = '', newest = '', bytes = ''] = row.split('|');
+  const [system = '', recovery, endText = '', newestSegmentNames = '', bytes = ''] = row.split('|');
   const end = parseWalPosition(endText);
   if (end === null || !/^\d+$/.test(bytes)) throw createUnreadableError(node, row);
   const segmentBytes = BigInt(bytes);
-  const history = await readCurrentHistory(operator, node, parseWalSegments(newest.split(','), segmentBytes));
+  const history = await readCurrentHistory(
+    operator,
+    node,
+    parseWalSegments(newestSegmentNames.split(','), segmentBytes),
+  );
   return { node, system, isPrimary: recovery === 'f', history, end, segmentBytes };
 }
 
@@ -45,17 +49,17 @@ export async function readWalStateFromFiles(operator: Operator, node: string): P
       `${postgresBinFolder}/pg_controldata ${postgresDataFolder} | grep -E '${fieldsPattern}'`,
     ),
   );
-  const value = (name: string) => new RegExp(`${name}: +(.*)`).exec(text)?.[1] ?? '';
-  const [state, bytes] = [value('cluster state'), value('per WAL segment')];
+  const readField = (name: string) => new RegExp(`${name}: +(.*)`).exec(text)?.[1] ?? '';
+  const [state, bytes] = [readField('cluster state'), readField('per WAL segment')];
   if (!/^\d+$/.test(bytes)) throw createUnreadableError(node, text);
   const segmentBytes = BigInt(bytes);
   return {
     node,
-    system: value('system identifier'),
+    system: readField('system identifier'),
     isPrimary: state !== 'in archive recovery' && state !== 'shut down in recovery',
     history: await readCurrentHistory(operator, node, await listWalSegments(operator, { node, segmentBytes })),
     // The end is only known after a clean shutdown, whose checkpoint is the last record that a primary writes.
-    end: state === 'shut down' ? parseWalPosition(value('checkpoint location')) : null,
+    end: state === 'shut down' ? parseWalPosition(readField('checkpoint location')) : null,
     segmentBytes,
   };
 }

@@ -32,6 +32,7 @@ export async function describeUnreplicatedCommits(
     if (index < fork.index || timelineEnd === from) continue;
     const timelineSegments = segments.filter(({ timeline }) => timeline === number);
     const [oldest, newest] = [timelineSegments[0], timelineSegments.at(-1)];
+    // The server has already removed some of the segments (WAL files) after the fork.
     if (oldest === undefined || oldest.begin > from) isWalIncomplete = true;
     if (oldest === undefined || newest === undefined) continue;
     const to = timelineEnd ?? newest.begin + replica.segmentBytes;
@@ -40,9 +41,9 @@ export async function describeUnreplicatedCommits(
     // record, which pg_waldump would skip if it started there.
     const start = timelineSegments.findLast((segment) => segment.begin < from)?.begin ?? oldest.begin;
     const countUpTo = (end: bigint) => countCommits(operator, { node: replica.node, timeline: number, start, end });
-    const total = start < to ? await countUpTo(to) : 0;
-    const commitsBeforeFrom = total > 0 && start < from ? await countUpTo(from) : 0;
-    commits += total - commitsBeforeFrom;
+    const commitsBeforeTo = start < to ? await countUpTo(to) : 0;
+    const commitsBeforeFrom = commitsBeforeTo > 0 && start < from ? await countUpTo(from) : 0;
+    commits += commitsBeforeTo - commitsBeforeFrom;
   }
   const lacksClause = `that ${other.node} lacks`;
   if (commits > 0)

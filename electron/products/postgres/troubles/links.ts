@@ -9,10 +9,13 @@ import { containsPattern } from '../../../../shared/text/matches.ts';
 const isolatePrimary = cutLinks('leader', 'followers');
 const expectsSplit = { headline: 'is split', expect: 'split', warnings: ['database/split', 'link/cut'] } as const;
 const expectsNoWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
-const synchronous = { synchronous: true };
+const synchronousSettings = { synchronous: true };
 const printStartTime = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
 
-const query = (on: NodeSelector, statement: string): FaultStep => ({ on, run: `timeout 5 ${sqlScript(statement)}` });
+const succeedingQuery = (on: NodeSelector, statement: string): FaultStep => ({
+  on,
+  run: `timeout 5 ${sqlScript(statement)}`,
+});
 const failingQuery = (on: NodeSelector, statement: string): FaultStep => ({
   on,
   run: `! timeout 5 ${sqlScript(statement)}`,
@@ -27,7 +30,7 @@ const onlyNewPrimaryCommits: TroubleClaim = {
     ),
 };
 
-const proposesOther: TroubleClaim = {
+const proposesUpToDateStandby: TroubleClaim = {
   text: 'only the standby with all commits is proposed',
   holds: ({ warnings }, nodes) =>
     isDeepStrictEqual(warnings.find(({ code }) => code === 'database/no-active')?.remedies, [
@@ -37,9 +40,11 @@ const proposesOther: TroubleClaim = {
 
 /**
  * The troubles with partitions and slow links in a PostgreSQL lab. Nodes are called by their roles before the fault:
- * `leader` (the primary), `follower` and `other` (the two standbys). `stage` causes the fault, `headline` is a part of
- * the expected headline, and `claims` are further checks of the view. `sequel` lists further steps with their expected
- * outcomes.
+ * `leader` (the primary), `follower` and `other` (the two standbys). In each trouble:
+ * - `stage` causes the fault.
+ * - `headline` is a part of the expected headline, and `claims` are further checks of the view.
+ * - `sequel` lists further steps. A step with `do` runs an action, which must fail with the text in `refused` if that
+ *   is given. Writes must succeed on the nodes in `writeOn`, and fail on those in `failOn`.
  */
 export const postgresLinkTroubles: readonly Trouble[] = [
   exactTrouble({
@@ -59,14 +64,14 @@ export const postgresLinkTroubles: readonly Trouble[] = [
     ],
     ...expectsSplit,
     sequel: [
-      query('leader', 'CREATE TABLE old_side ()'),
-      query('follower', 'CREATE TABLE new_side ()'),
+      succeedingQuery('leader', 'CREATE TABLE old_side ()'),
+      succeedingQuery('follower', 'CREATE TABLE new_side ()'),
       { on: 'leader', do: 'rejoin', with: { force: true }, refused: 'their link is cut' },
       { on: 'leader', run: `[ "$(${printStartTime})" = "$startedAt" ]` },
       { on: 'all', remedy: 'heal' },
       { on: 'leader', do: 'rejoin', refused: 'Data would be lost' },
       { on: 'leader', do: 'rejoin', with: { force: true } },
-      query('leader', 'TABLE new_side'),
+      succeedingQuery('leader', 'TABLE new_side'),
     ],
   }),
   exactTrouble({
@@ -90,7 +95,7 @@ export const postgresLinkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'links-slow',
     title: 'All links have a delay of 700 ms',
-    stage: [delayLinks(700), query('leader', 'CREATE TABLE slow ()')],
+    stage: [delayLinks(700), succeedingQuery('leader', 'CREATE TABLE slow ()')],
     headline: 'Can lose only',
     warnings: ['link/slow'],
     stableMs: 24_000,
@@ -99,32 +104,39 @@ export const postgresLinkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'synchronous-isolated',
     title: 'A synchronous primary is isolated',
-    settings: synchronous,
+    settings: synchronousSettings,
     stage: [isolatePrimary],
     ...expectsNoWrites,
   }),
   exactTrouble({
     name: 'synchronous-split',
     title: 'A standby was promoted while a synchronous primary is isolated',
-    settings: synchronous,
+    settings: synchronousSettings,
     stage: [isolatePrimary, { on: 'follower', do: 'promote' }],
     ...expectsSplit,
     claims: [onlyNewPrimaryCommits],
-    sequel: [failingQuery('leader', 'CREATE TABLE old_side ()'), query('follower', 'CREATE TABLE new_side ()')],
+    sequel: [
+      failingQuery('leader', 'CREATE TABLE old_side ()'),
+      succeedingQuery('follower', 'CREATE TABLE new_side ()'),
+    ],
   }),
   exactTrouble({
     name: 'synchronous-commit-missed',
     title: 'The primary is lost after a standby has missed a synchronous commit',
-    settings: synchronous,
-    stage: [cutLinks('follower', 'all'), query('leader', 'CREATE TABLE kept ()'), { on: 'leader', act: 'kill' }],
+    settings: synchronousSettings,
+    stage: [
+      cutLinks('follower', 'all'),
+      succeedingQuery('leader', 'CREATE TABLE kept ()'),
+      { on: 'leader', act: 'kill' },
+    ],
     headline: 'no primary',
     expect: 'no-writes',
     warnings: ['database/no-active', 'link/cut', 'node/away'],
-    claims: [proposesOther],
+    claims: [proposesUpToDateStandby],
     sequel: [
       { on: 'follower', do: 'promote', refused: 'Data would be lost' },
       { on: 'other', do: 'promote' },
-      query('other', 'TABLE kept'),
+      succeedingQuery('other', 'TABLE kept'),
     ],
   }),
 ];

@@ -9,7 +9,7 @@ import { pidFile, postgresConfigFolder } from '../commands.ts';
 import { asPostgresScript, alterSystemScript, sqlScript } from './scripts.ts';
 import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
-const promote = sqlScript('SELECT pg_promote()');
+const promoteScript = sqlScript('SELECT pg_promote()');
 
 /** Writes on the primary without waiting for standbys, so that they have something to replicate. */
 const writeOnPrimary: FaultStep = {
@@ -30,7 +30,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
       name: `standby-node-${state}`,
       title: `A standby's node is ${state}`,
       stage: [{ on: 'follower', act }],
-      margin: resumesAfterPromotion(promote, 1, 'lost'),
+      margin: resumesAfterPromotion(promoteScript, 1, 'lost'),
       ...(act === 'cut' && { warning: 'replica/not-in-sync' }),
     }),
   ),
@@ -45,7 +45,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
     name: 'standby-killed',
     title: 'The server of a standby was killed',
     stage: [{ on: 'follower', run: asPostgresScript(`pkill -KILL -F ${pidFile}`) }, writeOnPrimary],
-    margin: resumesAfterPromotion(promote, 1, 'running'),
+    margin: resumesAfterPromotion(promoteScript, 1, 'running'),
     warning: 'replica/stopped',
   }),
   marginTrouble({
@@ -57,12 +57,12 @@ export const postgresMarginTroubles: readonly Trouble[] = [
         run: `sed -i 's/^host all app/hostssl all app/' ${postgresConfigFolder}/pg_hba.conf && systemctl reload postgresql`,
       },
     ],
-    margin: resumesAfterPromotion(promote, 2, 'running'),
+    margin: resumesAfterPromotion(promoteScript, 2, 'running'),
   }),
   marginTrouble({
     name: 'split-loses-writes',
     title: 'A second primary lacks the writes of the first',
-    stage: [{ on: 'follower', run: promote }, writeOnPrimary],
+    stage: [{ on: 'follower', run: promoteScript }, writeOnPrimary],
     margin: {
       expect: 'split',
       claims: [replicasInSync(1)],
@@ -78,6 +78,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
     title: 'Commits wait for standbys whose receivers hang',
     stage: [
       makeSynchronous,
+      // The brackets keep the pattern from matching the command line of its own shell.
       { on: 'followers', run: asPostgresScript('pkill -STOP -f "walreceive[r]"') },
       writeOnPrimary,
     ],
@@ -104,6 +105,6 @@ export const postgresMarginTroubles: readonly Trouble[] = [
         run: `${alterSystemScript('synchronous_commit = local')} && ${alterSystemScript("synchronous_standby_names = 'typo'")}`,
       },
     ],
-    margin: resumesAfterPromotion(promote, 2, 'running'),
+    margin: resumesAfterPromotion(promoteScript, 2, 'running'),
   }),
 ];

@@ -23,15 +23,15 @@ import { asPostgresScript, restartServerScript, alterSystemScript, sqlScript, wh
  * @param connect a script that sets libpq's variables for the client's login
  */
 export function psqlClient(database: string, connect: string): ClientScripts {
-  const run = (statement: string) =>
+  const buildClientScript = (statement: string) =>
     `${connect}\nPGCONNECT_TIMEOUT=${clientTimeoutExpression(2)} psql -XAtq -v ON_ERROR_STOP=1 -c "${statement}"`;
   return {
     database: 'postgres',
     failover: 15,
-    prepare: run('CREATE TABLE IF NOT EXISTS recipe_test (drill text, n int)'),
-    write: run("INSERT INTO recipe_test VALUES ('$drill', $n)"),
+    prepare: buildClientScript('CREATE TABLE IF NOT EXISTS recipe_test (drill text, n int)'),
+    write: buildClientScript("INSERT INTO recipe_test VALUES ('$drill', $n)"),
     has: `psql -XAt ${database} -c "SELECT n FROM recipe_test WHERE drill = '$drill' AND n = $n" | grep .`,
-    list: run('TABLE recipe_test'),
+    list: buildClientScript('TABLE recipe_test'),
   };
 }
 
@@ -44,12 +44,12 @@ export function psqlClient(database: string, connect: string): ClientScripts {
  * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
  */
 const troubleOn =
-  (who: 'leader' | 'follower', expect: ExpectedVerdict) =>
-  (name: string, title: string, run: string, says: ExpectedWarning): Trouble => ({
+  (targetNode: 'leader' | 'follower', expect: ExpectedVerdict) =>
+  (name: string, title: string, script: string, says: ExpectedWarning): Trouble => ({
     name,
     title,
-    stage: [{ on: who, run }],
-    says: { about: who, ...says },
+    stage: [{ on: targetNode, run: script }],
+    says: { about: targetNode, ...says },
     expect,
   });
 
@@ -58,6 +58,7 @@ const onPrimary = (...args: Parameters<typeof onStandby>): Trouble => ({
   ...troubleOn('leader', 'no-writes')(...args),
   leavesNoTrace: true,
 });
+/** Declares a trouble on a standby, after which clients can still write, and the lab can only lose a standby. */
 const onStandby = troubleOn('follower', 'followers');
 
 /**
