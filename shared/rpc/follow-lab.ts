@@ -15,30 +15,31 @@ export function followLab(
   onEnd: (error: WireError | null) => void,
   options: { readonly boundPortsOnly?: boolean } = {},
 ): () => void {
-  let isOpen = true;
-  let stopLab = () => {};
-  let stopList = () => {};
+  let isFollowing = true;
+  let unsubscribeFromLab = () => {};
+  let unsubscribeFromLabList = () => {};
   const watch = () => {
-    stopLab = client.subscribe('lab', { lab, ...options }, onView, (error) => {
+    unsubscribeFromLab = client.subscribe('lab', { lab, ...options }, onView, (error) => {
       onEnd(error);
-      if (isOpen) waitForNext();
+      if (isFollowing) waitForRedeploy();
     });
   };
-  const waitForNext = () => {
-    // The list can still contain the destroyed lab, so wait until it has been absent once.
+  const waitForRedeploy = () => {
+    // The list of labs can still contain the destroyed lab. So the name only counts as a new lab after it has been
+    // absent once.
     let hasBeenAbsent = false;
-    stopList = client.subscribe('labs', {}, (labs) => {
+    unsubscribeFromLabList = client.subscribe('labs', {}, (labs) => {
       if (!labs.some(({ name }) => name === lab)) hasBeenAbsent = true;
       else if (hasBeenAbsent) {
-        stopList();
+        unsubscribeFromLabList();
         watch();
       }
     });
   };
   watch();
   return () => {
-    isOpen = false;
-    stopLab();
-    stopList();
+    isFollowing = false;
+    unsubscribeFromLab();
+    unsubscribeFromLabList();
   };
 }

@@ -32,9 +32,10 @@ export interface TransferContext {
 }
 
 /**
- * Streams files into a lab, where its product reads them without changing the lab's data.
- * @param use gets the id for `data.load`. The files are discarded when it has ended, or later if a load still needs
- *   them
+ * Streams files into a lab, where its product checks them without changing the lab's data. Then calls `use` with the
+ * preview of the load.
+ * @param use also gets the id for `data.load`. The files are discarded when `use` has finished, or later if a load
+ *   still needs them
  * @throws LabError
  */
 export function withCheckedFiles<T>(
@@ -46,7 +47,7 @@ export function withCheckedFiles<T>(
   const inputs = sources.map(({ name, entries }) => ({ name, isFolder: entries[0]?.read === null }));
   const bytes = sources.flatMap(({ entries }) => entries).reduce((sum, entry) => sum + entry.bytes, 0);
   return withTransfer(context, { lab, inputs, bytes, add }, async (id) => {
-    let sent = 0;
+    let sentBytes = 0;
     for (const [index, { name, entries }] of sources.entries())
       for (const { path, read } of entries) {
         // In the node, each source is named after its index. A write with `entry` begins a file or folder, and later
@@ -55,10 +56,10 @@ export function withCheckedFiles<T>(
         await client.call('data.write', { id, entry, base64: '' }, signal);
         for await (const base64 of read?.() ?? []) {
           await client.call('data.write', { id, base64 }, signal);
-          sent += decodedLength(base64);
+          sentBytes += decodedLength(base64);
           // The total is too low if a source has an unknown size.
-          const ofTotal = sent > bytes ? '' : ` of ${formatDiskSize(bytes)}`;
-          onProgress?.(`Sending ${name}: ${formatDiskSize(sent)}${ofTotal}`);
+          const ofTotal = sentBytes > bytes ? '' : ` of ${formatDiskSize(bytes)}`;
+          onProgress?.(`Sending ${name}: ${formatDiskSize(sentBytes)}${ofTotal}`);
         }
       }
     return use(await client.call('data.preview', { id }, signal), id);
@@ -88,6 +89,7 @@ export function saveLabData(
   });
 }
 
+/** Opens a transfer in the backend, reports its progress while `use` runs, and always closes it. */
 async function withTransfer<T>(
   { client, signal, onProgress, onCleanupError }: TransferContext,
   request: DataRequest,
@@ -103,6 +105,7 @@ async function withTransfer<T>(
   }
 }
 
+/** Returns the number of bytes that a Base64 text encodes. */
 function decodedLength(base64: string): number {
   let paddingLength = 0;
   if (base64.endsWith('==')) paddingLength = 2;

@@ -5,6 +5,7 @@ import { formatList, plural } from './sentences.ts';
 /** Formats a size in decimal units, e.g. `286 B`, `4.1 kB`, `100 MB`. */
 export function formatByteSize(bytes: number): string {
   if (bytes < 1000) return `${bytes} B`;
+  // The thresholds are the sizes that would be rounded to `1000 kB` and to `10.0 kB`.
   return bytes < 999_500 ? `${(bytes / 1000).toFixed(bytes < 9950 ? 1 : 0)} kB` : formatDiskSize(bytes);
 }
 

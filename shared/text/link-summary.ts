@@ -25,8 +25,8 @@ export function describeCuts(cuts: readonly Direction[]): string {
   const directions = new Set(cuts.map(({ from, to }) => `${from} ${to}`));
   const isTwoWay = ({ from, to }: Direction) => directions.has(`${to} ${from}`);
   const [first] = cuts;
-  if (first !== undefined && directions.size === 2 && isTwoWay(first))
-    return `The link between ${formatList([first.from, first.to].toSorted(compareNames))} is cut`;
+  const isSingleLink = first !== undefined && directions.size === 2 && isTwoWay(first);
+  if (isSingleLink) return `The link between ${formatList([first.from, first.to].toSorted(compareNames))} is cut`;
   const oneWay = cuts.filter((one) => !isTwoWay(one));
   const clauses = [
     ...groupCuts(cuts.filter(isTwoWay)).map(
@@ -42,35 +42,36 @@ export function describeCuts(cuts: readonly Direction[]): string {
 }
 
 /**
- * Groups cuts into pairs `[receivers, senders]`, in which none of the receivers hears from any of the senders. The
- * receivers that miss the most senders come first, so a partition is described from its smaller side. Each pair of
- * nodes is named once.
+ * Groups cuts into pairs `[receivers, senders]`, in which none of the receivers hears from any of the senders.
+ * Receivers that miss exactly the same senders share a pair. Those that miss the most senders come first, so a
+ * partition is described from its smaller side. Two nodes are only paired once. Returns at most `maxClauses + 1` pairs,
+ * which is enough to tell that a sentence omits some.
  */
 function groupCuts(cuts: readonly Direction[]): readonly (readonly [readonly string[], readonly string[]])[] {
   const cutSendersByReceiver = new Map<string, Set<string>>();
   for (const { from, to } of cuts)
     cutSendersByReceiver.set(to, (cutSendersByReceiver.get(to) ?? new Set<string>()).add(from));
-  const sides: [string[], string[]][] = [];
+  const pairs: [string[], string[]][] = [];
   const sendersOf = (node: string) => [...(cutSendersByReceiver.get(node) ?? [])];
   const receivers = [...cutSendersByReceiver.keys()].toSorted(
     (a, b) => (cutSendersByReceiver.get(b)?.size ?? 0) - (cutSendersByReceiver.get(a)?.size ?? 0) || compareNames(a, b),
   );
   for (const node of receivers) {
-    const others = sendersOf(node);
-    if (others.length === 0 || sides.length > maxClauses) continue;
-    const group = receivers.filter(
-      (one) =>
-        cutSendersByReceiver.get(one)?.size === others.length &&
-        others.every((other) => cutSendersByReceiver.get(one)?.has(other)),
+    const senders = sendersOf(node);
+    if (senders.length === 0 || pairs.length > maxClauses) continue;
+    const similarReceivers = receivers.filter(
+      (receiver) =>
+        cutSendersByReceiver.get(receiver)?.size === senders.length &&
+        senders.every((sender) => cutSendersByReceiver.get(receiver)?.has(sender)),
     );
-    sides.push([group, others]);
+    pairs.push([similarReceivers, senders]);
     // Remove the cuts that this pair describes, in both directions.
-    for (const one of group) {
-      cutSendersByReceiver.delete(one);
-      for (const other of others) cutSendersByReceiver.get(other)?.delete(one);
+    for (const receiver of similarReceivers) {
+      cutSendersByReceiver.delete(receiver);
+      for (const sender of senders) cutSendersByReceiver.get(sender)?.delete(receiver);
     }
   }
-  return sides;
+  return pairs;
 }
 
 /** Describes link faults other than cuts, e.g. `The link between node-1 and node-2 is delayed by 700 ms`. */

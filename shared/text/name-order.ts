@@ -1,7 +1,7 @@
 /**
- * Matches the names that can be compared without a collator, such as those of labs, nodes and versions. They have at
- * most 15 digits in a row, so each number is exact as a `number`. For these names, the collator's order is that of
- * ASCII: hyphen, dot, digits, letters.
+ * Matches *plain* names, such as those of labs, nodes and versions, which can be compared without a collator. They
+ * consist of hyphens, dots, digits and lower-case letters, which a collator sorts in ASCII order. They have at most 15
+ * digits in a row, so each number is exact as a `number`.
  */
 const plainName = /^(?!.*\d{16})[a-z\d.-]{0,32}$/;
 
@@ -30,6 +30,7 @@ export function compareNames(a: string, b: string): number {
   }
 }
 
+/** Returns the index after the digits that begin at `from`, or `from` itself if there is no digit. */
 function endOfDigits(name: string, from: number): number {
   let end = from;
   // 48 to 57 are the codes of `0` to `9`.

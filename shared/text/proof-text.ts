@@ -36,7 +36,10 @@ const judgementTexts: Readonly<Record<ProofJudgement, string>> = {
   'too-careful': 'too careful',
 };
 
-/** Formats one trial (the kill of one node) as the cells of a row in a proof's table. */
+/**
+ * Formats one trial (the kill of one node) as the cells of a row in a proof's table. In the trial, `predicted` is
+ * whether the headline promised writes, `maybe` marks a predicted failure as uncertain, and `happened` is the outcome.
+ */
 export function formatTrialCells({ predicted, maybe, happened, judgement, secondsWithoutWrites }: TrialResult) {
   const failedBeforeKill = happened === 'no-first-write';
   const predictionBeforeKill = predicted ? 'clients can write' : 'no writes now';
@@ -51,7 +54,8 @@ export function formatTrialCells({ predicted, maybe, happened, judgement, second
 }
 
 /**
- * Returns further details of a trial, a sentence each.
+ * Returns further details of a trial, a sentence each: a changed headline, the `reason` for predicting a failure, and
+ * `why` writes really failed.
  * @param initialHeadline the headline with which the proof began
  */
 export function listTrialNotes(trial: TrialResult, initialHeadline: string): readonly string[] {
@@ -64,7 +68,10 @@ export function listTrialNotes(trial: TrialResult, initialHeadline: string): rea
   ];
 }
 
-/** States a proof's result in a sentence. Null until there is one. */
+/**
+ * States a proof's result in a sentence. Null until there is a result. `judgement` is the worst of all trials: the
+ * headline promised `too-much`, was `too-careful`, or was `right`.
+ */
 export function summariseProof({
   judgement,
   trials,
@@ -78,9 +85,9 @@ export function summariseProof({
     worstTrials.map(({ node }) => node),
     'or',
   );
-  const failsNow = worstTrials.some(({ happened }) => happened === 'no-first-write');
+  const failedBeforeKill = worstTrials.some(({ happened }) => happened === 'no-first-write');
   if (judgement === 'too-much')
-    return `The headline promised too much: ${failsNow ? 'clients cannot write even before a kill' : `the lab cannot lose ${nodes}`}.`;
+    return `The headline promised too much: ${failedBeforeKill ? 'clients cannot write even before a kill' : `the lab cannot lose ${nodes}`}.`;
   if (judgement === 'too-careful') return `The headline is too careful: the lab can lose ${nodes}.`;
   if (worstTrials.every(({ happened }) => happened === 'no-first-write'))
     return 'Clients cannot write, and the headline does not say that they can. No node was killed.';
@@ -101,7 +108,10 @@ export function describeProofRestore({
   ];
 }
 
-/** Returns the text of the warning and the refusal for a lab whose proof has not ended. */
+/**
+ * Returns the message and the fix for a lab whose proof has not ended. They serve both as a warning, and as the error
+ * that refuses a change.
+ */
 export function describeOpenProof(
   lab: string,
   { snapshot, state, restores }: OpenProof,

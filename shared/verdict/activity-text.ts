@@ -13,9 +13,12 @@ export function describePromotion(database: DatabaseView): string {
 export const describePromoter = (database: DatabaseView): string => `by ${database.promotedBy ?? 'hand'}`;
 
 /**
- * Describes a primary/standby database (one without votes) in two parts:
- * `1 active, 1 of 2 backups in sync · promotion by hand`, `1 active, 1 of 2 backups can take over · promotion by
- * Pacemaker`, `2 active · split`, `none active · no writes`.
+ * Describes a primary/standby database (one without votes) in two parts: its replicas, and what a failure would mean.
+ * `phrases` has the product's own terms for active (primary) and backup (standby). Examples:
+ * - `1 active, 1 of 2 backups in sync · promotion by hand`
+ * - `1 active, 1 of 2 backups can take over · promotion by Pacemaker`
+ * - `2 active · split`
+ * - `none active · no writes`
  */
 export function describeActivity(database: DatabaseView, { state, leaders, canLose }: Quorum): string {
   const phrases = getRolePhrases(database);
@@ -67,6 +70,7 @@ interface Cell {
   readonly short: string;
   readonly traits: ReplicationTraits;
   readonly quorum: Quorum;
+  /** Who promotes a replica, e.g. `promotion by hand`. */
   readonly promotion: string;
 }
 
@@ -88,6 +92,7 @@ export function findActivityProblem(cells: readonly Cell[]): { readonly text: st
   const [first] = withoutActive;
   if (first === undefined) return null;
   const disconnectedActives = [...new Set(withoutActive.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+  // In the state `no-leader`, any node that is listed as a leader is active but disconnected.
   if (withoutActive.every(({ quorum }) => quorum.leaders.length > 0))
     return {
       text: `Clients cannot write to ${formatNames(withoutActive)}`,

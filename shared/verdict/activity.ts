@@ -15,9 +15,11 @@ export interface ReplicationStatus {
 }
 
 /**
- * Determines whether a backup is in sync. Checks the source and the connection to it, because ovsdb-server's
- * sync-status still says `replicating` long after the source has died. Returns null for a replica that is not a backup
- * or does not respond.
+ * Determines whether a backup (standby) is in sync with its *source*, the server that it replicates from. Returns null
+ * for a replica that is not a backup or does not respond.
+ * The backup's own status is not enough, because ovsdb-server still reports `replicating` long after the source has
+ * died. So this checks, in order: the backup's configuration and links, the state of the source, the connection to the
+ * source, and the number of missing rows.
  */
 export function getReplicationStatus(
   replica: Replica,
@@ -72,7 +74,10 @@ export function getReplicationStatus(
     : { state: 'behind', why: `${sync.behind} ${sync.behind === 1 ? 'row' : 'rows'} behind` };
 }
 
-/** Whether a server was active when it last responded and its node still runs. It may still accept writes. */
+/**
+ * Whether a server no longer responds (kind `unknown`: its node still runs), but was active at its last response. Such
+ * a server may still accept writes.
+ */
 export function mayBeActive({ kind, answers, leads }: Replica): boolean {
   return kind === 'unknown' && !answers && leads === true;
 }
@@ -99,12 +104,13 @@ export function listFailoverReadyNodes(database: DatabaseView): readonly string[
  * That includes an unresponsive replica on a running node, since it may be unresponsive only to Quorate.
  */
 export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replicas'>): readonly Replica[] {
+  // Isolated: disconnected from the network, or cut from every other replica that responds.
   const isIsolated = (replica: Replica) =>
     replica.cut === true ||
     (replica.cutFrom !== undefined &&
       replicas.every((other) => other === replica || !other.answers || isCutFrom(replica, other.node)));
-  // A failover manager skips a replica that it has excluded itself (`passedOver`), or cannot reach. The manager does
-  // not notice that a replica is behind or cannot write.
+  // A failover manager skips a replica that it has excluded itself (`passedOver`), or that is impaired. The exceptions
+  // are a replica that is behind or cannot write, since the manager does not notice that.
   const isRuledOut = ({ impaired, passedOver }: Replica) =>
     passedOver !== undefined || (impaired !== undefined && !['behind', 'cannot-write'].includes(impaired.cause));
   return replicas.filter(
@@ -133,13 +139,14 @@ export function explainUnfitCandidate(replica: Replica, database: DatabaseView):
   if (replica.impaired !== undefined) return replica.impaired.message;
   const replication = getReplicationStatus(replica, database);
   if (replication?.state === 'outOfSync') return `${replica.node} is not in sync: ${replication.why}`;
+  // Refusing clients only counts against a backup that responds.
   return replication === null ? null : (replica.refusesClients ?? null);
 }
 
 /**
- * Computes the equivalent of a quorum for a database without votes: its state is `quorum` if exactly one replica is
- * active. A disconnected replica that claims to be active counts, too. It still accepts writes from its own node, so
- * two such replicas are a split brain.
+ * Computes the equivalent of a quorum for a database without votes: the state is `quorum` if exactly one replica is
+ * active (the primary). A disconnected replica that claims to be active counts too, because it still accepts writes
+ * from its own node. Nodes of the kinds `none` and `spare` have no data, and are ignored.
  */
 export function tallyActiveReplicas(database: DatabaseView): Tally {
   const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'spare');
@@ -151,7 +158,8 @@ export function tallyActiveReplicas(database: DatabaseView): Tally {
   const [firstActive] = active;
   const asking = dataReplicas.some((replica) => replica.asking === true);
   const kinds = dataReplicas.map(({ kind }) => kind);
-  // If no server responds but their nodes report them as stopped, none of them can be active.
+  // The state is also known without any response, if a server is stopped on a running node and no server is merely
+  // unresponsive (`unknown`).
   const isKnown = responding.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
   const mayHaveUnseenActive = asking || !isKnown || dataReplicas.some(mayBeActive);
   const state = deriveState(responding, active, mayHaveUnseenActive);

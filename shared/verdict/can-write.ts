@@ -40,9 +40,11 @@ interface TalliedDatabase {
 }
 
 /**
- * Lists all requirements that writes currently depend on. A requirement says that `count` of the nodes in `among` must
- * survive. With `when`, it only applies if those nodes are lost. A requirement that is already violated is marked
- * `unsatisfiable`.
+ * Lists all requirements that writes currently depend on: those on the entry nodes, and for each database those on its
+ * replicas, its present state, its failover manager and its other components.
+ * A requirement says that `count` of the nodes in `among` must survive. With `when`, it only applies if the nodes in
+ * `when` are lost. `...unsatisfiable` sets `among` and `count` so that the requirement always fails. `short` is a
+ * database's short name.
  */
 export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
   const tallied = lab.databases.map((database) => ({ database, tally: getTally(database) }));
@@ -101,8 +103,9 @@ function stateRequirements({ database, tally }: TalliedDatabase): readonly Write
 }
 
 /**
- * Returns the reason for an outage if the only replica's node is stopped, paused or disconnected while client nodes
- * still run. That is certain without a response from any server.
+ * Explains an outage of a database with a single replica whose node is stopped, paused or disconnected. The outage is
+ * certain although no server responds. Null in any other case, and if no client node (kind `none`: it has no replica)
+ * responds.
  */
 function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
   const [onlyReplica, secondReplica] = replicas.filter(({ kind }) => kind !== 'none');
@@ -135,14 +138,14 @@ function managerRequirements(
   return listManagerDatabases(database, tallied)
     .filter((manager) => manager.database.withoutQuorum === 'freezes' && manager.tally.state !== 'unknown')
     .map((manager) => {
-      const votes = quorumRequirement(manager.database.short, manager.tally);
-      return { ...votes, cause: 'no-promotion', why: `${votes.why} to promote a copy`, when: [leader] };
+      const managerQuorum = quorumRequirement(manager.database.short, manager.tally);
+      return { ...managerQuorum, cause: 'no-promotion', why: `${managerQuorum.why} to promote a copy`, when: [leader] };
     });
 }
 
 /**
- * With cut links, requires the primary, and a candidate to succeed it, to be on the side that has the failover
- * manager's quorum. The manager only runs servers on that side.
+ * Returns the requirements that cut links add. A failover manager only runs servers on the side that has its quorum. So
+ * the primary must be on that side, and if the primary is lost, so must a standby that can take over.
  */
 function partitionRequirements(
   { database, tally: { leader } }: TalliedDatabase,
@@ -157,14 +160,14 @@ function partitionRequirements(
   const cutFrom = (node: string) => replicas.find((one) => one.node === node)?.cutFrom;
   // If the voters are an external store such as etcd, rather than the manager itself, reaching any one of them is
   // enough.
-  const hasQuorum = (node: string) =>
+  const isOnQuorumSide = (node: string) =>
     voting.includes(node) ||
     (traits.needsAllLinks !== true && voting.some((voter) => cutFrom(node)?.includes(voter) !== true));
-  const isLeaderCutOff = !hasQuorum(leader) && cutFrom(leader) !== undefined;
+  const isLeaderCutOff = !isOnQuorumSide(leader) && cutFrom(leader) !== undefined;
   if (isLeaderCutOff && withoutQuorum === undefined)
     return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...unsatisfiable }];
   const why = `No ${getRolePhrases(database).backup} of ${database.short} is in the quorum of ${short}`;
-  const among = listFailoverReadyNodes(database).filter(hasQuorum);
+  const among = listFailoverReadyNodes(database).filter(isOnQuorumSide);
   return [{ cause: 'no-successor', why, among, count: 1, when: [leader] }];
 }
 
@@ -199,6 +202,7 @@ function entryRequirements({ nodes, state }: VerdictInput): readonly WriteRequir
     });
 }
 
+/** Says why clients cannot use an entry node, e.g. `is paused`. Null if no reason is known. */
 function describeUnavailability(
   { state, cut, answers }: VerdictInput['nodes'][number],
   isForming: boolean,
@@ -209,5 +213,7 @@ function describeUnavailability(
   if (state !== 'running') return 'is not running';
   if (cut === true) return 'is disconnected';
   // Before the lab has formed, the entry node has no configuration and cannot respond.
-  return !isForming && answers?.answers === false && answers.asking !== true ? 'does not respond' : null;
+  if (isForming) return null;
+  const isUnresponsive = answers?.answers === false && answers.asking !== true;
+  return isUnresponsive ? 'does not respond' : null;
 }

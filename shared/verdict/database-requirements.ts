@@ -13,15 +13,18 @@ import { plural } from '../text/sentences.ts';
 
 /**
  * Lists the requirements on a database's own replicas under which it stays writable, given that it has a leader or can
- * elect one. `can-write.ts` adds the requirements on the rest of the lab.
- * A requirement says that `count` of the nodes in `among` must survive; `unsatisfiable` sets these so that it always
- * fails. It only applies if the nodes in `when` are lost, and the node `unless` is not. `maybe` marks a failure as
- * possible rather than certain.
+ * elect one. `can-write.ts` adds the requirements on the rest of the lab. The fields of a requirement:
+ * - `count` of the nodes in `among` must survive. `...unsatisfiable` sets both so that the requirement always fails.
+ * - `when`: it only applies if all these nodes are lost.
+ * - `unless`: it does not apply if this node is lost.
+ * - `maybe`: the failure is possible rather than certain.
  */
 export function listDatabaseRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
+  // A leader that refuses clients is an outage, unless the other servers forward writes to it.
   const refusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
   const outage = database.outage?.why ?? (database.traits.forwardsWrites === true ? undefined : refusal);
   const requirements: readonly WriteRequirement[] = [
+    // `listLinkedQuorumRequirements` takes link faults into account, and returns null if none matter.
     ...(tally.votes
       ? (listLinkedQuorumRequirements(database, tally) ?? [plainQuorumRequirement(database, tally)])
       : []),
@@ -142,17 +145,17 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
 }
 
 /**
- * Returns an uncertain requirement for each unfit replica that the failover manager could promote. The manager only
- * chooses freely once the leader and all successors that it predicts are lost, so `when` lists those nodes.
+ * Returns an uncertain requirement for each unfit replica that the failover manager could promote. The manager predicts
+ * a chain of successors: one for the loss of the leader, the next for the loss of both, and so on. Its choice is only
+ * unknown once the whole chain is lost, so `when` lists the chain.
  */
 function unfitSuccessorRequirements(database: DatabaseView, leader: string): readonly WriteRequirement[] {
   const when = [leader];
-  for (
-    let successor = findPredictedSuccessor(database, when);
-    successor !== undefined;
-    successor = findPredictedSuccessor(database, when)
-  )
+  let successor = findPredictedSuccessor(database, when);
+  while (successor !== undefined) {
     when.push(successor);
+    successor = findPredictedSuccessor(database, when);
+  }
   return listPromotableReplicas(database).flatMap((replica): readonly WriteRequirement[] => {
     const why = when.includes(replica.node) ? null : explainUnfitCandidate(replica, database);
     // A manager that checks replication skips a replica that is out of sync, but does not notice one that refuses
@@ -178,12 +181,13 @@ function findPredictedSuccessor({ predictions = [] }: DatabaseView, lost: readon
  */
 function predictionRequirements(database: DatabaseView, { leader }: Tally): readonly WriteRequirement[] {
   return (database.predictions ?? []).flatMap(({ without: when, fails, active }): readonly WriteRequirement[] => {
+    // Without the nodes in `when`, the manager either `fails` for this reason, or makes the node `active` the primary.
     if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...unsatisfiable, when }];
     if (active === undefined || active === leader || when.includes(active)) return [];
     const chosen = database.replicas.find(({ node }) => node === active);
     const isInSync = chosen !== undefined && listReplicatingBackups(database).includes(chosen);
-    const why =
-      (chosen && explainUnfitCandidate(chosen, database)) ?? (isInSync ? null : `${active} is not known to be in sync`);
+    const unfitReason = chosen && explainUnfitCandidate(chosen, database);
+    const why = unfitReason ?? (isInSync ? null : `${active} is not known to be in sync`);
     if (why === null) return [];
     const sentence = `${database.promotedBy ?? 'The manager'} would promote ${active}, but ${why}`;
     return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, when, unless: active }];

@@ -2,8 +2,8 @@ import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts'
 
 /**
  * Lists the voters that respond, but belong to another cluster than the rest of the lab, e.g. after a start with empty
- * data. They acknowledge writes that the others never see. The lab's own cluster is the one that lists most of its
- * nodes.
+ * data. Such *foreign* replicas acknowledge writes that the others never see. The lab's own cluster is the one whose
+ * member list has most of the lab's nodes.
  */
 export function listForeignReplicas(database: DatabaseView): readonly Replica[] {
   if (!hasVotes(database)) return [];
@@ -14,7 +14,8 @@ export function listForeignReplicas(database: DatabaseView): readonly Replica[] 
   const listInOtherClusters = (one: Replica) =>
     running.filter((other) => other !== one && areInDifferentClusters(database, one, other));
   const countListedNodes = ({ servers }: Replica) => servers.filter(({ node }) => node !== null).length;
-  // The server that lists most nodes, and then disagrees with fewest, stands for the lab's own cluster.
+  // The reference server stands for the lab's own cluster: the server that lists most nodes, or in a tie, the one with
+  // the fewest servers in other clusters.
   const [referenceServer] = running.toSorted(
     (a, b) =>
       countListedNodes(b) - countListedNodes(a) || listInOtherClusters(a).length - listInOtherClusters(b).length,
@@ -47,8 +48,8 @@ export function markForeignReplicas(
 }
 
 /**
- * Whether two servers belong to different clusters. If their cluster ids are unknown, they do if each has a leader, and
- * neither lists the other.
+ * Whether two servers belong to different clusters. Their cluster ids decide if both are known. Otherwise the clusters
+ * differ if each server is connected to a majority, and neither lists the other.
  */
 function areInDifferentClusters({ traits }: DatabaseView, a: Replica, b: Replica): boolean {
   if (a.clusterId !== null && b.clusterId !== null) return a.clusterId !== b.clusterId;

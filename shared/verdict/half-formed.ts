@@ -29,6 +29,7 @@ export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput,
   const isBeingFormedByHand = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isCellHealthy);
   const isOkOrWarning = verdict.ground === 'warn' || verdict.mark === 'ok';
   if (!isBeingFormedByHand || !isOkOrWarning) return { ...verdict, detail };
+  // The lab is being formed by hand, so the warning icon becomes the neutral `todo` icon.
   const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
   return { ...verdict, detail: `${note} yet`, mark, ground: 'none', cells: withoutBackground(verdict.cells) };
 }

@@ -21,6 +21,9 @@ const namesPlaceholder = '{databases}';
 /**
  * Predicts the effect of link faults without applying them, in sentences without a full stop: who can still write,
  * which side has the majority, whether split brain can follow, and what the lab can lose afterwards. Never empty.
+ * It adds the faults to a copy of the view, lets `markLinks` mark their effect on each replica, and describes each
+ * database. The marks are `cutFrom` (the peers that a replica cannot reach), `farFrom` (the voters that are too slow to
+ * reach for an election) and `reachedBy` (the nodes whose clients reach the replica; missing if all do).
  * @param requestedLinks a link without a network applies to all networks
  * @param mode a `partition` replaces the earlier cuts
  */
@@ -31,15 +34,13 @@ export function forecastLinkFaults(
 ): readonly string[] {
   if (view.databases.every((one) => getTally(one).state === 'unknown'))
     return ['The state of the databases is not known, so there is no forecast'];
-  const added = requestedLinks.flatMap((link) =>
+  const addedLinks = requestedLinks.flatMap((link) =>
     view.networks
       .filter(({ role }) => (link.network ?? role) === role)
       .map(({ role }) => ({ ...link, network: role }) as LabLink),
   );
-  const viewWithFaults = viewWithLinks(
-    view,
-    (mode === 'link' ? applyLinkFaults : applyPartition)(listLabLinks(view), added),
-  );
+  const applyFaults = mode === 'link' ? applyLinkFaults : applyPartition;
+  const viewWithFaults = viewWithLinks(view, applyFaults(listLabLinks(view), addedLinks));
   const links = new KnownLinks(viewWithFaults);
   const forecastView = {
     ...viewWithFaults,
@@ -49,15 +50,16 @@ export function forecastLinkFaults(
   for (const database of forecastView.databases)
     for (const sentence of forecastDatabase(database, forecastView, links))
       databasesBySentence.set(sentence, [...(databasesBySentence.get(sentence) ?? []), database.short]);
-  const sentences = [...databasesBySentence].map(([sentence, shorts]) =>
-    sentence.replace(namesPlaceholder, formatList(shorts)),
+  const sentences = [...databasesBySentence].map(([sentence, databaseNames]) =>
+    sentence.replace(namesPlaceholder, formatList(databaseNames)),
   );
-  const margin = canWrite(forecastView, []).can
+  // The headline's clause, e.g. `can lose any 1 node`.
+  const marginClause = canWrite(forecastView, []).can
     ? computeVerdict({ ...forecastView, warnings: [] }, 0).clause
     : undefined;
   return [
     ...(sentences.length === 0 ? ['The databases are not affected'] : sentences),
-    ...(margin === undefined ? [] : [`Afterwards, the lab ${margin}`]),
+    ...(marginClause === undefined ? [] : [`Afterwards, the lab ${marginClause}`]),
   ];
 }
 
@@ -111,6 +113,7 @@ function forecastQuorum(database: DatabaseView): readonly string[] {
   const excludedVoters = database.replicas.filter(
     ({ node, answers }) => answers && members.includes(node) && !voting.includes(node),
   );
+  // A product that needs all links within its group chooses the members itself, so they cannot be predicted.
   if (mayRegroup(database, getTally(database)))
     return [
       `${namesPlaceholder} needs all links within its group, and chooses ${voting.length} of ${voters} members for it`,
@@ -144,8 +147,10 @@ function forecastReplication(database: DatabaseView, lab: LabView): readonly str
   if (cutOffStandbys.length === 0) return [`Replication of ${namesPlaceholder} goes on`];
   // With synchronous replication, `count` of the standbys in `among` must confirm each commit.
   const { count = 0, among = listFailoverReadyNodes(database) } = database.needsFollowers ?? {};
-  const commitsBlock =
-    among.filter((node) => !cutOffNodes.includes(node) && primary.cutFrom?.includes(node) !== true).length < count;
+  const confirmingNodes = among.filter(
+    (node) => !cutOffNodes.includes(node) && primary.cutFrom?.includes(node) !== true,
+  );
+  const commitsBlock = confirmingNodes.length < count;
   const clients = primary.reachedBy?.length === 0 ? ', but only from its own clients' : '';
   return [
     commitsBlock
@@ -171,8 +176,8 @@ function forecastManager(database: DatabaseView, lab: LabView, active: string): 
   const { state, voting } = getTally(managerDatabase);
   const cutFrom = managerDatabase.replicas.find(({ node }) => node === active)?.cutFrom;
   if (cutFrom === undefined || state === 'unknown') return null;
-  // Without its quorum, the manager stops its servers by default. It `continues` as usual, or `freezes` them in their
-  // roles.
+  // `withoutQuorum` says what the manager does without its quorum: it `continues` as usual, or `freezes` the servers in
+  // their roles. If the field is missing, the manager stops the servers.
   const { withoutQuorum } = managerDatabase;
   const splitSentence = `${active} stays active, and ${promotedBy} promotes another copy of ${namesPlaceholder} beyond the cut: split brain`;
   if (withoutQuorum === 'continues') return [splitSentence];
@@ -181,6 +186,7 @@ function forecastManager(database: DatabaseView, lab: LabView, active: string): 
   if (mayRegroup(managerDatabase, getTally(managerDatabase)))
     return [`If ${active} is left out, ${promotedBy} promotes another copy of ${namesPlaceholder}`];
   if (voting.includes(active)) return null;
+  // The active replica is outside the manager's quorum. The manager may have predicted that a failover from it fails.
   const predictedFailure = predictions.find((one) => one.without.join() === active)?.fails;
   if (predictedFailure !== undefined) return [`${active} is left out. ${predictedFailure}`];
   if (withoutQuorum === 'freezes') return [splitSentence];
@@ -193,6 +199,7 @@ function forecastManager(database: DatabaseView, lab: LabView, active: string): 
 /** Predicts the effect of delayed or lossy links. */
 function forecastSlowLinks(database: DatabaseView, links: KnownLinks): readonly string[] {
   const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none');
+  // A route is the peer traffic or the client traffic from one node with a replica to one server.
   const routes = dataReplicas.flatMap((server) =>
     dataReplicas.flatMap(({ node }) =>
       [getPeerTraffic(database, server), getClientTraffic(database, links)].map((traffic) => ({

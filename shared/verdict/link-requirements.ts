@@ -7,8 +7,8 @@ import type { WriteRequirement, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
 /**
- * Lists the working voters. That includes voters that are only cut from the present leader, since they can still vote
- * in the next election.
+ * Lists the voters that could vote in the next election: those that count now (`voting`), and the healthy ones that
+ * only a cut link keeps out.
  */
 function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader }: Tally): readonly Replica[] {
   const works = ({ node, answers, votes, cut, impaired }: Replica) =>
@@ -17,21 +17,30 @@ function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader
   return replicas.filter((one) => voting.includes(one.node) || (works(one) && isKeptOut(one)));
 }
 
-/** Returns the group of voters that `centre` could lead, because it reaches them directly. */
+/**
+ * Returns the group of voters that `centre` could lead: those that it reaches directly, apart from the `excluded`
+ * nodes.
+ */
 function buildVoterGroup(centre: Replica, voters: readonly Replica[], excluded: readonly string[] = []): VoterGroup {
   const nodes = voters.map(({ node }) => node).filter((node) => !isCutFrom(centre, node) && !excluded.includes(node));
   return { centre: centre.node, nodes };
 }
 
-/** Whether link faults affect who can be the next leader. False if the majority is already lost. */
+/**
+ * Whether link faults affect who can be the next leader: some replica has peers that it cannot reach (`cutFrom`), or
+ * that are too slow to reach for an election (`farFrom`). False if the majority is already lost, or the product needs
+ * all links anyway.
+ */
 const dependsOnLinks = ({ replicas, traits }: DatabaseView, { state }: Tally): boolean =>
   (state === 'quorum' || state === 'no-leader') &&
   traits.needsAllLinks !== true &&
   replicas.some(({ cutFrom, farFrom }) => cutFrom !== undefined || farFrom !== undefined);
 
 /**
- * Returns the quorum requirements of a database whose links have faults: a leader has to reach a majority directly, so
- * counting voters is not enough. Null if the links do not matter.
+ * Returns the quorum requirements of a database whose links have faults. Null if the links do not matter. A leader has
+ * to reach a majority directly, so counting voters is not enough: `count` voters must survive within one of the
+ * `groups`, each of which is a possible leader with the voters that it reaches. The first requirement only considers
+ * cuts. The second is uncertain (`maybe`), and also considers slow links and missed writes.
  */
 export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] | null {
   if (!dependsOnLinks(database, tally)) return null;
@@ -42,7 +51,8 @@ export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tall
     among: workingVoters.map(({ node }) => node),
     count: needed,
   } as const;
-  // A voter that the leader does not reach misses its writes, so the voters that have them will not elect it.
+  // Only the voters that count now are electable. Any other has missed the leader's writes, so the voters that have
+  // those writes will not elect it.
   const electable = workingVoters.filter(({ node }) => voting.includes(node));
   return [
     {
@@ -76,8 +86,9 @@ export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: read
   (lost.includes(leader) || (votes && voting.filter((node) => !lost.includes(node)).length < needed));
 
 /**
- * For products whose members need links to all others (`needsAllLinks`): whether a member that cut links keep out of
- * the group could take the place of a lost member. Only the product knows which group it will form.
+ * Whether the product may form a new group after the loss of a member. That applies to products whose members need
+ * links to all others (`needsAllLinks`): a member that a cut keeps out now could take the place of the lost member.
+ * Only the product knows which group it will form.
  */
 export function mayRegroup({ traits, replicas }: DatabaseView, { state, members, voting }: Tally): boolean {
   if (traits.needsAllLinks !== true || state === 'lost') return false;
@@ -109,7 +120,7 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
   const { replicas, traits, short } = database;
   const { leader, voting, votes } = tally;
   if (replicas.every(({ reachedBy }) => reachedBy === undefined)) return [];
-  // If every voter accepts writes, it is enough that one survives which some client reaches.
+  // If every voter accepts writes, one voter must survive that some client reaches.
   if (traits.forwardsWrites === true || traits.leaderless === true) {
     const among = replicas.filter((one) => voting.includes(one.node) && one.reachedBy?.length !== 0);
     const why = `No other node reaches a server of ${short}`;
@@ -133,15 +144,16 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
   const unreachableCandidates = replicas.filter(
     (one) => one !== leaderReplica && candidates.includes(one.node) && isUnreachableForSome(one),
   );
+  // A leader that no client reaches needs no requirement if that is already reported as an outage.
+  const isAlreadyOutage = leaderReplica.reachedBy?.length === 0 && database.outage !== undefined;
   const badSuccessor = ({ node, reachedBy = [] }: Replica): WriteObstacle => ({
     cause: 'bad-successor',
     why: `${describeReachingNodes(reachedBy)} ${node}, which could take over ${short}`,
     maybe: true,
   });
   return [
-    // While the leader runs, a node whose client reaches it must survive. This is left out if all clients reach it, or
-    // if none does and that is already reported as an outage.
-    ...(leaderReplica.reachedBy === undefined || (leaderReplica.reachedBy.length === 0 && database.outage !== undefined)
+    // While the leader runs, some node whose client reaches the leader must survive.
+    ...(leaderReplica.reachedBy === undefined || isAlreadyOutage
       ? []
       : [
           {
@@ -160,8 +172,8 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
       when: [leaderReplica.node],
       unless: one.node,
     })),
-    // If the leader has already lost some voters, it can also lose its majority, and be replaced while it is still
-    // running.
+    // A leader that has already lost some voters can also lose its majority, and be replaced while it still runs. So
+    // enough other voters must survive. One unreachable candidate is enough to give the reason.
     ...unreachableCandidates.slice(0, hasMissingVoters ? 1 : 0).map((one): WriteRequirement => ({
       ...badSuccessor(one),
       among: voting.filter((node) => node !== leaderReplica.node),

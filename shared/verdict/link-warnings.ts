@@ -21,8 +21,8 @@ const descriptionCache = new WeakMap<KnownLinks, readonly LinkFaultText[]>();
 const heal = { do: 'heal' } as const;
 
 /**
- * The warnings that servers cause about each other when a link is faulty. Recipes mark further such warnings with
- * `peers`.
+ * The codes of *symptoms*: warnings that servers cause about each other when a link is faulty. A warning with `peers`
+ * (the nodes at the other end of the link) is a symptom too.
  */
 const symptoms: readonly WarningCode[] = [
   'database/disagreement',
@@ -51,16 +51,16 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
   );
   // Keep a server's own message about the cut, although its warning is dropped.
   const quote = explained.find((one) => one.quote !== undefined)?.quote;
-  const others = lab.warnings.flatMap((warning): readonly Warning[] => {
+  const otherWarnings = lab.warnings.flatMap((warning): readonly Warning[] => {
     const { code } = warning;
     const isAboutCutDatabase = cutDatabases.some(({ id }) => id === warning.database);
     // `buildNoQuorumWarning` replaces this warning.
     if (code === 'database/no-quorum' && isAboutCutDatabase) return [];
     if (code === 'database/split' && isAboutCutDatabase) return [adviseHealingFirst(lab, warning)];
     if (explained.includes(warning)) return [];
-    return (isLinkSymptom(warning) || code === 'client/unreachable') && hasFaultyLink(warning, links)
-      ? [blameLinks(lab, warning)]
-      : [warning];
+    const mayBeCausedByLinks =
+      (isLinkSymptom(warning) || code === 'client/unreachable') && hasFaultyLink(warning, links);
+    return mayBeCausedByLinks ? [blameLinks(lab, warning)] : [warning];
   });
   return [
     ...faults.map(({ isTimed, ...fault }, index) => ({
@@ -69,7 +69,7 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
       ...(index === 0 && quote && { quote }),
     })),
     ...cutDatabases.flatMap((one) => buildNoQuorumWarning(lab, one)),
-    ...others,
+    ...otherWarnings,
   ];
 }
 
@@ -83,13 +83,14 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
     else sameKind.push(link);
   }
   return [...linksByKind.values()].map((links) => {
+    // The first link stands for its group, which is never empty.
     const [{ loss, port } = { loss: 0, port: undefined }] = links;
-    const titles = lab.networks
+    const networkTitles = lab.networks
       .filter(({ role }) => links.some(({ network }) => network === role))
       .map(({ title }) => title);
     const where = [
       ...(port === undefined ? [] : [` on port ${port}`]),
-      ...(titles.length === lab.networks.length ? [] : [` in the ${formatList(titles)} network`]),
+      ...(networkTitles.length === lab.networks.length ? [] : [` in the ${formatList(networkTitles)} network`]),
     ];
     return {
       code: loss === 100 ? 'link/cut' : 'link/slow',
@@ -100,8 +101,8 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
 }
 
 /**
- * Advises healing the links. During a split brain under a failover manager there is no button, since healing loses
- * writes.
+ * Advises healing the links. During a split brain under a failover manager, healing loses writes, so the advice then
+ * has no remedy that the app could offer as a button.
  */
 function healAdvice({ name, databases }: WarnedLab, isTimed: boolean): Advice {
   const manager = databases.find((one) => one.promotedBy !== undefined && getTally(one).state === 'split')?.promotedBy;
@@ -149,15 +150,18 @@ function adviseHealingFirst({ name, databases }: WarnedLab, warning: Warning): W
 }
 
 /**
- * Whether a cut explains a warning, because the cut separates the warning's node from the peers that the warning is
- * about. If the warning has no `peers`, these are the node's leader or replication source.
+ * Whether a cut explains a warning, because the cut separates the warning's node from the relevant peers. These are:
+ * - the warning's `peers`, if it names any;
+ * - without `peers`, the leader or replication source in the warning's database;
+ * - with empty `peers`, the leader or source in any database, whether the node connects as a peer or as a client.
+ * A warning without a node is explained by any cut in its database.
  */
 function isExplainedByCut(
   { node, database: id, peers }: Warning,
   databases: readonly DatabaseView[],
   links: KnownLinks,
 ): boolean {
-  // An empty `peers` means the leader of any database, which the node may also reach as a client.
+  // Whether the warning can be about this database.
   const isConcerned = (one: DatabaseView) => peers?.length === 0 || id === undefined || one.id === id;
   return databases.some((database) => {
     const { replicas, traits } = database;
@@ -178,6 +182,7 @@ function isExplainedByCut(
   });
 }
 
+/** Whether a link of the warning's node has a fault. True for a warning without a node. */
 const hasFaultyLink = ({ node }: Warning, { all }: KnownLinks): boolean =>
   node === undefined || all.some(({ from, to }) => from === node || to === node);
 

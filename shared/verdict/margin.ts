@@ -15,13 +15,15 @@ import { formatList, plural } from '../text/sentences.ts';
 import { describeImpairedServers, isCellHealthy, hasAllMembers, type StripCell } from './strip-cell.ts';
 import { describeUnavailableNodes } from './unavailable-nodes.ts';
 
+// `mark` is the headline's status icon, and `ground` its background colour.
 const green = { mark: 'ok', ground: 'none' } as const;
 const amber = { mark: 'warn', ground: 'warn' } as const;
 
 /**
- * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The margin is the
- * number of arbitrary members that can fail at once. A node is expendable if writes survive the loss of that node
- * alone.
+ * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The *margin* is
+ * the number of arbitrary members that can fail at once. A node is *expendable* if writes survive the loss of that node
+ * alone. The cases are, in order: no redundancy at all; "Can lose any N nodes"; "Cannot lose a node"; "Can lose only"
+ * certain nodes.
  * @param cells the status summary of each database
  * @param requirements the conditions that writes depend on
  */
@@ -58,18 +60,18 @@ export function buildMarginVerdict(
       ...marginFields,
     };
   }
-  // Some node is essential, so name those that are not.
-  const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
-  if (named.length === 0)
+  // The margin is 0, so at least one node must not be lost. The headline names the nodes that can be.
+  const nodesWorthNaming = expendable.filter((node) => isWorthNaming(node, lab, cells));
+  if (nodesWorthNaming.length === 0)
     return {
       ...headline(`cannot lose ${cells.every(hasAllMembers) ? 'a' : 'another'} node`),
       detail,
       ...amber,
       ...marginFields,
     };
-  // Also list voters that are only cut from some others. In a ring partition, such a voter can help to elect the next
-  // leader, and leaving it out would read as "do not lose it".
-  const listedNodes = expendable.filter((node) => named.includes(node) || isOnlyCutOff(node, lab));
+  // Also list the expendable voters that are only cut from some others. In a ring partition, such a voter can help to
+  // elect the next leader. If the headline left that voter out, users would think that the lab cannot lose it.
+  const listedNodes = expendable.filter((node) => nodesWorthNaming.includes(node) || isOnlyCutOff(node, lab));
   const shownNames =
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
   const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? bestColour : amber;
@@ -83,6 +85,7 @@ export function buildMarginVerdict(
   };
 }
 
+/** Returns a clause such as `can lose any 1 node`, together with its capitalised form as the headline's text. */
 const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });
 
 /**
@@ -117,10 +120,14 @@ function isLimitedByDesign(
   obstacles: readonly WriteObstacle[],
 ): boolean {
   const hasManager = cells.some(({ traits }) => traits.manager !== undefined);
-  const hasOneCopy = (id: string | undefined) =>
+  const hasOneReplica = (id: string | undefined) =>
     databases.find((one) => one.id === id)?.replicas.filter(({ kind }) => kind !== 'none').length === 1;
+  // `unconfirmed`: too few standbys would confirm commits. `by-hand`: nothing would promote a standby.
+  // `predicted`: the failover manager predicts a failure, which is never by design.
   const isByDesign = ({ cause, database }: WriteObstacle) =>
-    cause === 'unconfirmed' || (cause === 'by-hand' && !hasManager) || (cause !== 'predicted' && hasOneCopy(database));
+    cause === 'unconfirmed' ||
+    (cause === 'by-hand' && !hasManager) ||
+    (cause !== 'predicted' && hasOneReplica(database));
   return cells.every((cell) => isCellHealthy(cell) && cell.ground === 'none') && obstacles.every(isByDesign);
 }
 

@@ -7,16 +7,17 @@ import { getTally } from './quorum.ts';
 /** From this packet loss upwards, TCP needs many seconds for one exchange. */
 const heavyLossPercent = 50;
 
-/** What a leader reports about a server that it cannot talk to. */
+/** The impairments that a leader reports about a server that it cannot talk to. */
 const symptoms: readonly Impairment['cause'][] = ['unreachable', 'offline', 'behind'];
 
 /**
  * Annotates each replica with the effect of the known link faults:
  * - `cutFrom`: the peers that it cannot reach.
  * - `farFrom`: the voters whose link to it is too slow for an election.
- * - `reachedBy`: the nodes whose clients reach it, unless all do.
- * This is computed rather than observed, because servers need seconds or minutes to notice a cut, and never notice a
- * cut of a link that only the next election would use. The function is idempotent.
+ * - `reachedBy`: the nodes whose clients reach it. Missing if all do.
+ * The marks are computed rather than observed. Servers need seconds or minutes to notice a cut, and never notice one on
+ * a link that only the next election would use. Replicas of the kind `none` have no server, and get no marks. The
+ * function is idempotent.
  */
 export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseView {
   if (links.all.length === 0) return database;
@@ -55,6 +56,7 @@ function withOutage(database: DatabaseView): DatabaseView {
 
 /** Returns the port on which a server receives traffic from the other servers of its database. */
 export function getPeerTraffic(database: DatabaseView, { address }: Pick<Replica, 'address'>): TrafficSelector {
+  // A voter's address has its port, e.g. `ssl:172.28.31.12:6643`.
   const addressPort = hasVotes(database) ? /:(\d+)$/.exec(address ?? '')?.[1] : undefined;
   return { port: addressPort === undefined ? database.ports?.peers : Number(addressPort) };
 }
@@ -83,6 +85,7 @@ function isRouteCut(
  */
 function areCut(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
   const through = hasVotes(database) ? undefined : findEntryNode(links);
+  // Either replica can be the one that is connected to, so test the port of each.
   return [a, b].some((one) => isRouteCut(links, [a.node, b.node], getPeerTraffic(database, one), through));
 }
 

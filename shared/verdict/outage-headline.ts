@@ -14,7 +14,8 @@ export type HeadlineWording = Pick<Verdict, 'text' | 'detail' | 'mark' | 'ground
 type HeadlineLines = Pick<Verdict, 'text' | 'detail'>;
 
 /**
- * Builds the headline of a lab whose clients cannot write now, from the most serious obstacle.
+ * Builds the headline of a lab whose clients cannot write now. The first case that applies decides: an outage;
+ * databases that are still forming; an unknown state; an election; a missing component such as northd.
  * @param cells the status summary of each database
  * @param obstacles the reasons why clients cannot write
  * @param unformed databases that a run is still forming. Their obstacles are expected, and ignored
@@ -32,22 +33,26 @@ export function buildOutageHeadline(
       ? lab.state !== 'forming' || unformed.length < cells.length
       : !unformed.some(({ id }) => id === database),
   );
-  const withCause = (...causes: readonly ObstacleCause[]) => relevant.filter(({ cause }) => causes.includes(cause));
+  const obstaclesWithCause = (...causes: readonly ObstacleCause[]) =>
+    relevant.filter(({ cause }) => causes.includes(cause));
   const cellsWithCause = (...causes: readonly ObstacleCause[]) =>
-    cells.filter(({ id }) => withCause(...causes).some(({ database }) => database === id));
+    cells.filter(({ id }) => obstaclesWithCause(...causes).some(({ database }) => database === id));
 
   // The outages, most serious first.
   const outage =
     describeNoQuorum(lab, cellsWithCause('no-quorum')) ??
-    withReasons('Clients cannot reach the databases', withCause('entry')) ??
+    withReasons('Clients cannot reach the databases', obstaclesWithCause('entry')) ??
     findActivityProblem(cellsWithCause('split', 'no-active')) ??
-    withReasons(describeNoWrites(lab, cellsWithCause(...failingWriteCauses)), withCause(...failingWriteCauses));
+    withReasons(
+      describeNoWrites(lab, cellsWithCause(...failingWriteCauses)),
+      obstaclesWithCause(...failingWriteCauses),
+    );
   if (outage !== null) return { ...outage, mark: 'danger', ground: 'danger' };
   if (unformed.length > 0) {
     const detail = `${formatNames(unformed)} ${plural(unformed.length, 'has', 'have')} not formed yet`;
     return { text: 'Starting…', detail, mark: 'run', ground: 'none' };
   }
-  if (cells.length === 0 || withCause('unknown').length > 0)
+  if (cells.length === 0 || obstaclesWithCause('unknown').length > 0)
     return { ...describeUnknown(lab, cellsWithCause('unknown')), ground: 'none' };
   const electing = cellsWithCause('electing');
   if (electing.length > 0) {
@@ -78,8 +83,10 @@ const failingWriteCauses: readonly ObstacleCause[] = [
 
 const formatNames = (databases: readonly { readonly short: string }[]) =>
   formatList(databases.map(({ short }) => short));
+/** Joins the distinct reasons with semicolons, and drops a full stop before a semicolon. */
 const joinReasons = (obstacles: readonly WriteObstacle[]) =>
   [...new Set(obstacles.map(({ why }) => why))].join('; ').replaceAll('.; ', '; ');
+/** Returns a headline with the obstacles' reasons as its second line. Null if there are no obstacles. */
 const withReasons = (text: string, obstacles: readonly WriteObstacle[]): HeadlineLines | null =>
   obstacles.length === 0 ? null : { text, detail: joinReasons(obstacles) };
 const listCellDatabases = (lab: VerdictInput, cells: readonly StripCell[]) =>
@@ -116,7 +123,10 @@ function describeNoWrites(lab: VerdictInput, cells: readonly StripCell[]): strin
   return `${isPartly ? 'Some clients' : 'Clients'} cannot write to ${formatNames(cells)}`;
 }
 
-/** Returns the headline for a lab whose state is unknown, with the reason. */
+/**
+ * Returns the headline for a lab whose state is unknown, with the most specific reason.
+ * @param unknown the summaries of the databases whose state is unknown
+ */
 function describeUnknown(lab: VerdictInput, unknown: readonly StripCell[]): Omit<HeadlineWording, 'ground'> {
   if (lab.databases.length > 0 && lab.databases.every(hasNoReplicas))
     return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
@@ -132,6 +142,7 @@ function describeUnknown(lab: VerdictInput, unknown: readonly StripCell[]): Omit
   if (unknown.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
   const unresponsive = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
   if (unresponsive.length === 0) {
+    // All servers have responded, so only a component such as northd is still being polled.
     const parts = lab.databases.flatMap((database) => database.parts ?? []).filter(({ asking }) => asking === true);
     return { text: 'Checking…', detail: `Waiting for ${formatList(parts.map(({ name }) => name))}`, mark: 'run' };
   }

@@ -49,6 +49,8 @@ export function isCutOffAlone({ replicas }: DatabaseView, node: string): boolean
 /**
  * Predicts what a manual promotion would do to each node, and whether it would cause split brain. Returns null for a
  * lab without a manually promoted database.
+ * It first rules out a promotion that would do nothing or be refused. Then it predicts, for each database, what becomes
+ * of the old primaries and which followers will follow the promoted node.
  */
 export function forecastPromotion(
   databases: readonly DatabaseView[],
@@ -81,7 +83,8 @@ export function forecastPromotion(
 }
 
 const leavesOthersUnchanged = ({ settings }: PromotionRequest) => String(settings['others']) === 'false';
-// `promotes.ends` lists the states (responding, paused, hung) in which the action demotes or kills an old primary.
+// Whether the promotion demotes or kills old primaries and redirects the followers. `promotes.ends` lists the states
+// (responding, paused, hung) in which the action demotes or kills an old primary.
 const replacesOthers = (promotion: PromotionRequest) =>
   promotion.promotes.ends.length > 0 && !leavesOthersUnchanged(promotion);
 
@@ -89,7 +92,7 @@ const replacesOthers = (promotion: PromotionRequest) =>
 function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
   const { node, beyondPartition } = promotion;
   const others = database.replicas.filter((one) => one.node !== node && one.kind !== 'none');
-  // If the role of an unresponsive server is unknown, it counts as a primary if a follower names it as its source.
+  // An unresponsive server whose role is unknown counts as a primary if a follower replicates from that server.
   const isSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
   const primaries = others.filter((one) => willReturnAsPrimary(one) ?? isSource(one.node));
   const oldPrimaryOutcomes = primaries.map((one) => forecastOldPrimary(one, database, promotion));
@@ -113,6 +116,7 @@ function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
       ...(notFollowing.length === 0 ? [] : [`${formatList(notFollowing)} ${notFollowingVerb} ${node}.`]),
     ],
     leftBehind: primaries.filter((one) => !responds(one)).map((one) => describeMissingWrites(one.node, node)),
+    // The guard compares with the old primaries that the promotion reaches, or else with such followers.
     compared: listNodeNames(
       reconfiguredPrimaries.length > 0 ? reconfiguredPrimaries : followers.filter(isReconfigured),
     ),
@@ -122,7 +126,10 @@ function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
 const describeMissingWrites = (old: string, node: string) =>
   `Writes that ${old} has not replicated stay on it, and will be missing on ${node}.`;
 
-/** Describes what becomes of an old primary, and whether that is split brain. */
+/**
+ * Describes what becomes of an old primary, and whether that is split brain. The cases are: it is down; the promotion
+ * demotes or kills it; it stays paused; or it keeps running as a primary, which is split brain.
+ */
 function forecastOldPrimary(
   old: Replica,
   database: DatabaseView,
@@ -140,7 +147,8 @@ function forecastOldPrimary(
   const runningState = responds(old) ? 'responding' : 'hung';
   const state = old.kind === 'frozen' ? 'paused' : runningState;
   const isBeyondPartition = beyondPartition.includes(old.node);
-  if (!isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state)) {
+  const isDemotedOrKilled = !isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state);
+  if (isDemotedOrKilled) {
     if (state === 'paused') return noSplit(`${old.node} is paused, and is killed first. ${missingWrites}`);
     if (state === 'hung') return noSplit(`The server on ${old.node} does not respond, and is killed first.`);
     const afterwards =

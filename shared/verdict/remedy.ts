@@ -146,6 +146,7 @@ export function parseRemedyCommand(command: string): { readonly lab: string; rea
 
 /** Whether a text contains this remedy as a command in backticks, which the app shows as its button. */
 export const mentionsRemedy = (sentences: string, lab: string, remedy: Remedy): boolean =>
+  // The parts with an odd index are those between backticks.
   sentences.split('`').some((part, index) => index % 2 === 1 && part === formatRemedyCommand(lab, remedy));
 
 /**
@@ -167,15 +168,15 @@ function parseVerb(verb: string, args: readonly string[]): Remedy | null {
         ...(sets.length === 0 ? {} : { settings: Object.fromEntries(sets) as Record<string, string> }),
       };
     }
-    case 'exec':
+    case 'exec': // `NODE -- COMMAND…`
       return { do: 'type', node: first, command: unwrapShell(args.slice(2).join(' ')) };
-    case 'finish':
+    case 'finish': // `[--from NUMBER]`
       return { do: 'finish', ...(second === undefined ? {} : { from: Number(second) }) };
     case 'heal':
       return { do: 'heal' };
     case 'member add':
       return { do: 'add-member' };
-    case 'member remove':
+    case 'member remove': // `NODE [--force]`
       return { do: 'remove-member', node: first, ...(second === undefined ? {} : { force: true }) };
     case 'member replace':
       return { do: 'replace-member', node: first, ...(second === undefined ? {} : { force: true }) };

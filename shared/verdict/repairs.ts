@@ -11,9 +11,10 @@ import { isChangedByOtherProcess } from './other-process.ts';
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
 /**
- * Lists the remedies that can repair a lab now, the least destructive first. None of them erases writes without
- * confirmation (docs/headline.md). A remedy that would create a second primary has a caution and comes last, and
- * actions compare the replicas before they change anything.
+ * Lists the remedies that can repair a lab now, the least destructive first. It collects candidates, drops those that
+ * are duplicates, futile or have just failed, and moves those with a caution to the end.
+ * No remedy erases writes without confirmation (docs/headline.md): one that would create a second primary has a
+ * caution, and actions compare the replicas before they change anything.
  * @param actions the recipe's actions. Their `repairs` says whether an action starts a `server`, or brings back an
  *   `old primary`
  */
@@ -21,12 +22,13 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
   // No repairs while a run or a snapshot is in progress, or a challenge conceals the status.
   if (lab.state === 'forming' || isChangedByOtherProcess(lab) || lab.saving !== undefined || lab.concealed === true)
     return [];
-  // Finishing an interrupted proof would discard any other repair.
+  // Finishing an interrupted proof restores its snapshot, which would discard any other repair.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
   const candidates: readonly Remedy[] = [
     ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
     // Merely starting a node that has never run would not make it join, so finish the deploy.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
+    // Bring old primaries back as standbys. An `outside` node is not a member.
     ...lab.nodes.flatMap(({ name, state, outside }) =>
       outside === true || state === 'gone' || state === 'created' ? [] : (findRejoinRemedy(lab, name, actions) ?? []),
     ),
@@ -54,27 +56,33 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
 }
 
 /**
- * Annotates a remedy: with a caution if it would create a second primary, or with `backAs` if it is the safe way to
- * bring an old primary back.
+ * Annotates a remedy. A remedy that would create a second primary gets a `caution`. The action that safely brings back
+ * an old primary gets `backAs`, the node's new role.
  */
 function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Remedy {
   if (remedy.do === 'action' && remedy.node !== undefined) {
     const { action, node, settings = {} } = remedy;
-    const safeReturn = findRejoinRemedy(lab, node, actions);
-    if (safeReturn?.action === action) return { ...safeReturn, ...remedy };
+    const rejoinRemedy = findRejoinRemedy(lab, node, actions);
+    if (rejoinRemedy?.action === action) return { ...rejoinRemedy, ...remedy };
     const promotes = actions.find(({ id }) => id === action)?.promotes;
-    const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
+    const nodesBeyondPartition = lab.databases.flatMap(
+      ({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? [],
+    );
     const splitCaution =
-      promotes && forecastPromotion(lab.databases, { node, promotes, settings, beyondPartition: far })?.split;
+      promotes &&
+      forecastPromotion(lab.databases, { node, promotes, settings, beyondPartition: nodesBeyondPartition })?.split;
     if (splitCaution != null) return { ...remedy, caution: splitCaution };
   }
   const caution = findRemedySecondPrimaryRisk(lab, remedy, actions)?.caution;
-  return caution === undefined || !(remedy.do === 'action' || 'nodes' in remedy) ? remedy : { ...remedy, caution };
+  if (caution === undefined) return remedy;
+  // Only actions and remedies for nodes can have a caution.
+  return remedy.do === 'action' || 'nodes' in remedy ? { ...remedy, caution } : remedy;
 }
 
 /**
- * Returns the remedies that bring back stopped, paused or disconnected members. Several are started together, so that
- * the one with the newest data can lead.
+ * Returns the remedies that bring back stopped, paused or disconnected members. Several members are started together,
+ * so that the one with the newest data can lead. A member that would return as a second primary gets a separate remedy
+ * with a caution.
  */
 function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
   const listMembers = (matches: (node: VerdictInput['nodes'][number]) => boolean) =>
@@ -118,12 +126,9 @@ function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): r
     (a, b) => primaryScore(b.node) - primaryScore(a.node) || (b.index ?? -1) - (a.index ?? -1),
   );
   const { needed, voters: voterCount } = getQuorum(database);
-  if (
-    best === undefined ||
-    survivors.length >= Math.min(needed, voterCount) ||
-    survivors.some(({ answers }) => !answers)
-  )
-    return [];
+  // If enough nodes for a quorum still run, the quorum can return without a recovery.
+  const couldRegainQuorum = survivors.length >= Math.min(needed, voterCount);
+  if (best === undefined || couldRegainQuorum || survivors.some(({ answers }) => !answers)) return [];
   const caution = `Only if the other voters are lost for good. They are removed, and ${best.node} goes on with its own copy.`;
   return [{ do: 'action', action: recoverQuorumId, node: best.node, caution }];
 }
@@ -140,13 +145,14 @@ function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Ac
     .filter((one) => one.promotedBy === undefined && (hasVotes(one) || getQuorum(one).leader !== null))
     .flatMap((database) =>
       database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired, cutFrom }): readonly Remedy[] => {
-        // A voter that is cut off can be unresponsive until it reaches the others again, which is not a hang.
+        // Kind `unknown` means that the node runs but its server does not respond. That is a hang, unless links are
+        // cut: a voter can be unresponsive until it reaches the others again.
         const hangs = kind === 'unknown' && cutFrom === undefined;
         const isDown = kind === 'stopped' || hangs;
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
-        // Wait for a warning, which only appears once the state persists. A start does not help a server that crashes
-        // or refuses status queries.
+        // Offer nothing until there is a warning, which only appears once the state persists. Nor does a start help a
+        // server that crashes, or whose status cannot be read (`status/…`).
         const serverWarnings = warnings?.filter(
           (one) => one.node === node && (one.database ?? database.id) === database.id,
         );

@@ -113,8 +113,9 @@ export function createUnknownNodeError(
 }
 
 /**
- * Returns the databases that a role refers to. The candidates are those that the word names, or else all. Among them,
- * the one with `preferredId` wins, and then those that hold the user's data.
+ * Returns the databases that a role refers to. The candidates are the databases that the word names, or all if it names
+ * none. The result is the candidate with `preferredId`; failing that, the candidates that hold the user's data; failing
+ * that, all candidates.
  */
 export function listDatabasesForRole(
   { databases }: Pick<LabWithRoles, 'databases'>,
@@ -169,11 +170,12 @@ export function listRankedFollowers(lab: LabWithRoles, database: DatabaseView): 
  * split brain.
  */
 export function findWritingNode(lab: Pick<LabWithRoles, 'nodes'>, database: DatabaseView): string | null {
-  const [node, another] = listLeaders(lab, database, []);
+  const [node, secondLeader] = listLeaders(lab, database, []);
   const isRunning = lab.nodes.some(({ name, state = 'running' }) => name === node && state === 'running');
-  return getTally(database).state === 'quorum' && isRunning && another === undefined ? (node ?? null) : null;
+  return getTally(database).state === 'quorum' && isRunning && secondLeader === undefined ? (node ?? null) : null;
 }
 
+/** A role to resolve: the `word` that the user typed, and the `databases` that the word refers to. */
 type RoleQuery = RoleContext & {
   readonly lab: LabWithRoles;
   readonly word: string;
@@ -205,6 +207,7 @@ function listLeaders(
     .slice(0, 1);
 }
 
+/** Finds the node that leads all databases of the query. Throws if there is none, or if the leader is ambiguous. */
 function findLeader(query: RoleQuery): RoleMatch {
   const { lab, databases, inSplit = null, except = [] } = query;
   const leaderByDatabase = databases.map((database) => {
@@ -212,7 +215,7 @@ function findLeader(query: RoleQuery): RoleMatch {
     if (leaders.length < 2) return leaders[0];
     if (inSplit !== null && leaders.includes(inSplit)) return inSplit;
     const split = `${database.title} is split: ${formatList(leaders)} each take writes.`;
-    throw refusal(query, split, `Name one of them in place of "${query.word}".`);
+    throw createRoleError(query, split, `Name one of them in place of "${query.word}".`);
   });
   const [node] = leaderByDatabase;
   if (leaderByDatabase.every((one) => one === undefined)) throw createNoSuchRoleError(query, 'leader');
@@ -227,12 +230,17 @@ function findLeader(query: RoleQuery): RoleMatch {
   return isLeaderless ? { node, remark: ', since every member takes writes' } : { node };
 }
 
+/**
+ * Finds the best node that is a follower in all databases of the query. Earlier sides win, and within a side, nodes
+ * that replicate come before the fallback followers. Throws if there is no such node.
+ */
 function findFollower(query: RoleQuery): RoleMatch {
   const { lab, databases, except = [], sides = [listUsableNodes(lab)] } = query;
-  const listFollowersOnSide = (side: readonly string[], database: DatabaseView) =>
-    [...listRankedFollowers(lab, database), ...listLeaderlessFollowers(lab, database, query.sides && side)].filter(
-      (node) => side.includes(node) && !except.includes(node),
-    );
+  const listFollowersOnSide = (side: readonly string[], database: DatabaseView) => {
+    const partitionSide = query.sides === undefined ? undefined : side;
+    const followers = [...listRankedFollowers(lab, database), ...listFallbackFollowers(lab, database, partitionSide)];
+    return followers.filter((node) => side.includes(node) && !except.includes(node));
+  };
   const followersByDatabase = databases.map((database) => sides.flatMap((side) => listFollowersOnSide(side, database)));
   const node = followersByDatabase[0]?.find((one) => followersByDatabase.every((nodes) => nodes.includes(one)));
   if (node !== undefined) {
@@ -262,12 +270,12 @@ function listReplicatingNodes(database: DatabaseView): readonly string[] {
 }
 
 /**
- * Lists the connected replicas that count as followers although they are not known to replicate: their leader is down
- * or cut off, or their replication state is unknown. This lets `promote standby` find a node after `kill primary`.
- * Replicas with fewer cut links come first.
- * @param side only a leader among these nodes counts
+ * Lists the fallback followers: connected replicas that are not known to replicate, because their leader is down or cut
+ * off, or their replication state is unknown. This lets `promote standby` find a node after `kill primary`. Replicas
+ * with fewer cut links come first.
+ * @param side one side of a partition. If it is given, a leader on another side counts as missing
  */
-function listLeaderlessFollowers(
+function listFallbackFollowers(
   lab: LabWithRoles,
   database: DatabaseView,
   side: readonly string[] | undefined,
@@ -283,25 +291,27 @@ function listLeaderlessFollowers(
   const isFollowable = (leader: string) =>
     (side ?? listUsableNodes(lab)).includes(leader) && followerReplicas.some((one) => !isCutFrom(one, leader));
   const hasLeader = database.traits.leaderless === true ? state === 'quorum' : leaders.some(isFollowable);
-  const isWaiting = (one: Replica) =>
+  const isNotKnownToReplicate = (one: Replica) =>
     !hasLeader || (hasVotes(database) ? state !== 'quorum' : getReplicationStatus(one, database)?.state === 'unknown');
   return followerReplicas
-    .filter(isWaiting)
+    .filter(isNotKnownToReplicate)
     .toSorted((a, b) => (a.cutFrom?.length ?? 0) - (b.cutFrom?.length ?? 0))
     .map(({ node }) => node);
 }
 
+/** Finds a node that has claimed one of OVN's gateway ports. Throws if there is none. */
 function findGateway(query: RoleQuery): RoleMatch {
   const active = query.lab.logical?.gateways?.filter(({ node }) => node !== null) ?? [];
   // Prefer a gateway that has a standby, and so can fail over.
   const { node = null, port } = active.find(({ standby }) => standby.length > 0) ?? active[0] ?? {};
-  if (node === null) throw refusal(query, `${query.lab.name} has no active gateway.`, 'Name a node instead.');
+  if (node === null) throw createRoleError(query, `${query.lab.name} has no active gateway.`, 'Name a node instead.');
   return active.length > 1 ? { node, remark: `, which has ${port}` } : { node };
 }
 
-const refusal = ({ field = 'node' }: RoleQuery, message: string, fix: string) =>
+const createRoleError = ({ field = 'node' }: RoleQuery, message: string, fix: string) =>
   new LabError('input/invalid', message, { field, fix });
 
+/** Creates the error that no node has a role now. Its advice lists the nodes that are down. */
 function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
   const { lab, databases } = query;
   const [only] = databases;
@@ -309,7 +319,7 @@ function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
     if (state !== 'running') return `${name} is ${state}`;
     return cut === true ? `${name} is disconnected` : [];
   });
-  return refusal(
+  return createRoleError(
     query,
     `${only !== undefined && databases.length === 1 ? only.title : lab.name} has no ${role} at the moment.`,
     `Name a node instead${down.length === 0 ? '' : `: ${formatList(down)}`}.`,
@@ -318,5 +328,5 @@ function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
 
 function createAmbiguousRoleError(query: RoleQuery, message: string): LabError {
   const words = query.databases.map((one) => `\`${qualifyRoleName(one, query.word)}\``);
-  return refusal(query, message, `Choose the database with ${words.join(' or ')}, or name a node.`);
+  return createRoleError(query, message, `Choose the database with ${words.join(' or ')}, or name a node.`);
 }
