@@ -19,9 +19,8 @@ export const getEventTime = (event: LabEvent): Millis => Date.parse(event.timest
  */
 export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly LabEvent[] {
   const repeated = new Set<LabEvent>();
-  // `steady` is the last link event that is not dropped, so it describes the steady state of the links. `sinceStart`
-  // holds back the link events that closely followed a node's start. Those are dropped if the links then return to the
-  // steady state.
+  // `steady` is the last link event that counts, so it describes the steady state of the links. `heldEvents` are the
+  // link events that closely followed a node's start. Those are dropped if the links then return to the steady state.
   let steady: LabEvent | undefined;
   let heldEvents: LabEvent[] = [];
   let startedAt = -Infinity;
