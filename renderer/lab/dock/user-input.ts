@@ -5,5 +5,11 @@
  * @see https://invisible-island.net/xterm/ctlseqs/ctlseqs.html
  */
 export function isUserInput(data: string): boolean {
+  // After the escape character, the alternatives match in this order:
+  // - `[?1;2c`, `[5;10R`, `[0n`: device attributes, cursor position and status reports
+  // - `[?2004;1$y`: a mode report
+  // - `[I`, `[O`: focus reports
+  // - `[<0;5;10M`, `[M`: mouse reports, in the SGR and the X10 encoding
+  // - `P`, `]`: the start of a DCS or an OSC response
   return !/^\x1b(\[[?>=]?[\d;]*[cRny]|\[\?[\d;]*\$y|\[[IO]$|\[<[\d;]*[Mm]|\[M|P|\])/.test(data);
 }

@@ -26,8 +26,11 @@
   import Unbroken from '../../parts/unbroken.svelte';
 
   /**
-   * The card beside the canvas that shows a drill, which breaks one node while a canary client writes. It has a
-   * stopwatch, the events since the fault, what worked for clients, and the button that repairs the node.
+   * The card beside the canvas that shows a drill, which breaks one node while a canary client writes.
+   * The head has a stopwatch, the events since the fault (called laps), and the buttons that cancel, retry or repair.
+   * Below the head are the canary's writes on a time axis (called ticks), what worked for clients, and the current
+   * leaders.
+   * `drill.at` is the time of the fault, and is null until the fault is injected.
    */
   interface Props {
     drill: DrillView;
@@ -43,10 +46,10 @@
   const stopwatchReading = $derived(
     getDrillStopwatch(drill, isDrillMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay),
   );
-  const result = $derived(buildDrillFacts(drill));
+  const clientFacts = $derived(buildDrillFacts(drill));
   /**
-   * The drill's own repair. It is hidden after a promotion, because the incident card then has a safer one, which keeps
-   * clients away from the old primary and compares the replicas.
+   * The drill's own repair of the broken node. It is hidden if a standby was promoted meanwhile. The incident card then
+   * offers a safer repair (`tasks.bringBack`), which keeps clients away from the old primary and compares the replicas.
    */
   const remedy = $derived(tasks.bringBack(drill.target.node) === null ? drills.remedy : null);
   const restoredText = $derived(
@@ -56,6 +59,7 @@
   );
 </script>
 
+<!-- The commands of the repair. `on` says where each command line runs. -->
 {#snippet lines(commands: DrillView['remedy'])}
   <ul class="lines">
     {#each commands as { on, line }, index (index)}
@@ -109,6 +113,7 @@
       {/if}
       {#if drills.run !== null && !drills.isUnderWay}<ResultLink run={drills.run} />{/if}
       {#if drills.canRetry}
+        <!-- Retry is not highlighted if the drill's input was invalid, because a retry sends the same input. -->
         <Button
           small
           {...drills.error?.code === 'input/invalid' ? {} : { kind: 'primary' }}
@@ -139,7 +144,7 @@
     <Section title={words.ticks} note={words.canary(drill.database, drill.canary.from, drill.canary.every)}>
       <Ticks {drill} />
     </Section>
-    <Section title={result.title} note={result.note}><Facts facts={result.facts} /></Section>
+    <Section title={clientFacts.title} note={clientFacts.note}><Facts facts={clientFacts.facts} /></Section>
   {/if}
   {#if lab.view !== null}
     <Section title={words.leaderByNode} note={measured.now}><LeaderTable databases={lab.view.databases} /></Section>

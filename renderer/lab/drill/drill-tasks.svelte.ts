@@ -13,7 +13,10 @@ import { labWords } from '../words.ts';
 
 const words = labWords.drill;
 
-/** The node action that repairs each fault, or null if it takes a command inside the node. */
+/**
+ * For each fault, the node action that repairs it. A killed database process (`process`) has none, because its repair
+ * is a command inside the node.
+ */
 const repairActions: Readonly<Record<DrillFault, ReturnAction | null>> = {
   kill: 'start',
   pause: 'resume',
@@ -21,11 +24,16 @@ const repairActions: Readonly<Record<DrillFault, ReturnAction | null>> = {
   process: null,
 };
 
-/** Starts, follows and cancels the drills of one lab, and repairs the node that a drill has broken. */
+/**
+ * Starts, follows and cancels the drills of one lab, and repairs the node that a drill has broken.
+ * A drill is a run in the backend. This class holds the latest state of the run that the drill's card shows. In a
+ * `DrillView`, `at` is the time of the fault, or null before the fault, and `remedy` lists the commands that repair the
+ * node.
+ */
 export class DrillTasks {
   #run = $state.raw<RunView | null>(null);
   /** Whether the last drill started from this page was asked to restore its node afterwards. A retry reuses this. */
-  #restores = false;
+  #shouldRestore = false;
 
   constructor(
     private readonly shell: Shell,
@@ -90,8 +98,9 @@ export class DrillTasks {
    */
   get remedy(): { readonly title: string; readonly action: NodeAction; readonly lines: DrillView['remedy'] } | null {
     const { drill } = this;
-    if (drill === null || drill.at === null || drill.remedy.length === 0 || drill.restored || this.isUnderWay)
-      return null;
+    if (drill === null) return null;
+    const hasUnrepairedFault = drill.at !== null && drill.remedy.length > 0 && !drill.restored;
+    if (!hasUnrepairedFault || this.isUnderWay) return null;
     if (!this.#isBroken(drill)) return null;
     const { target, fault, remedy: lines } = drill;
     const action = repairActions[fault];
@@ -100,9 +109,14 @@ export class DrillTasks {
       action !== null && lines.every(({ on }) => on === 'engine')
         ? labWords.break.of(labWords.break.titles[action], target.node)
         : words.bringBack(target.node);
+    // A `process` fault has no node action, so its button borrows the icon of Start.
     return { title, action: action ?? 'start', lines };
   }
 
+  /**
+   * Whether the drill's node is still broken. After a `process` fault, that means its replica is unresponsive. After any
+   * other fault, it means that the node is paused, stopped or cut.
+   */
   #isBroken({ target, fault, database }: DrillView): boolean {
     const view = this.lab.live;
     const node = view?.nodes.find(({ name }) => name === target.node);
@@ -116,8 +130,9 @@ export class DrillTasks {
   async repair(): Promise<void> {
     const [id, drill] = [this.#run?.id, this.drill];
     if (id === undefined || drill === null) return;
+    // For the check below, starting a killed process again counts as a restart of the node.
     const action = repairActions[drill.fault] ?? 'restart';
-    // Bringing a former primary back can create a second primary. The check then asks the user.
+    // Bringing a former primary back can create a second primary. In that case, `check` asks the user whether to go on.
     const decision = await new RemedyRunner(this.shell).check(this.lab.name, {
       do: action,
       nodes: [drill.target.node],
@@ -127,13 +142,16 @@ export class DrillTasks {
     if (started !== undefined) this.shell.followRun(this.lab.name, started.runId, 'drill');
   }
 
-  /** Whether a drill can break this node now. Reactive. */
+  /**
+   * Whether a drill can break this node now: no run is in progress, and the node is running and connected. A `process`
+   * fault also needs a replica on the node. Reactive.
+   */
   canBreak(fault: DrillFault, node: string): boolean {
     const database = this.database;
     const nodeView = this.lab.live?.nodes.find(({ name }) => name === node);
     if (database === undefined || this.lab.live?.runId !== null || nodeView?.state !== 'running' || nodeView.cut)
       return false;
-    return fault !== 'process' || database.replicas.some((one) => one.node === node && one.kind !== 'none');
+    return fault !== 'process' || database.replicas.some((replica) => replica.node === node && replica.kind !== 'none');
   }
 
   /** After confirmation, starts a drill that breaks the node, shows the measurement, and leaves the node broken. */
@@ -141,7 +159,8 @@ export class DrillTasks {
     const view = this.lab.live;
     if (view === null) return;
     const question = buildFaultConfirmation(view, node, fault, { lines: this.lab.nodeLines, measured: true });
-    if (await this.shell.questions.ask(question)) await this.#beginOrReport(fault, node, false);
+    const shouldRestore = false;
+    if (await this.shell.questions.ask(question)) await this.#beginOrReport(fault, node, shouldRestore);
   }
 
   /** Whether the drill failed before injecting its fault, so that the lab is unchanged. Reactive. */
@@ -151,17 +170,22 @@ export class DrillTasks {
 
   /** Starts the same drill again. The user has already agreed to its fault. */
   async retry(): Promise<void> {
-    if (this.drill !== null) await this.#beginOrReport(this.drill.fault, this.drill.target.node, this.#restores);
+    if (this.drill !== null) await this.#beginOrReport(this.drill.fault, this.drill.target.node, this.#shouldRestore);
   }
 
+  /** Like `begin`, but shows an error to the user instead of throwing it. */
   #beginOrReport(fault: DrillFault, node: string, restore: boolean): Promise<void> {
     return this.shell.attempt(this.begin(fault, node, restore));
   }
 
-  /** Starts a drill, and shows it beside the canvas. @throws if the backend refuses the drill */
+  /**
+   * Starts a drill, and shows it beside the canvas.
+   * @param restore whether the drill repairs the node after the measurement
+   * @throws if the backend refuses the drill
+   */
   async begin(fault: DrillFault, target: string, restore: boolean): Promise<void> {
     const { name: lab, client } = this.lab;
-    this.#restores = restore;
+    this.#shouldRestore = restore;
     await showTrial(
       this.shell,
       this.lab,

@@ -21,7 +21,12 @@ export interface LapRow {
 }
 
 /**
- * Returns the drill card's stopwatch: the time since the fault while the drill is measuring, and the result afterwards.
+ * Returns the reading of the drill card's stopwatch, and the note beside it.
+ * - Before the fault, it shows zero.
+ * - After a cancellation, it shows the time from the fault to the cancellation.
+ * - While the drill is measuring, it shows the time since the fault.
+ * - After a timeout, it shows the time from the fault to the last write.
+ * - Otherwise it shows the longest gap between successful writes.
  * @param now the current time by the backend's clock, in milliseconds
  * @param isOver whether the drill's run has ended
  */
@@ -45,11 +50,11 @@ export function getDrillStopwatch(
   // Name both ends of the gap in writes. Otherwise its length seems to contradict the time of the first write after the
   // fault.
   const [lastWrite, firstWrite] = [findDrillEvent(drill, 'last-write'), findDrillEvent(drill, 'first-write')];
-  const between =
+  const gapEndsText =
     lastWrite === undefined || firstWrite === undefined
       ? ''
       : `, ${measured.between(formatFaultOffset(lastWrite.ms), formatFaultOffset(firstWrite.ms))}`;
-  return { time: formatPreciseDuration(writes.longestGap ?? 0), note: `${words.ended[outcome]}${between}` };
+  return { time: formatPreciseDuration(writes.longestGap ?? 0), note: `${words.ended[outcome]}${gapEndsText}` };
 }
 
 /** Whether the stopwatch is running: from the fault until there is an outcome, or the drill is cancelled. */
@@ -57,26 +62,32 @@ export function isDrillMeasuring({ at, outcome, stoppedAt }: DrillView): boolean
   return at !== null && outcome === null && stoppedAt === undefined;
 }
 
-/** Lists a drill's events in order, followed by those that are still expected. */
+/**
+ * Lists a drill's events in order. While the drill is measuring, the events that are still expected follow:
+ * - `leader`: a new leader, if the broken node was the leader
+ * - `first-write`: the first successful write, if a write has failed
+ * - `calm`: the confirmation that writes never stopped, if no write has failed
+ */
 export function listLapRows(drill: DrillView): readonly LapRow[] {
-  const happened = drill.laps.map(({ id, title, ms }): LapRow => ({
+  const pastRows = drill.laps.map(({ id, title, ms }): LapRow => ({
     id,
     mark: 'ok',
     title,
     time: formatFaultOffset(ms),
   }));
-  if (!isDrillMeasuring(drill)) return happened;
+  if (!isDrillMeasuring(drill)) return pastRows;
   // A tick is one write of the canary: `ms` is when it was sent, relative to the fault, and `took` is its duration.
   const hasFailedSinceFault = drill.canary.ticks.some(({ ms, took, ok }) => ok === false && ms + (took ?? 0) >= 0);
+  const isLeaderExpected = drill.target.led && findDrillEvent(drill, 'leader') === undefined;
+  const isWriteExpected = hasFailedSinceFault && findDrillEvent(drill, 'first-write') === undefined;
+  // Pairs of id and title. The first is the event that the drill is waiting for now.
   const expected = [
-    ...(drill.target.led && findDrillEvent(drill, 'leader') === undefined ? [['leader', words.expected.leader]] : []),
-    ...(hasFailedSinceFault && findDrillEvent(drill, 'first-write') === undefined
-      ? [['first-write', words.expected.write]]
-      : []),
+    ...(isLeaderExpected ? [['leader', words.expected.leader]] : []),
+    ...(isWriteExpected ? [['first-write', words.expected.write]] : []),
     ...(hasFailedSinceFault ? [] : [['calm', words.expected.calm]]),
   ] as const;
   return [
-    ...happened,
+    ...pastRows,
     ...expected.map(([id = '', title = ''], index): LapRow => ({
       id: `expected ${id}`,
       mark: index === 0 ? 'run' : 'todo',
@@ -91,6 +102,7 @@ export function listLapRows(drill: DrillView): readonly LapRow[] {
  */
 export function formatFaultOffset(ms: number): string {
   const time = formatPreciseDuration(Math.abs(ms));
+  // A time that rounds to zero gets no minus sign.
   return ms < 0 && time !== formatPreciseDuration(0) ? `-${time}` : time;
 }
 
@@ -108,6 +120,8 @@ export function buildDrillFacts(drill: DrillView): { title: string; note: string
   const buildTimeNote = (time: number | undefined) =>
     time === undefined || faultAt === null ? {} : { aside: measured.at(formatFaultOffset(time - faultAt)) };
   const isOver = faultAt !== null && !isDrillMeasuring(drill);
+  // Writes that were stored although the client got no acknowledgement.
+  const unacknowledgedCount = writes.unacknowledged ?? 0;
   return {
     title: isOver ? measured.worked : words.works,
     note: isOver ? measured.until(formatFaultOffset(getLastWriteMs(drill))) : measured.now,
@@ -115,9 +129,7 @@ export function buildDrillFacts(drill: DrillView): { title: string; note: string
       { name: words.reads, value: describeReads(drill.reads), plain: true },
       { name: words.writes, value: describeDrillWrites(drill).text, plain: true },
       { name: words.lost, value: describeLostWrites(drill), plain: true, ...buildTimeNote(writes.checkedAt) },
-      ...((writes.unacknowledged ?? 0) > 0
-        ? [{ name: '', value: words.unacknowledged(writes.unacknowledged ?? 0), plain: true }]
-        : []),
+      ...(unacknowledgedCount > 0 ? [{ name: '', value: words.unacknowledged(unacknowledgedCount), plain: true }] : []),
       ...(pings === null || faultAt === null
         ? []
         : [
@@ -141,7 +153,10 @@ function describeReads(reads: readonly ReadState[]): string {
   return texts.length === 0 ? words.unread : texts.join('; ');
 }
 
-/** Describes whether writes work, judging by the newest completed ones. */
+/**
+ * Describes whether writes work. They count as failing if a completed write follows the last successful one. A tick is
+ * one write of the canary, and its `ok` is null until the write completes.
+ */
 export function describeDrillWrites(drill: DrillView): { readonly text: string; readonly fails: boolean } {
   const { at: faultAt, canary, writes } = drill;
   const completedWrites = canary.ticks.filter(({ ok }) => ok !== null);

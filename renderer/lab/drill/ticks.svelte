@@ -21,7 +21,7 @@
   }
   const firstWriteMs = $derived(drill.laps.find(({ id }) => id === 'first-write')?.ms ?? null);
   /** Whether the label for the first successful write would overlap the label at the end of the axis. */
-  const isLate = $derived(firstWriteMs !== null && (firstWriteMs - fromMs) / (toMs - fromMs) > 0.8);
+  const overlapsEndLabel = $derived(firstWriteMs !== null && (firstWriteMs - fromMs) / (toMs - fromMs) > 0.8);
 </script>
 
 <div
@@ -35,10 +35,10 @@
 </div>
 <p class="t11 dim">
   <span>{formatFaultOffset(fromMs)}</span>
-  {#if firstWriteMs !== null}<span class="end" class:late={isLate} style="left:{percent(firstWriteMs)}">
+  {#if firstWriteMs !== null}<span class="end" class:late={overlapsEndLabel} style="left:{percent(firstWriteMs)}">
       {formatFaultOffset(firstWriteMs)}
     </span>{/if}
-  {#if !isLate}<span>{formatFaultOffset(toMs)}</span>{/if}
+  {#if !overlapsEndLabel}<span>{formatFaultOffset(toMs)}</span>{/if}
 </p>
 
 <style>

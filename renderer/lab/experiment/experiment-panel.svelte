@@ -24,6 +24,8 @@
   const words = labWords.experiment.panel;
   /** While the experiment runs, the time axis grows in steps of this size, so that the dots do not move constantly. */
   const axisStepMs = 30_000;
+  /** The shortest time axis of an experiment that has ended. */
+  const minAxisMs = 1000;
   const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
   const title = $derived.by(() => {
     if (run.state === 'running' || run.state === 'done') return view.title;
@@ -52,7 +54,7 @@
     {/if}
     <Findings {view} />
     {#if view.at !== null}
-      <Plot {view} atLeast={isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : 1000} />
+      <Plot {view} atLeast={isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : minAxisMs} />
     {/if}
   </div>
 </ConductedPanel>

@@ -1,8 +1,9 @@
 const storageKey = 'quorate.firstLab';
 
 /**
- * Records a finished deploy in the browser's storage. If it is the user's first, that lab's screen suggests first
- * steps.
+ * Records a finished deploy in the browser's storage. Only the first deploy is recorded. If no other lab exists then,
+ * the screen of the deployed lab suggests first steps. Otherwise the user is not new, and an empty name is stored, so
+ * that no lab suggests them.
  * @param isOnly whether there is no other lab
  */
 export function rememberDeploy(storage: Storage, lab: string, isOnly: boolean): void {
@@ -35,6 +36,7 @@ function writeFirstLab(storage: Storage, lab: string): void {
   try {
     storage.setItem(storageKey, lab);
   } catch {
+    // Storage is unavailable, and `readFirstLab` then suggests nothing.
     return;
   }
 }

@@ -16,18 +16,21 @@ interface FirstStepsDependencies {
  */
 export class FirstStepsState {
   #isFirst = $state(false);
-  #hasLooked = $state(false);
-  #hasShell = false;
+  #hasTypedCommand = $state(false);
+  #hasOpenedShell = false;
   readonly #hasBroken = $derived.by(() => wasAnyNodeBroken(this.lab.events));
 
   constructor(
     private readonly lab: LabState,
-    private readonly parts: FirstStepsDependencies,
+    private readonly dependencies: FirstStepsDependencies,
     private readonly storage: Storage,
   ) {
     this.#isFirst = isFirstLab(storage, lab.name);
   }
 
+  /**
+   * The steps are shown only in the user's first lab, while that lab exists and has a formed cluster with a database.
+   */
   get isShown(): boolean {
     const { live, end } = this.lab;
     return this.#isFirst && end === null && live !== null && live.databases.length > 0 && !isClusterUnformed(live);
@@ -35,10 +38,10 @@ export class FirstStepsState {
 
   /** Opens a shell when the steps are first shown. Call it in an `$effect`. */
   readonly openShell = (): void => {
-    if (!this.isShown || this.#hasShell) return;
-    this.#hasShell = true;
+    if (!this.isShown || this.#hasOpenedShell) return;
+    this.#hasOpenedShell = true;
     const node = this.lab.live === null ? null : chooseFirstShellNode(this.lab.live);
-    if (node !== null) this.parts.showShell(node);
+    if (node !== null) this.dependencies.showShell(node);
   };
 
   dismiss(): void {
@@ -55,8 +58,8 @@ export class FirstStepsState {
   typeCommand(): void {
     const node = this.lab.live === null ? null : chooseFirstShellNode(this.lab.live);
     if (node === null) return;
-    this.parts.typeInto(node, this.command);
-    this.#hasLooked = true;
+    this.dependencies.typeInto(node, this.command);
+    this.#hasTypedCommand = true;
   }
 
   /** The node that the second step suggests breaking. Null while a node is already broken. */
@@ -67,7 +70,7 @@ export class FirstStepsState {
 
   /** Kills the suggested node, after a confirmation that says what will happen. */
   break(): void {
-    if (this.target !== null) void this.parts.nodeTasks.act(this.target, 'kill');
+    if (this.target !== null) void this.dependencies.nodeTasks.act(this.target, 'kill');
   }
 
   /** The broken node and the action that repairs it, or null if no node is broken. */
@@ -77,6 +80,6 @@ export class FirstStepsState {
 
   /** Which of the steps are done. */
   get done(): { readonly look: boolean; readonly break: boolean; readonly repair: boolean } {
-    return { look: this.#hasLooked, break: this.#hasBroken, repair: this.#hasBroken && this.repair === null };
+    return { look: this.#hasTypedCommand, break: this.#hasBroken, repair: this.#hasBroken && this.repair === null };
   }
 }

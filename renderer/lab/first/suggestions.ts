@@ -13,24 +13,26 @@ export function chooseFirstShellNode({ nodes }: LabView): string | null {
 }
 
 /**
- * Chooses the node that the first steps suggest breaking. It prefers a leader, because then there is an election to
- * watch, or a standby if the database has no automatic failover. The node with the shell is spared if there is another
- * one.
+ * Chooses the node that the first steps suggest breaking. In order of preference:
+ * 1. The leader of a database with automatic failover, because there is then a failover to watch.
+ * 2. A member that does not lead a database without automatic failover.
+ * 3. Any other member.
+ * 4. The node with the user's shell, which the first three choices leave out.
  */
 export function chooseNodeToBreak(view: LabView): string | null {
   const shellNode = chooseFirstShellNode(view);
-  const others = view.nodes
+  const candidates = view.nodes
     .filter(({ name, auxiliary }) => auxiliary === undefined && name !== shellNode)
     .map(({ name }) => name);
   const listLeaders = (databases: LabView['databases']) => databases.map((database) => getQuorum(database).leader);
   const hasFailover = (database: LabView['databases'][number]) =>
     hasVotes(database) || database.promotedBy !== undefined;
-  const leaders = listLeaders(view.databases.filter(hasFailover));
+  const replaceableLeaders = listLeaders(view.databases.filter(hasFailover));
   const irreplaceableLeaders = listLeaders(view.databases.filter((database) => !hasFailover(database)));
   return (
-    others.find((name) => leaders.includes(name)) ??
-    others.find((name) => !irreplaceableLeaders.includes(name)) ??
-    others[0] ??
+    candidates.find((name) => replaceableLeaders.includes(name)) ??
+    candidates.find((name) => !irreplaceableLeaders.includes(name)) ??
+    candidates[0] ??
     shellNode
   );
 }

@@ -21,8 +21,11 @@
   import WarningText from './warning-text.svelte';
 
   /**
-   * The incident card beside the canvas. Its upper part says what happened, why, and what is at risk. Its lower part
-   * has the recommended repair, the other safe and risky repairs, and further effects.
+   * The incident card beside the canvas.
+   * Its upper part has three sections: "What happened" (a timeline), "Why" and "At risk". Its lower part has the
+   * recommended repair, the other safe repairs, the risky repairs, which can lose data, and further effects.
+   * Each warning of the lab is either a cause, which describes a fault itself, or an effect, which follows from the
+   * faults.
    */
   interface Props {
     incident: IncidentCardModel;
@@ -36,7 +39,8 @@
   const { faults, verdict, risky } = $derived(incident);
   const timeline = $derived(lab.view === null ? [] : buildIncidentTimeline(lab.view, faults, lab.events));
   const risks = $derived(buildRiskLines(incident.risks, lab.past.shown === null ? writing.live : null));
-  const [repair, ...otherRepairs] = $derived(incident.safe);
+  const [recommendedRepair, ...otherRepairs] = $derived(incident.safe);
+  /** The commands that already have a button in the card. The id of a repair is its command. */
   const offeredCommands = $derived([...incident.safe, ...risky].map(({ id }) => id));
   /** The warnings that explain the faults. Link faults contribute only a quote (`linkQuote`). */
   const causes = $derived(faults.flatMap(({ kind, causes: all }) => (kind === 'links' ? [] : all)));
@@ -51,20 +55,22 @@
    * Whether "Why" includes advice. Advice on an effect is omitted if there is a repair button, because that advice
    * would compete with the repair of the fault itself.
    */
-  const hasAdvice = $derived(leadingEffect === undefined || repair === undefined);
+  const hasAdvice = $derived(leadingEffect === undefined || recommendedRepair === undefined);
   const reasons = $derived(leadingEffect === undefined ? causes : [leadingEffect]);
   const linkQuote = $derived(faults.find(({ kind }) => kind === 'links')?.causes[0]?.quote);
   /**
-   * The further effects: the warnings that follow from the faults. `leadingEffect` is repeated only if "Why" omits its
-   * advice.
+   * The effects listed in the lower part. `leadingEffect` is already under "Why", so it is repeated here only if it has
+   * advice that "Why" omits.
    */
   const furtherEffects = $derived(
-    incident.effects.filter((one) => one !== leadingEffect || (!hasAdvice && one.fix !== undefined)),
+    incident.effects.filter((effect) => effect !== leadingEffect || (!hasAdvice && effect.fix !== undefined)),
   );
+  /** When the first timed link fault heals by itself, or Infinity if no link fault has a duration. */
   const firstLinkFaultEndsAt = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
   const allEndTogether = $derived(lab.faults.all.every(({ until }) => until === firstLinkFaultEndsAt));
 </script>
 
+<!-- For a repair that types a command into a node's shell, shows that command. -->
 {#snippet command({ remedy }: RepairOption)}
   {#if remedy.do === 'type'}<code class="sub"><Unbroken text={remedy.command} /></code>{/if}
 {/snippet}
@@ -126,10 +132,10 @@
     <div class="lower">
       <ScrollPart name={words.ways}>
         <div class="ways">
-          {#if repair !== undefined}
+          {#if recommendedRepair !== undefined}
             <div class="repair" role="group" aria-label={words.repairs}>
-              <RepairButton {repair} isPrimary />
-              {@render command(repair)}
+              <RepairButton repair={recommendedRepair} isPrimary />
+              {@render command(recommendedRepair)}
             </div>
           {:else if risky.length > 0}<p class="repair sub">{words.noSafeWay}</p>{/if}
           <Fold title={words.otherWays} count={otherRepairs.length}>
@@ -137,7 +143,7 @@
               <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
             {/each}
           </Fold>
-          <Fold title={words.riskyWays} count={risky.length} open={repair === undefined}>
+          <Fold title={words.riskyWays} count={risky.length} open={recommendedRepair === undefined}>
             {#each risky as riskyRepair (riskyRepair.id)}
               <div class="way">
                 <p class="t12"><RichText text={riskyRepair.cost ?? ''} /></p>

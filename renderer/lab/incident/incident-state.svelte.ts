@@ -20,8 +20,9 @@ export interface IncidentCardModel extends FaultAnalysis {
 /** Derives the incident (what is wrong) from the displayed view of a lab, and tracks whether its card is folded. */
 export class IncidentState {
   /**
-   * The user's choice to fold or unfold the card, and whether the screen was crowded then. The choice applies only
-   * while that is unchanged.
+   * The user's choice to fold or unfold the card, and whether the screen was crowded at that moment. Crowded means that
+   * a terminal, a run or the side panel needs the space. The choice is ignored while the crowding differs from that
+   * moment.
    */
   #foldChoice = $state.raw<{ readonly isFolded: boolean; readonly whileCrowded: boolean } | null>(null);
 
@@ -39,6 +40,7 @@ export class IncidentState {
       verdict,
       title: faults.length === 0 ? verdict.text : formatFaultsTitle(faults),
       risks: listIncidentRisks(view, verdict),
+      // A repair's `cost` describes the data that it loses.
       safe: repairs.filter(({ cost }) => cost === null),
       risky: repairs.filter(({ cost }) => cost !== null),
     };

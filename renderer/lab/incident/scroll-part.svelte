@@ -14,22 +14,22 @@
 
   /** Overflow up to this size is only a margin, and does not count as hidden content. */
   const marginPx = 16;
-  let box = $state<HTMLElement | null>(null);
+  let scrollBox = $state<HTMLElement | null>(null);
   let content = $state<HTMLElement | null>(null);
   /** The headings of the sections that extend below the visible area, or null if nothing is hidden there. */
   let hiddenHeadings = $state.raw<readonly string[] | null>(null);
 
   function measure(): void {
-    if (box === null || content === null) return;
-    const { bottom } = box.getBoundingClientRect();
+    if (scrollBox === null || content === null) return;
+    const { bottom } = scrollBox.getBoundingClientRect();
     const isBelow = (element: Element | null) => (element?.getBoundingClientRect().bottom ?? 0) > bottom + 1;
-    const headings = [...content.querySelectorAll('h3')].filter((one) => isBelow(one.nextElementSibling));
-    const hasMore = box.scrollHeight - box.clientHeight - box.scrollTop > marginPx;
+    const headings = [...content.querySelectorAll('h3')].filter((heading) => isBelow(heading.nextElementSibling));
+    const hasMore = scrollBox.scrollHeight - scrollBox.clientHeight - scrollBox.scrollTop > marginPx;
     hiddenHeadings = hasMore ? headings.map(({ textContent }) => textContent) : null;
   }
 
   $effect(() => {
-    if (box === null || content === null) return;
+    if (scrollBox === null || content === null) return;
     let frame = 0;
     // Measure in the next frame: showing the button resizes the box, which is not allowed inside a ResizeObserver
     // callback.
@@ -37,7 +37,7 @@
       cancelAnimationFrame(frame);
       frame = requestAnimationFrame(measure);
     });
-    for (const element of [box, content]) observer.observe(element);
+    for (const element of [scrollBox, content]) observer.observe(element);
     return () => {
       observer.disconnect();
       cancelAnimationFrame(frame);
@@ -46,14 +46,14 @@
 
   /** Scrolls down by one page. The button disappears at the end, so the focus moves to the box first. */
   function scroll(): void {
-    box?.focus();
-    box?.scrollBy({ top: box.clientHeight - marginPx });
+    scrollBox?.focus();
+    scrollBox?.scrollBy({ top: scrollBox.clientHeight - marginPx });
   }
 </script>
 
 <!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="box" bind:this={box} tabindex="0" role="group" aria-label={name} onscroll={measure}>
+<div class="box" bind:this={scrollBox} tabindex="0" role="group" aria-label={name} onscroll={measure}>
   <div bind:this={content}>{@render children()}</div>
 </div>
 {#if hiddenHeadings !== null}

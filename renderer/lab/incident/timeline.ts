@@ -21,13 +21,16 @@ type Lab = Pick<LabView, 'databases' | 'at'>;
 /** The maximum number of events shown besides the current faults. The flight recorder has all of them. */
 const maxOtherEntries = 4;
 
+// The values of `LabEvent.action` that start a fault, and those that end one. `change` and `heal` are about links,
+// `die` is a node's exit, and `restore` reconnects a cut node.
 const faultActions = ['change', 'die', 'pause', 'cut', 'no-leader', 'none-active', 'no-quorum', 'split'];
 const repairActions = ['heal', 'start', 'unpause', 'restore', 'destroy', 'leader', 'active', 'quorum'];
 const nodeActions = ['kill', 'stop', ...faultActions, ...repairActions];
 
 /**
- * Builds the incident card's timeline, oldest first: the current faults, and the other events since the lab was last
- * healthy.
+ * Builds the incident card's timeline, oldest first. It has a numbered line for each current fault, and a few lines for
+ * other events since the lab was last healthy: node events, link events and promotions.
+ * Events after the displayed moment (`lab.at`) are ignored, and so are events caused by a snapshot.
  */
 export function buildIncidentTimeline(
   lab: Lab,
@@ -56,17 +59,20 @@ export function buildIncidentTimeline(
 }
 
 /**
- * Replays the events to find when the current unhealthy period began. A fault event opens a fault, and a repair event
- * with the same key closes that fault. Returns Infinity if no fault is still open.
+ * Replays the events to find when the current unhealthy period began. Returns Infinity if no fault is still open.
+ * Each fault has a key that says what is broken, e.g. `node pg1 false` or `link`. A fault event adds its key to the
+ * open faults, and a repair event with the same key removes it.
  */
 function findIncidentStart(events: readonly LabEvent[]): Millis {
   const openFaults = new Set<string>();
   let [since, repairedAt] = [Infinity, -Infinity];
   for (const event of events) {
     const { type, action, actor_name: name } = event;
-    // After a gap in the recording, the first view reports again all that is still wrong with links and databases, so
-    // forget those.
-    if (type === 'recorder') for (const key of openFaults) if (!key.startsWith('node ')) openFaults.delete(key);
+    // A `recorder` event marks a gap in the recording. After a gap, all remaining faults of links and databases are
+    // reported again, so only the faults of nodes stay open.
+    if (type === 'recorder') {
+      for (const key of openFaults) if (!key.startsWith('node ')) openFaults.delete(key);
+    }
     if (type !== 'node' && type !== 'link' && type !== 'database') continue;
     // All links share one key. A node has two keys, because it can be cut and stopped independently.
     const isAboutCut = action === 'cut' || action === 'restore';
@@ -75,7 +81,7 @@ function findIncidentStart(events: readonly LabEvent[]): Millis {
       openFaults.delete(key);
       repairedAt = getEventTime(event);
     }
-    // Destroying a node also ends its cut.
+    // Destroying a node also ends its cut, whose key ends in `true`.
     if (action === 'destroy') openFaults.delete(`${type} ${name} true`);
     if (!faultActions.includes(action)) continue;
     // A fault shortly after a repair belongs to the same period, because the repair may have caused it, e.g. a split
@@ -86,12 +92,15 @@ function findIncidentStart(events: readonly LabEvent[]): Millis {
   return openFaults.size === 0 ? Infinity : since;
 }
 
-/** Lists the events of nodes, except those of a node's current fault, which has its own line. */
+/**
+ * Lists the events of nodes. For a node that is faulty now, the events after its last repair are left out, because its
+ * current fault has its own line.
+ */
 function listNodeEntries(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
   const nodeEvents = events.filter(({ type, action }) => type === 'node' && nodeActions.includes(action));
   const faultyNodes = faults.flatMap(({ kind, nodes }) => (kind === 'node' ? nodes : []));
   const lastRepairIndex = new Map(
-    nodeEvents.flatMap((one, index) => (repairActions.includes(one.action) ? [[one.actor_name, index]] : [])),
+    nodeEvents.flatMap((event, index) => (repairActions.includes(event.action) ? [[event.actor_name, index]] : [])),
   );
   return buildRecorderMarks(
     nodeEvents.filter(
@@ -100,7 +109,10 @@ function listNodeEntries(events: readonly LabEvent[], faults: readonly IncidentF
   );
 }
 
-/** Lists the events of links, except the last if links are still faulty, because that fault has its own line. */
+/**
+ * Lists the events of links. If links are still faulty, the last event is left out, because the current fault has its
+ * own line.
+ */
 function listLinkEntries(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
   const marks = buildRecorderMarks(events.filter(({ type }) => type === 'link'));
   return faults.some(({ kind }) => kind === 'links') ? marks.slice(0, -1) : marks;
@@ -117,7 +129,11 @@ function listPromotions(events: readonly LabEvent[], { databases }: Lab) {
       return [{ at: getEventTime(event), words: labWords.incident.promoted(node, getRolePhrases(database).theActive) }];
     });
   });
-  return promotions.filter(
-    (one) => promotions.find(({ at, words }) => words === one.words && Math.abs(at - one.at) < changeSettleMs) === one,
-  );
+  // Of the promotions with the same text at about the same time, only the first remains.
+  return promotions.filter((promotion) => {
+    const firstSimilar = promotions.find(
+      ({ at, words }) => words === promotion.words && Math.abs(at - promotion.at) < changeSettleMs,
+    );
+    return firstSimilar === promotion;
+  });
 }

@@ -21,9 +21,13 @@
   const lab = getLab();
   const words = labWords.links;
   const maxRows = 24;
+  // `all` has every faulty link. If the cuts form a partition, `sides` describes it, and `others` has the links that
+  // are not part of it. A bridge is a node that can still reach all sides.
   const { all, sides, others } = $derived(lab.faults);
-  const shown = $derived(node === undefined ? others : all.filter(({ from, to }) => from === node || to === node));
-  const groups = $derived(
+  const listedLinks = $derived(
+    node === undefined ? others : all.filter(({ from, to }) => from === node || to === node),
+  );
+  const partitionGroups = $derived(
     node !== undefined || sides === null
       ? []
       : [
@@ -32,7 +36,7 @@
         ],
   );
   const rows = $derived(
-    shown.slice(0, maxRows).map((link) => ({
+    listedLinks.slice(0, maxRows).map((link) => ({
       key: link.key,
       title: formatLinkEnds(link),
       note: link.until === undefined ? link.short : `${link.short}, ${words.endsIn(link.until - lab.now)}`,
@@ -41,15 +45,19 @@
   );
 
   function select(key: string): void {
-    const link = shown.find((one) => one.key === key);
+    const link = listedLinks.find((candidate) => candidate.key === key);
     if (link !== undefined) lab.selectPair(link.from, link.to);
   }
 </script>
 
-{#if rows.length + groups.length > 0}
+{#if rows.length + partitionGroups.length > 0}
   <Section title={words.bad}>
-    {#if groups.length > 0}<Facts facts={groups.map(({ name, nodes }) => ({ name, value: nodes.join(', ') }))} />{/if}
+    {#if partitionGroups.length > 0}<Facts
+        facts={partitionGroups.map(({ name, nodes }) => ({ name, value: nodes.join(', ') }))}
+      />{/if}
     <Rows {rows} onSelect={select} />
-    {#if shown.length > maxRows}<p class="dim t12">{pageWords.common.numberMore(shown.length - maxRows)}</p>{/if}
+    {#if listedLinks.length > maxRows}<p class="dim t12">
+        {pageWords.common.numberMore(listedLinks.length - maxRows)}
+      </p>{/if}
   </Section>
 {/if}

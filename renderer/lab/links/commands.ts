@@ -44,7 +44,8 @@ export function formatPartitionCommand(
   partition: Partition,
   { network, seconds }: LinkFaultScope,
 ): string {
-  const shape =
+  // Groups are listed as `a,b c`. Any other shape is an option, e.g. `--isolate leader`. Only a ring names no node.
+  const shapeArguments =
     partition.shape === 'groups'
       ? partition.groups.map((group) => group.join(','))
       : [`--${partition.shape}`, ...(partition.shape === 'ring' ? [] : [partition.node ?? 'leader'])];
@@ -52,7 +53,7 @@ export function formatPartitionCommand(
     'quorate',
     'partition',
     lab,
-    ...shape,
+    ...shapeArguments,
     ...formatOption('network', network),
     ...formatOption('for', seconds, 's'),
   ]);

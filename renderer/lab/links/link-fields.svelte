@@ -35,10 +35,12 @@
   const { form: words, scope } = labWords.links;
   const failure = new InlineFailure();
   const networks = $derived(lab.live === null ? [] : listSharedNetworks(lab.live, [from, to]));
+  // The form is prefilled only once. `present.only` has the titles of the networks to which the fault is limited, while
+  // the form identifies a network by its role.
   const form = $state(
     untrack(() => createLinkForm(present, networks.find(({ title }) => title === present?.only[0])?.role)),
   );
-  const problem = $derived(findLinkFormError(form));
+  const validationError = $derived(findLinkFormError(form));
   const request = $derived(parseLinkForm(form, from, to));
   const actionText = $derived(words.does(request.link.loss === 100));
   let firstInput = $state<HTMLElement | null>(null);
@@ -49,9 +51,10 @@
     firstInput.focus();
   });
 
+  /** Asks for confirmation, with a forecast of the fault's effect, and then injects the fault. */
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (lab.live === null || problem !== null || links.isChanging) return;
+    if (lab.live === null || validationError !== null || links.isChanging) return;
     const submitted = request;
     const directions = expandLinkDirections(submitted);
     const agreed = await shell.questions.ask({
@@ -101,14 +104,14 @@
   </Entry>
   <ScopeFields {networks} bind:network={form.network} bind:seconds={form.seconds} />
   <div class="across end">
-    {#if problem === null}<Preview
+    {#if validationError === null}<Preview
         command={formatLinkCommand(lab.name, request)}
         input={buildLinkCallInput(lab.name, request)}
         failure={failure.error?.message}
       />{/if}
-    <p class="c-warn t12" class:unseen={problem === null} aria-live="polite">{problem ?? ''}</p>
+    <p class="c-warn t12" class:unseen={validationError === null} aria-live="polite">{validationError ?? ''}</p>
     <div>
-      <Button small type="submit" disabled={problem !== null} busy={links.isChanging}>
+      <Button small type="submit" disabled={validationError !== null} busy={links.isChanging}>
         {labWords.break.asks(actionText)}
       </Button>
     </div>

@@ -55,6 +55,7 @@ export function createLinkForm(fault?: LinkState & { readonly isBothWays: boolea
 }
 
 const { delay, rate } = linkAmounts;
+/** For each numeric field, its title and the unit and range that it accepts. */
 const fields = {
   delayMs: [words.form.delayMs, delay],
   jitterMs: [words.form.jitterMs, delay],
@@ -66,12 +67,13 @@ const fields = {
 } as const;
 type Field = keyof typeof fields;
 
-/** Parses a field's amount. Returns null if the field is empty or invalid. */
+/** Parses the amount in a field, e.g. `100ms`. Returns null if the field is empty or invalid. */
 function parseField<F extends Field>(form: Record<F, string>, field: F): number | null {
   const parsed = parseAmount(form[field], fields[field][1]);
   return 'value' in parsed ? parsed.value : null;
 }
 
+/** Returns a field's validation error, or null if the field is valid or empty. */
 function findFieldError<F extends Field>(form: Record<F, string>, field: F): string | null {
   const [title, limits] = fields[field];
   const parsed = parseAmount(form[field], limits);
@@ -87,9 +89,13 @@ export const parseScopeForm = (form: ScopeForm): LinkFaultScope => ({
   seconds: parseField(form, 'seconds'),
 });
 
+/** The fields that say what happens to the packets of a link that is not cut. */
 const effectFields = ['delayMs', 'jitterMs', 'loss', 'rateKbit'] as const;
 
-/** Returns the form's first validation error, or null if it can be submitted. */
+/**
+ * Returns the form's first validation error, or null if it can be submitted. A cut ignores the effect fields. Otherwise
+ * their amounts must be valid, the jitter must not exceed the delay, and there must be a delay, a loss or a rate limit.
+ */
 export function findLinkFormError(form: LinkForm): string | null {
   const [delayMs, jitterMs, loss, rateKbit] = effectFields.map((field) => parseField(form, field));
   const amountError = effectFields.map((field) => findFieldError(form, field)).find((problem) => problem !== null);
@@ -99,15 +105,18 @@ export function findLinkFormError(form: LinkForm): string | null {
   return (form.isCut ? null : effectError) ?? findFieldError(form, 'port') ?? findScopeError(form);
 }
 
-/** Converts a valid form into a request for the link between two nodes. */
-export function parseLinkForm(form: LinkForm, one: string, other: string): LinkFaultRequest {
+/**
+ * Converts a valid form into a request for the link between two nodes. A cut is expressed as 100% loss. The link starts
+ * at the form's sender, or at `nodeA` if both directions are affected.
+ */
+export function parseLinkForm(form: LinkForm, nodeA: string, nodeB: string): LinkFaultRequest {
   const { isCut, sender } = form;
   const { network, seconds } = parseScopeForm(form);
   const [delayMs, jitterMs, loss, rateKbit = null] = effectFields.map((field) => parseField(form, field));
   const port = parseField(form, 'port');
   const link: LinkInput = {
-    from: sender === other ? other : one,
-    to: sender === other ? one : other,
+    from: sender === nodeB ? nodeB : nodeA,
+    to: sender === nodeB ? nodeA : nodeB,
     delayMs: isCut ? 0 : (delayMs ?? 0),
     loss: isCut ? 100 : (loss ?? 0),
     ...(isCut || !jitterMs ? {} : { jitterMs }),

@@ -12,13 +12,17 @@ const words = labWords.links;
 /** The maximum number of nodes for which the command palette has an entry for each pair. */
 const maxNodesForPairEntries = 12;
 
-/** Sets and heals the faults of a lab's links, for the side panel, the canvas, menus and the palette. */
+/**
+ * Sets and heals the faults of a lab's links, for the side panel, the canvas, menus and the command palette.
+ * Only one change runs at a time. Faults are applied by sidecars, so the first change may have to wait while the
+ * sidecar image is built. Every change first leaves a past view of the flight recorder.
+ */
 export class LinkTasks {
   /** The initial partition of the partition dialog, or null while it is closed. */
   dialog = $state.raw<Partition | null>(null);
   /** Whether the selected link's form should take the focus. */
   wantsFocus = $state(false);
-  #change = $state.raw<AbortController | null>(null);
+  #activeChange = $state.raw<AbortController | null>(null);
   #isHealing = $state(false);
   #buildLine = $state<string | null>(null);
 
@@ -29,7 +33,7 @@ export class LinkTasks {
 
   /** Whether a change of faults from this page is in progress. */
   get isChanging(): boolean {
-    return this.#change !== null;
+    return this.#activeChange !== null;
   }
 
   get isHealing(): boolean {
@@ -64,7 +68,7 @@ export class LinkTasks {
 
   /** Cancels the change that is waiting for its image to be built. */
   cancel(): void {
-    this.#change?.abort();
+    this.#activeChange?.abort();
   }
 
   /** Removes all link faults. This needs no confirmation, because it only repairs. */
@@ -76,16 +80,17 @@ export class LinkTasks {
     this.#isHealing = false;
   };
 
+  /** Runs one change of faults, and shows the image build's output meanwhile. Does nothing during another change. */
   async #apply(call: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
-    if (this.#change !== null) return;
+    if (this.#activeChange !== null) return;
     this.lab.past.returnToLive();
-    this.#change = new AbortController();
-    const stop = this.lab.client.subscribe('netImage', {}, (line) => (this.#buildLine = line));
+    this.#activeChange = new AbortController();
+    const unsubscribe = this.lab.client.subscribe('netImage', {}, (line) => (this.#buildLine = line));
     try {
-      await call(this.#change.signal);
+      await call(this.#activeChange.signal);
     } finally {
-      stop();
-      this.#change = null;
+      unsubscribe();
+      this.#activeChange = null;
       this.#buildLine = null;
     }
   }
@@ -104,13 +109,16 @@ export class LinkTasks {
     requestAnimationFrame(() => (this.wantsFocus = true));
   }
 
-  get #names(): readonly string[] {
+  get #nodeNames(): readonly string[] {
     return this.lab.live?.nodes.map(({ name }) => name) ?? [];
   }
 
-  /** Returns the command palette's entries for partitions and links. */
+  /**
+   * Returns the command palette's entries: healing all links, each shape of partition, isolating each node and, in a
+   * small lab, editing the link of each pair.
+   */
   actions(): readonly PaletteAction[] {
-    const names = this.#names;
+    const names = this.#nodeNames;
     if (names.length < 2) return [];
     const { group } = words;
     const shapes: readonly Partition[] = [
@@ -123,7 +131,7 @@ export class LinkTasks {
     const pairs =
       names.length > maxNodesForPairEntries
         ? []
-        : names.flatMap((from, at) => names.slice(at + 1).map((to) => ({ from, to })));
+        : names.flatMap((from, index) => names.slice(index + 1).map((to) => ({ from, to })));
     return [
       ...(this.canHeal ? [{ id: 'heal', title: words.healAll, group, run: () => void this.heal() }] : []),
       ...shapes.map((partition): PaletteAction => ({

@@ -24,12 +24,17 @@
   import SidePicker from './side-picker.svelte';
 
   /**
-   * The dialog that partitions a lab's network. The user chooses a shape (groups, an isolated node, a bridge, a ring or
-   * one-way), and sees a forecast and the commands before applying it.
+   * The dialog that partitions a lab's network. The user chooses a shape, and sees a forecast and the commands before
+   * applying the partition.
+   * With the shape `groups`, the user assigns each node to a numbered side. The shapes `isolate`, `bridge` and
+   * `one-way` are built around one chosen node, and `ring` needs no further input.
    */
   interface Props {
     view: LabView;
-    /** The initial partition. With the shape `groups`, its first group is set against all other members. */
+    /**
+     * The partition with which the dialog opens. With the shape `groups`, only its first group counts: all other
+     * members go on the second side.
+     */
     asked: Partition;
   }
   let { view, asked }: Props = $props();
@@ -43,7 +48,8 @@
   const initial = untrack(() => {
     // Resolve the leader to a node name, so that the applied partition matches the forecast even if another node leads
     // by then.
-    const node = ('node' in asked ? asked.node : undefined) ?? listDatabaseLeaders(view)[0]?.node ?? members[0] ?? '';
+    const presetNode = 'node' in asked ? asked.node : undefined;
+    const node = presetNode ?? listDatabaseLeaders(view)[0]?.node ?? members[0] ?? '';
     const [presetGroup = []] = asked.shape === 'groups' ? asked.groups : [];
     const firstGroup = presetGroup.length > 0 ? presetGroup : [node];
     // The nodes of the first group are on side 0, and all other members on side 1.
@@ -57,9 +63,11 @@
   const scope = $derived(parseScopeForm(scopeForm));
   let cancelButton = $state<HTMLButtonElement | null>(null);
 
+  /** Builds a partition of this shape from the node and the sides that are chosen in the form. */
   function buildPartition(kind: Partition['shape']): Partition {
     if (kind !== 'groups') return kind === 'ring' ? { shape: kind } : { shape: kind, node };
     const names = view.nodes.map(({ name }) => name);
+    // There are at most as many sides as nodes, so the indices of `names` serve as the numbers of the sides.
     const groups = names.map((_name, side) => names.filter((name) => sides[name] === side));
     return { shape: kind, groups: groups.filter((group) => group.length > 0) };
   }
@@ -74,6 +82,7 @@
     }
   }
 
+  /** Returns the sentences that predict the effect of the planned cuts on the chosen network. */
   function getForecast({ links: cuts }: PlannedPartition): readonly string[] {
     const { network } = scope;
     return forecastLinkFaults(view, network === '' ? cuts : cuts.map((cut) => ({ ...cut, network })), 'partition');
@@ -85,23 +94,29 @@
   const close = () => (links.dialog = null);
 
   async function apply(): Promise<void> {
-    if (!links.isChanging && (await failure.attempt(links.partition(partition, scope)))) close();
+    if (links.isChanging) return;
+    const hasSucceeded = await failure.attempt(links.partition(partition, scope));
+    if (hasSucceeded) close();
   }
 </script>
 
 <Dialog open title={words.title(view.name)} lead={words.lead} width={760} onClose={close} focus={() => cancelButton}>
   <div class="columns">
     <div role="radiogroup" aria-label={words.shape}>
-      {#each shapes as one (one)}
-        {@const [title, note] = words.shapes[one]}
-        {@const why = one === 'groups' ? null : tryPlan(buildPartition(one))}
+      {#each shapes as shapeOption (shapeOption)}
+        <!--
+          An impossible shape is disabled, with the reason as its note. `groups` stays enabled, as its sides can be
+          edited.
+        -->
+        {@const [title, note] = words.shapes[shapeOption]}
+        {@const optionPlan = shapeOption === 'groups' ? null : tryPlan(buildPartition(shapeOption))}
         <Choice
           group="shape"
           {title}
-          note={typeof why === 'string' ? why : note}
-          checked={shape === one}
-          disabled={typeof why === 'string'}
-          onChoose={() => (shape = one)}
+          note={typeof optionPlan === 'string' ? optionPlan : note}
+          checked={shape === shapeOption}
+          disabled={typeof optionPlan === 'string'}
+          onChoose={() => (shape = shapeOption)}
         />
       {/each}
     </div>

@@ -29,6 +29,7 @@
   const requestKey = $derived(
     JSON.stringify([input, lab.faults.all.map(({ key }) => key), lab.live?.nodes.map(({ state }) => state)]),
   );
+  // `requestKey` is never empty. It is read here only so that the request depends on it, and on nothing else.
   const preview = trackLatestResponse(() =>
     requestKey === '' ? null : untrack(() => lab.client.call('links.preview', input)),
   );

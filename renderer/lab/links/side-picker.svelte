@@ -12,8 +12,11 @@
 
   const words = labWords.links.partition;
   const id = $props.id();
-  /** The number of sides to offer: one more than are in use, up to the number of nodes. */
-  const sideCount = $derived(Math.min(nodes.length, Math.max(1, ...nodes.map(({ name }) => sides[name] ?? 0)) + 2));
+  /** The number of sides to offer: those in use (at least two) and one empty side, but no more than there are nodes. */
+  const sideCount = $derived.by(() => {
+    const usedSideCount = Math.max(1, ...nodes.map(({ name }) => sides[name] ?? 0)) + 1;
+    return Math.min(nodes.length, usedSideCount + 1);
+  });
 </script>
 
 <div class="nodes t12">
@@ -21,6 +24,7 @@
   {#each nodes as { name, auxiliary } (name)}
     <span class="cut" title={name}>{name}</span>
     <div role="radiogroup" aria-label={words.sideOf(name)}>
+      <!-- An auxiliary node has the extra choice `undefined`, which means that it reaches all sides. -->
       {#each [...Array(sideCount).keys(), ...(auxiliary === undefined ? [] : [undefined])] as side (side ?? -1)}
         <label>
           <input type="radio" name="{id} {name}" checked={sides[name] === side} onchange={() => (sides[name] = side)} />

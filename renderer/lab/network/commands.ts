@@ -15,7 +15,8 @@ export const formatFirstSwitchCommand = (recipe: Recipe): string => `${getProgra
 /** Rejects names with control characters, because a terminal acts on those even between quotes. */
 const canBeTyped = (name: string) => !/\p{C}/u.test(name);
 
-const isUsable = (name: string) => name !== '' && !name.startsWith('-') && canBeTyped(name);
+/** Whether a name can be passed as an argument. With a leading hyphen, it would be read as an option. */
+const isUsableAsArgument = (name: string) => name !== '' && !name.startsWith('-') && canBeTyped(name);
 
 /**
  * Returns the argument by which `ovn-nbctl` finds an object: its name, or its UUID if the name is ambiguous or would be
@@ -23,18 +24,23 @@ const isUsable = (name: string) => name !== '' && !name.startsWith('-') && canBe
  */
 export function getNbctlReference(network: IndexedNetwork, object: NetworkObject): string {
   const { id, name } = getNorthboundRow(object);
-  const isNameShared = [...network.objects].some(([other, one]) => other !== id && getNorthboundRow(one).name === name);
-  return isUsable(name) && !isNameShared ? name : id;
+  const isNameShared = [...network.objects].some(
+    ([otherId, other]) => otherId !== id && getNorthboundRow(other).name === name,
+  );
+  return isUsableAsArgument(name) && !isNameShared ? name : id;
 }
 
 /**
- * Lists the commands that print what the side panel shows about an object of the logical network, quoted for a shell
+ * Lists the commands that print what the side panel shows about an object of OVN's logical network, quoted for a shell
  * (ovn-nbctl(8), ovn-sbctl(8), OVN 25.03).
+ * For a port, they print its Northbound row and its Southbound binding. For a switch or router, they print an overview,
+ * each table that has rows (such as ACLs or routes), and the logical flows.
  */
 export function listInspectCommands(network: IndexedNetwork, object: NetworkObject, recipe: Recipe): readonly string[] {
   const reference = getNbctlReference(network, object);
   const nb = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-nbctl`, ...args]);
   const sb = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-sbctl`, ...args]);
+  // Each of these two helpers returns one command, or none if the command does not apply.
   const listIfAny = (rows: readonly unknown[], ...args: string[]) =>
     rows.length === 0 ? [] : [nb(...args, reference)];
   const listBindingCommand = (name: string) =>
@@ -78,12 +84,13 @@ function listAclArguments(
   { acls, ports }: LogicalSwitch,
   reference: string,
 ): readonly string[][] {
-  const names = new Set(ports.map(({ name }) => name));
-  const groups = portGroups.filter((one) => one.acls.length > 0 && one.ports.some((name) => names.has(name)));
-  const hasOwnAcls = acls.some((id) => !groups.some((one) => one.acls.includes(id)));
+  const portNames = new Set(ports.map(({ name }) => name));
+  const groups = portGroups.filter((group) => group.acls.length > 0 && group.ports.some((name) => portNames.has(name)));
+  // `acls` includes the ACLs that apply to the switch through port groups.
+  const hasOwnAcls = acls.some((id) => !groups.some((group) => group.acls.includes(id)));
   return [
     ...(hasOwnAcls ? [['--type=switch', 'acl-list', reference]] : []),
-    ...groups.map(({ id, name }) => ['--type=port-group', 'acl-list', isUsable(name) ? name : id]),
+    ...groups.map(({ id, name }) => ['--type=port-group', 'acl-list', isUsableAsArgument(name) ? name : id]),
   ];
 }
 

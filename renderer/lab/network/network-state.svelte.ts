@@ -18,19 +18,21 @@ interface RecordedNetwork {
 }
 
 /**
- * The state of OVN's logical network on the lab screen: the live and the recorded network, the search, and the packet
- * trace. Nothing is loaded until the Network view or the trace is shown.
+ * The state of OVN's logical network on the lab screen, including its search and its packet trace.
+ * The live network comes from a subscription (`watch`), which starts only once a component has called `requestNetwork`.
+ * While the flight recorder is at a past time, the network recorded at that time is fetched (`followRecorder`) and
+ * shown instead.
  */
 export class NetworkState {
   #isWanted = $state(false);
   #live = $state.raw<LogicalNetwork | null>(null);
   /**
-   * Set when the backend has ended the subscription, e.g. because the lab was replaced. The next view of the lab
-   * subscribes again.
+   * Set when the backend has ended the subscription, e.g. because the lab was replaced. `view` is the lab's view at
+   * that moment. When a newer view arrives, `watch` subscribes again.
    */
   #subscriptionEnd = $state.raw<{ readonly view: LabView | null; readonly error: WireError | null } | null>(null);
   #recorded = $state.raw<RecordedNetwork | null>(null);
-  #requestedAt: number | null = null;
+  #wantedPastTime: number | null = null;
   #isFetching = false;
   readonly #isWatching: boolean;
 
@@ -42,6 +44,7 @@ export class NetworkState {
   /** The ids of the objects that match `query`. */
   readonly searchResults: readonly string[];
   readonly trace: TraceState;
+  /** The worker that lays out the diagram, with the Eclipse Layout Kernel (ELK). */
   readonly elk = new ElkWorker();
 
   constructor(
@@ -77,7 +80,7 @@ export class NetworkState {
   readonly watch = (): (() => void) | undefined => {
     if (!this.#isWatching) return;
     const { client, name } = this.lab;
-    const stop = client.subscribe(
+    const unsubscribe = client.subscribe(
       'network',
       { lab: name },
       (network) => {
@@ -87,15 +90,15 @@ export class NetworkState {
       (error) => (this.#subscriptionEnd = { view: this.lab.live, error }),
     );
     return () => {
-      stop();
+      unsubscribe();
       this.#live = null;
     };
   };
 
   /** Keeps `shown` at the time selected in the flight recorder. Call it in an `$effect`. */
   readonly followRecorder = (): void => {
-    this.#requestedAt = this.lab.canvas === 'network' ? this.lab.past.asked : null;
-    if (this.#requestedAt === null) this.#recorded = null;
+    this.#wantedPastTime = this.lab.canvas === 'network' ? this.lab.past.asked : null;
+    if (this.#wantedPastTime === null) this.#recorded = null;
     else if (!this.#isFetching) void this.#fetchRecorded();
   };
 
@@ -106,13 +109,14 @@ export class NetworkState {
   async #fetchRecorded(): Promise<void> {
     this.#isFetching = true;
     let at: number | null = null;
-    while (this.#requestedAt !== null && this.#requestedAt !== at) {
-      at = this.#requestedAt;
+    while (this.#wantedPastTime !== null && this.#wantedPastTime !== at) {
+      at = this.#wantedPastTime;
       const recorded = await this.lab.client.call('network.past', { lab: this.lab.name, at }).then(
         (network): RecordedNetwork => ({ network, error: null }),
         (error: unknown): RecordedNetwork => ({ network: null, error: toWireError(error) }),
       );
-      if (this.#requestedAt !== null) this.#recorded = recorded;
+      // Discard the response if the user has returned to the present meanwhile.
+      if (this.#wantedPastTime !== null) this.#recorded = recorded;
     }
     this.#isFetching = false;
   }
@@ -141,9 +145,9 @@ export class NetworkState {
     const { lab } = this;
     if (lab.recipe?.hasNetwork !== true) return [];
     const { group } = words.palette;
-    const other = lab.canvas === 'network' ? 'cluster' : 'network';
+    const otherCanvas = lab.canvas === 'network' ? 'cluster' : 'network';
     return [
-      { id: `canvas:${other}`, title: words.palette[other], group, run: () => lab.showCanvas(other) },
+      { id: `canvas:${otherCanvas}`, title: words.palette[otherCanvas], group, run: () => lab.showCanvas(otherCanvas) },
       { id: 'network:trace', title: words.palette.trace, group, run: () => this.openTrace() },
     ];
   }

@@ -17,8 +17,9 @@
   import SearchBox from './search-box.svelte';
   import { networkWords } from './words.ts';
 
-  // The Network view of an OVN lab: a diagram of the logical switches, routers and ports, with a search box. It falls
-  // back to a list if the network is too large or cannot be laid out.
+  // The Network view of an OVN lab: a diagram of the logical switches, routers and ports, with a search box. In the
+  // diagram, a box is a switch or router, and a line is a connection between two boxes. The view shows a list instead
+  // if the user prefers that, or if the network is too large or cannot be laid out.
   const lab = getLab();
   const network = getNetwork();
   const words = networkWords.view;
@@ -43,7 +44,8 @@
   $effect(diagramLayout.follow);
 
   const mustList = $derived(isTooLarge || diagramLayout.failure !== null);
-  const notes = $derived.by(() => {
+  /** The warnings above the diagram: that a database is unresponsive, and that the network is too large to draw. */
+  const warningNotes = $derived.by(() => {
     if (shownNetwork === null) return [];
     const unresponsiveNote = !shownNetwork.northbound.answers ? words.northboundSilent : words.southboundSilent;
     return [
@@ -66,7 +68,7 @@
   {#if lab.past.noViewReason === ''}
     {#if boxCount > 0}<SearchBox />{/if}
     <div class="notes" role="status" bind:clientHeight={notesHeightPx}>
-      {#each notes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}
+      {#each warningNotes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}
       {#if diagramLayout.failure !== null}
         <p>
           <Mark kind="warn" size={14} />{words.failed(diagramLayout.failure)}

@@ -19,12 +19,18 @@
   const maxRows = 200;
   const lab = getLab();
   const network = getNetwork();
+  /** Without a query, the switches and routers, but not their ports. */
   const objects = $derived(
     network.query.trim() === ''
       ? [...shown.objects.values()].filter(({ port }) => port === null)
       : network.searchResults.flatMap((id) => shown.objects.get(id) ?? []),
   );
 
+  /**
+   * Lists the texts beside an object's name. `owner` is a switch or router, and `port` is null if the object is the owner
+   * itself. A port gets its owner, addresses and status. An owner gets its number of ports, and a switch also gets its
+   * subnets and a summary of faulty ports.
+   */
   function listDetails(object: NetworkObject): readonly string[] {
     const { kind, owner, port } = object;
     if (object.port !== null) {

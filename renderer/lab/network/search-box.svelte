@@ -13,15 +13,15 @@
   const selectedIndex = $derived(network.searchResults.indexOf(lab.object ?? ''));
 
   function onkeydown(event: KeyboardEvent): void {
-    const { searchResults: found } = network;
+    const { searchResults: matches } = network;
     const shortcut = findShortcut('search', event);
     if (shortcut === null) return;
     event.preventDefault();
     if (shortcut === 'close') network.query = '';
     // Both directions wrap around: an index of -1 is the last match.
     const previousIndex = Math.max(selectedIndex, 0) - 1;
-    const nextIndex = (selectedIndex + 1) % found.length;
-    const match = found.at(event.shiftKey ? previousIndex : nextIndex);
+    const nextIndex = (selectedIndex + 1) % matches.length;
+    const match = matches.at(event.shiftKey ? previousIndex : nextIndex);
     if (shortcut === 'match' && match !== undefined) network.select(match);
   }
 </script>

@@ -9,23 +9,25 @@ import { filterByIds, type IndexedNetwork, type NetworkObject } from './objects.
 export function searchNetwork(network: IndexedNetwork, query: string): readonly string[] {
   const needle = query.trim().toLowerCase();
   if (needle === '') return [];
-  const exact: string[] = [];
-  const partial: string[] = [];
+  const exactMatches: string[] = [];
+  const partialMatches: string[] = [];
   const groupsByPort = new Map<string, readonly string[]>();
   for (const { name, ports } of network.portGroups)
     for (const port of ports) groupsByPort.set(port, [...(groupsByPort.get(port) ?? []), name]);
   for (const [id, object] of network.objects) {
     const texts = listSearchTexts(network, object, groupsByPort).map((text) => text.toLowerCase());
-    // Require six characters for a UUID, because a few digits would match the start of one by chance.
-    if (texts.includes(needle) || (needle.length >= 6 && id.startsWith(needle))) exact.push(id);
-    else if (texts.some((text) => text.includes(needle))) partial.push(id);
+    // A shorter query is not compared with UUIDs, because a few digits would match the start of a UUID by chance.
+    const isUuidPrefix = needle.length >= 6 && id.startsWith(needle);
+    if (texts.includes(needle) || isUuidPrefix) exactMatches.push(id);
+    else if (texts.some((text) => text.includes(needle))) partialMatches.push(id);
   }
-  return [...exact, ...partial];
+  return [...exactMatches, ...partialMatches];
 }
 
 /**
- * Lists the searchable texts of an object.
- * @param groupsByPort the names of the port groups, by the name of each of their ports
+ * Lists the searchable texts of an object. `owner` is a switch or router, and `port` is null if the object is the owner
+ * itself. A port has its names and addresses. An owner has its names, rules and load balancers.
+ * @param groupsByPort for each port name, the names of the port groups that contain the port
  */
 function listSearchTexts(
   network: IndexedNetwork,

@@ -16,8 +16,8 @@ export interface NetworkObjectStatus {
 export const getChassisLabel = ({ node, chassis }: ChassisPlace): string => node ?? chassis;
 
 /**
- * Describes where a port is bound, or what is wrong with it. For a connected port, naming the switch or router at the
- * other end is left to the caller.
+ * Describes where a port is bound, or what is wrong with the port. A healthy port that connects two switches or routers
+ * gets no text about its other end. The caller adds that if needed.
  */
 export function getPortStatus(network: IndexedNetwork, { kind, port }: OwnedPort): NetworkObjectStatus {
   const isUnconnected = !network.peers.has(port.id);
@@ -27,6 +27,9 @@ export function getPortStatus(network: IndexedNetwork, { kind, port }: OwnedPort
   return getGatewayStatus(network, port) ?? { text: '', tone: 'plain' };
 }
 
+/**
+ * @param isUnconnected whether the port has no peer, which is a fault only for a port that leads to a router or switch
+ */
 function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected: boolean): NetworkObjectStatus {
   const node = boundTo === null ? '' : getChassisLabel(boundTo);
   switch (state) {
@@ -46,7 +49,10 @@ function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected
   }
 }
 
-/** Describes on which node a distributed gateway port is active. Returns null for any other router port. */
+/**
+ * Describes on which node a distributed gateway port is active. Such a router port has a list of gateway chassis, of
+ * which one is active at a time. Returns null for any other router port.
+ */
 export function getGatewayStatus(
   { southbound }: IndexedNetwork,
   { gateways, activeOn }: RouterPort,
@@ -62,12 +68,12 @@ export function getGatewayStatus(
 export function summarisePortProblems(ports: readonly SwitchPort[]): NetworkObjectStatus {
   const countPorts = (...states: SwitchPort['state'][]) => ports.filter(({ state }) => states.includes(state)).length;
   const down = countPorts('down', 'node-down');
-  const parts = [
+  const countsWithLabel = [
     [down, words.states['node-down']],
     [countPorts('unbound'), words.states.unbound],
     [countPorts('disabled'), words.states.disabled],
     [countPorts('unknown'), words.states.unknown],
   ] as const;
-  const text = parts.flatMap(([number, word]) => (number === 0 ? [] : `${number} ${word}`)).join(', ');
+  const text = countsWithLabel.flatMap(([number, word]) => (number === 0 ? [] : `${number} ${word}`)).join(', ');
   return { text, tone: down > 0 ? 'fault' : 'idle' };
 }

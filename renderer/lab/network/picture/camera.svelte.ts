@@ -20,7 +20,11 @@ const minZoom = { names: 0.3, rows: 0.58 };
 /** The margins that keep the picture clear of the controls, in CSS pixels. */
 const margin = { top: 44, bottom: 48, side: 16 };
 
-/** The viewport of the Network view's diagram. It fits the whole diagram until the user pans or zooms. */
+/**
+ * The viewport of the Network view's diagram. It fits the whole diagram automatically until the user pans or zooms.
+ * World units are the diagram's own coordinates, which equal CSS pixels at a zoom of 100 %. The free area is the part
+ * of the screen that no control covers. xyflow is the library that handles the user's dragging and zooming.
+ */
 export class DiagramCamera {
   viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
   /** The size of the canvas, in CSS pixels. */
@@ -36,8 +40,8 @@ export class DiagramCamera {
   /**
    * @param getFraming returns the layout, and the heights in CSS pixels that are covered `above` and `below` in
    *   addition to the margins
-   * @param setFlowViewport passes a viewport to xyflow: @xyflow/svelte 1.7.0 draws the bound viewport, but starts the
-   *   next drag from the last one set this way
+   * @param setFlowViewport passes a viewport to xyflow. Binding `viewport` is not enough: @xyflow/svelte 1.7.0 draws
+   *   the bound value, but starts the next drag from the last value set through this function
    */
   constructor(
     private readonly getFraming: () => {
@@ -48,6 +52,7 @@ export class DiagramCamera {
     private readonly setFlowViewport: (viewport: Viewport) => void,
   ) {}
 
+  /** The part of the diagram to render in the DOM. The previous region is reused while it covers the screen. */
   readonly renderedRegion: RenderedRegion = $derived.by(() => {
     const screen = { x: 0, y: 0, width: this.width, height: this.height };
     this.#lastRenderedRegion = chooseRenderedRegion(this.#lastRenderedRegion, screen, this.viewport, this.isMoving);
@@ -56,7 +61,9 @@ export class DiagramCamera {
 
   get #freeArea(): DiagramRect {
     const y = margin.top + this.getFraming().above;
-    const [width, height] = [this.width - 2 * margin.side, this.height - y - margin.bottom - this.getFraming().below];
+    const width = this.width - 2 * margin.side;
+    const height = this.height - y - margin.bottom - this.getFraming().below;
+    // A minimum size keeps the zoom positive on a tiny canvas.
     return { x: margin.side, y, width: Math.max(80, width), height: Math.max(40, height) };
   }
 
@@ -65,7 +72,11 @@ export class DiagramCamera {
     return { x: 0, y: 0, width, height };
   }
 
-  /** Adjusts the viewport to a new layout or a new size of the canvas. Call it in an `$effect`. */
+  /**
+   * Adjusts the viewport to a new layout or a new size of the canvas. Call it in an `$effect`.
+   * Until the user has positioned the diagram, it is centred and fitted, but never so small that names disappear.
+   * Afterwards, a new layout only shifts the viewport so that the box nearest to the centre stays in place.
+   */
   readonly follow = (): void => {
     const freeArea = this.#freeArea;
     const diagramBounds = this.#diagramBounds;
@@ -73,30 +84,34 @@ export class DiagramCamera {
     const previousLayout = this.#previousLayout;
     this.#previousLayout = layout;
     untrack(() => {
-      if (!this.isPositionedByUser)
-        this.#show(
-          getCentredViewport(diagramBounds, freeArea, Math.max(minZoom.names, getFittingZoom(diagramBounds, freeArea))),
-        );
-      else if (previousLayout !== null && previousLayout !== layout)
+      if (!this.isPositionedByUser) {
+        const zoom = Math.max(minZoom.names, getFittingZoom(diagramBounds, freeArea));
+        this.#show(getCentredViewport(diagramBounds, freeArea, zoom));
+      } else if (previousLayout !== null && previousLayout !== layout)
         this.#show(getAnchoredViewport(this.viewport, freeArea, previousLayout, layout));
     });
   };
 
+  /** Shows the whole diagram, however small that makes it. */
   fit(): void {
     const zoom = getFittingZoom(this.#diagramBounds, this.#freeArea);
-    // Automatic fitting never zooms out this far, so it must stay off if the diagram needs a smaller zoom.
+    // Automatic fitting stops at `minZoom.names`. If the whole diagram needs a smaller zoom, count this as the user's
+    // position, so that `follow` does not zoom in again.
     this.isPositionedByUser = zoom < minZoom.names;
     this.#show(getCentredViewport(this.#diagramBounds, this.#freeArea, zoom));
   }
 
+  /** Zooms around the centre of the free area, within the zoom limits. */
   zoomBy(factor: number): void {
     const zoom = Math.min(diagramZoomRange.most, Math.max(diagramZoomRange.least, this.viewport.zoom * factor));
-    this.#move(getCentredViewport(screenToWorldRect(this.#freeArea, this.viewport), this.#freeArea, zoom));
+    this.#showAsUserPosition(
+      getCentredViewport(screenToWorldRect(this.#freeArea, this.viewport), this.#freeArea, zoom),
+    );
   }
 
   /** Pans by a distance in CSS pixels. */
   panBy(x: number, y: number): void {
-    this.#move({ ...this.viewport, x: this.viewport.x + x, y: this.viewport.y + y });
+    this.#showAsUserPosition({ ...this.viewport, x: this.viewport.x + x, y: this.viewport.y + y });
   }
 
   /**
@@ -106,18 +121,21 @@ export class DiagramCamera {
   reveal(rect: DiagramRect, needsRows: boolean): void {
     const zoom = needsRows && this.viewport.zoom < minZoom.rows ? 1 : this.viewport.zoom;
     if (zoom === this.viewport.zoom && isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport))) return;
-    this.#move(getCentredViewport({ ...getRectCentre(rect), width: 0, height: 0 }, this.#freeArea, zoom));
+    this.#showAsUserPosition(getCentredViewport({ ...getRectCentre(rect), width: 0, height: 0 }, this.#freeArea, zoom));
   }
 
-  /** Zooms a rectangle (in world units) as large as possible, unless all of it is already visible and readable. */
+  /**
+   * Centres a rectangle (in world units), and zooms to fit it. Does nothing if the rectangle is already fully visible
+   * and readable.
+   */
   frame(rect: DiagramRect): void {
     const zoom = getFittingZoom(rect, this.#freeArea);
     const isReadable = this.viewport.zoom >= Math.min(zoom, minZoom.rows);
     if (!isReadable || !isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport)))
-      this.#move(getCentredViewport(rect, this.#freeArea, zoom));
+      this.#showAsUserPosition(getCentredViewport(rect, this.#freeArea, zoom));
   }
 
-  #move(viewport: Viewport): void {
+  #showAsUserPosition(viewport: Viewport): void {
     this.isPositionedByUser = true;
     this.#show(viewport);
   }

@@ -14,20 +14,23 @@ interface LayoutRequest {
 }
 
 /**
- * Keeps the layout of the Network view's diagram up to date as the diagram changes. ELK, the layout engine, is only
- * called if a connected box or a line was added, removed or resized.
+ * Keeps the layout of the Network view's diagram up to date as the diagram changes.
+ * Each diagram becomes a request with a plan, which is the input of the layout. The plan's graph, with the connected
+ * boxes (switches and routers) and their lines, goes to the layout engine ELK. `buildDiagramLayout` then adds the
+ * unconnected boxes to ELK's result. Both steps are skipped while their input is unchanged, as after a mere change of
+ * status.
  */
 export class DiagramLayoutState {
-  readonly #request: LayoutRequest | null;
-  /** ELK's last result, with the newest diagram for which it is valid. */
+  readonly #currentRequest: LayoutRequest | null;
+  /** The graph that ELK laid out last. `of` is the newest request for which that graph is valid. */
   #result = $state.raw<{ readonly of: LayoutRequest; readonly graph: DiagramLayoutPlan['graph'] } | null>(null);
   #failure = $state.raw<string | null>(null);
   #pendingRequest: LayoutRequest | null = null;
   #isRunning = false;
-  readonly #key = $derived(this.#result?.of.key);
+  readonly #resultKey = $derived(this.#result?.of.key);
   // Depend only on the key, so that a new diagram with the same key reuses the layout.
   readonly #layout = $derived(
-    this.#key === undefined
+    this.#resultKey === undefined
       ? null
       : untrack(() => this.#result && buildDiagramLayout(this.#result.of.plan, this.#result.graph)),
   );
@@ -40,7 +43,7 @@ export class DiagramLayoutState {
     private readonly elk: Pick<ElkWorker, 'layout'>,
     getDiagram: () => NetworkDiagram | null,
   ) {
-    this.#request = $derived.by(() => {
+    this.#currentRequest = $derived.by(() => {
       const diagram = getDiagram();
       if (diagram === null) return null;
       const plan = planDiagramLayout(diagram);
@@ -54,14 +57,15 @@ export class DiagramLayoutState {
     return this.#failure;
   }
 
+  /** Clears the failure, which makes `follow` run again. */
   retry(): void {
     this.#failure = null;
   }
 
   /** Starts a layout whenever the diagram changes. Call it in an `$effect`. */
   readonly follow = (): (() => void) => {
-    this.#pendingRequest = this.#failure === null ? this.#request : null;
-    if (this.#request === null) this.#result = null;
+    this.#pendingRequest = this.#failure === null ? this.#currentRequest : null;
+    if (this.#currentRequest === null) this.#result = null;
     if (!this.#isRunning) untrack(() => void this.#arrange());
     return () => (this.#pendingRequest = null);
   };
@@ -70,6 +74,7 @@ export class DiagramLayoutState {
   async #arrange(): Promise<void> {
     this.#isRunning = true;
     try {
+      // `#pendingRequest` can change during the `await`. Repeat until the result belongs to it, or it is null.
       for (
         let request = this.#pendingRequest;
         request !== null && request !== this.#result?.of;

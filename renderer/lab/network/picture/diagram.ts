@@ -93,6 +93,7 @@ export interface DiagramHighlights {
  */
 export const maxPortRows = 6;
 
+/** The network and its highlights, as the functions below need them. `found` has the ids of the search results. */
 interface Context {
   readonly network: IndexedNetwork;
   readonly hops: readonly (TraceHop & DiagramHop)[];
@@ -102,7 +103,9 @@ interface Context {
 
 /**
  * Builds the diagram of a network: a box for each switch and router, a line for each connection, and the other ports as
- * rows of their box.
+ * rows of their box. The switch or router that has a port is called its owner.
+ * A packet trace has outbound hops and reply hops, numbered in one sequence. All outbound hops are marked. Of the
+ * reply, only the hop at which it stops is marked.
  */
 export function buildNetworkDiagram(
   network: IndexedNetwork,
@@ -142,19 +145,21 @@ const buildSummaryRow = (icon: NetworkIconName, name: string, status: NetworkObj
   isSearchMatch: false,
 });
 
+/** Whether the end of a connection is a router port with gateway chassis. */
 const isGateway = (end: OwnedPort | undefined) => end?.kind === 'router' && end.port.gateways.length > 0;
 
+/** Builds a switch's box. The detail text is the first subnet, e.g. `10.0.0.0/24 +2` if there are two more. */
 function buildSwitchBox(context: Context, owner: LogicalSwitch): DiagramBox {
   const { network, found } = context;
-  const [subnet, ...others] = owner.subnets;
+  const [subnet, ...otherSubnets] = owner.subnets;
   const isRouted = owner.ports.some(({ id }) => network.peers.get(id)?.kind === 'router');
-  const subnets = subnet === undefined || others.length === 0 ? subnet : `${subnet} +${others.length}`;
+  const subnetsText = subnet === undefined || otherSubnets.length === 0 ? subnet : `${subnet} +${otherSubnets.length}`;
   const ports = owner.ports.map((port): OwnedPort => ({ kind: 'switch', owner, port }));
   return {
     id: owner.id,
     kind: 'switch',
     name: getRowTitle(owner),
-    detail: { text: subnets ?? (isRouted ? '' : words.noRouter), tone: 'idle' },
+    detail: { text: subnetsText ?? (isRouted ? '' : words.noRouter), tone: 'idle' },
     isUplink: owner.ports.some(({ id, type }) => type === 'localnet' || isGateway(network.peers.get(id))),
     rows: [...buildRuleRows(context, owner), ...buildPortRows(context, ports)],
     hop: findHop(context, owner.id),
@@ -162,11 +167,12 @@ function buildSwitchBox(context: Context, owner: LogicalSwitch): DiagramBox {
   };
 }
 
+/** Builds a router's box. `pinnedTo` is the only chassis on which the router runs, or null for a distributed router. */
 function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
   const { pinnedTo, enabled, routes, nat } = owner;
   const node = pinnedTo === null ? null : getChassisLabel(pinnedTo);
   const formatPinnedNode = (name: string) => (pinnedTo?.runs === true ? words.on(name) : networkWords.isDown(name));
-  const parts = [
+  const detailParts = [
     enabled ? '' : networkWords.states.disabled,
     node === null ? '' : formatPinnedNode(node),
     networkWords.ports(owner.ports.length),
@@ -178,7 +184,10 @@ function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
     id: owner.id,
     kind: 'router',
     name: getRowTitle(owner),
-    detail: { text: parts.filter(Boolean).join(' · '), tone: !enabled || pinnedTo?.runs === false ? 'fault' : 'idle' },
+    detail: {
+      text: detailParts.filter(Boolean).join(' · '),
+      tone: !enabled || pinnedTo?.runs === false ? 'fault' : 'idle',
+    },
     isUplink: false,
     rows: buildPortRows(context, ports),
     hop: findHop(context, owner.id),
@@ -187,8 +196,8 @@ function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
 }
 
 /**
- * Builds the row that counts a switch's ACLs and load balancers, or that names the ACL which allowed or dropped the
- * traced packet. Empty if the switch has neither.
+ * Builds a switch's summary row of rules. It names the ACL that allowed or dropped the traced packet, if there is one.
+ * Otherwise it counts the ACLs and load balancers. Returns no row if the switch has neither.
  */
 function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch): readonly DiagramRow[] {
   const counts = [
@@ -197,9 +206,9 @@ function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwi
   ];
   if (counts.length === 0) return [];
   const hop = findHop(context, id);
-  const matched = filterByIds(context.network.acls, hop?.matched ?? []);
+  const matchedAcls = filterByIds(context.network.acls, hop?.matched ?? []);
   // The deciding ACL is the last match whose action agrees with what happened to the packet.
-  const decidingAcl = matched.findLast(({ action }) => {
+  const decidingAcl = matchedAcls.findLast(({ action }) => {
     if (hop?.state === 'passed') return action.startsWith('allow');
     return hop?.state === 'dropped' && /^(drop|reject)$/.test(action);
   });
@@ -215,7 +224,9 @@ function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwi
 }
 
 /**
- * Builds the rows of the ports that are not drawn as lines. Beyond {@link maxPortRows}, the rest share a summary row.
+ * Builds the rows of the ports that are not drawn as lines. If there are more than {@link maxPortRows}, the traced and
+ * selected ports are always shown. Search matches and then faulty ports fill the remaining places, and the other ports
+ * share one summary row.
  */
 function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readonly DiagramRow[] {
   const ports = allPorts.filter(({ port }) => !context.network.peers.has(port.id));
@@ -227,17 +238,14 @@ function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readon
     ...rows.filter(({ status }) => status.tone === 'fault'),
   ];
   for (const row of candidateRows) if (shownRows.size < maxPortRows) shownRows.add(row);
-  const ids = new Set([...shownRows].map(({ id }) => id));
-  const hidden = ports.filter(({ port }) => !ids.has(port.id));
-  const name = shownRows.size === 0 ? networkWords.ports(hidden.length) : words.morePorts(hidden.length);
-  const hiddenPortsRow = buildSummaryRow(
-    'more',
-    name,
-    summarisePortProblems(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))),
-  );
-  const isSearchMatch = hidden.some(({ port }) => context.found.has(port.id));
+  const shownIds = new Set([...shownRows].map(({ id }) => id));
+  const hiddenPorts = ports.filter(({ port }) => !shownIds.has(port.id));
+  const name = shownRows.size === 0 ? networkWords.ports(hiddenPorts.length) : words.morePorts(hiddenPorts.length);
+  const hiddenSwitchPorts = hiddenPorts.flatMap(({ kind, port }) => (kind === 'switch' ? port : []));
+  const hiddenPortsRow = buildSummaryRow('more', name, summarisePortProblems(hiddenSwitchPorts));
+  const isSearchMatch = hiddenPorts.some(({ port }) => context.found.has(port.id));
   const lastRow: DiagramRow = { ...hiddenPortsRow, isSearchMatch };
-  return [...rows.filter((row) => shownRows.has(row)), ...(hidden.length === 0 ? [] : [lastRow])];
+  return [...rows.filter((row) => shownRows.has(row)), ...(hiddenPorts.length === 0 ? [] : [lastRow])];
 }
 
 function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {
@@ -259,12 +267,16 @@ function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {
   };
 }
 
+/**
+ * Builds the line between the connected ports `a` and `b`. Its label has the addresses of the router ports among them,
+ * without prefix lengths. It has a status only if a port is disabled or is a gateway.
+ */
 function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnection): DiagramLine {
-  const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? one.port : []));
+  const routerPorts = [a, b].flatMap((end) => (end.kind === 'router' ? end.port : []));
   const gateway = routerPorts.find(({ gateways }) => gateways.length > 0);
-  const disabled = { text: networkWords.states.disabled, tone: 'fault' } as const;
+  const disabledStatus = { text: networkWords.states.disabled, tone: 'fault' } as const;
   const gatewayStatus = gateway === undefined ? null : getGatewayStatus(network, gateway);
-  const status = [a, b].some(isPortDisabled) ? disabled : gatewayStatus;
+  const status = [a, b].some(isPortDisabled) ? disabledStatus : gatewayStatus;
   const addresses = routerPorts.flatMap(({ networks }) => networks[0]?.replace(/\/\d+$/, '') ?? []);
   const findLeavingHopNumber = ({ owner, port }: OwnedPort) =>
     hops.find((hop) => hop.state === 'passed' && hop.id === owner.id && hop.outPort === port.name)?.number ?? null;
@@ -278,7 +290,7 @@ function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnecti
     status,
     statusTexts: [
       ...(status === null ? [] : [status.text]),
-      ...(gateway?.gateways.map((one) => networkWords.gatewayOn(getChassisLabel(one))) ?? []),
+      ...(gateway?.gateways.map((chassis) => networkWords.gatewayOn(getChassisLabel(chassis))) ?? []),
     ],
     leavingHopNumbers: [findLeavingHopNumber(a), findLeavingHopNumber(b)],
     isSearchMatch: found.has(a.port.id) || found.has(b.port.id),

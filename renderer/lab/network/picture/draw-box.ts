@@ -28,14 +28,18 @@ const scaled = (font: DiagramFont, scale: number): DiagramFont => ({ ...font, si
 const joinParts = (...parts: string[]) => parts.filter(Boolean).join(', ');
 
 /**
- * Draws a box of the Network view (a switch or router) as SVG shapes: its frame, its header and its port rows. The
- * header and each port row are also targets, which the user can select.
+ * Draws a box of the Network view (a switch or router) as SVG shapes: its frame, its header and its rows. When the
+ * picture is zoomed out far, the box has only its frame and name.
+ * A row is either a port, or a summary without an id (of the rules, or of hidden ports). The header and each port row
+ * are targets, which the user can select. A hop is a numbered step of the traced packet at the box or at one of its
+ * rows.
  * @param scale the factor for texts and lines, which keep their size on the screen when the picture is zoomed out.
  *   Infinity omits texts.
  */
 export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: number): DiagramFigure {
   const hasRows = scale <= maxRowScale;
-  const outline = buildRoundedRectPath(bounds, box.kind === 'router' ? 24 : 8);
+  const cornerRadius = box.kind === 'router' ? 24 : 8;
+  const outline = buildRoundedRectPath(bounds, cornerRadius);
   const head = hasRows ? { ...bounds, height: boxMeasures.head[box.kind] } : bounds;
   const rows = hasRows ? drawRows(box, bounds, scale) : [];
   const detail = getDetail(box);
@@ -56,8 +60,8 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
 }
 
 /**
- * Returns the header's detail text, replaced by a note if the reply of a trace stops here. The box's size does not
- * depend on it, so that a trace does not change the layout.
+ * Returns the header's detail text. If the reply of a trace stops at this box, a note about that replaces the text. The
+ * note is added only here, after the box was measured, so that a trace does not change the layout.
  */
 function getDetail({ hop, detail }: DiagramBox): NetworkObjectStatus {
   if (hop?.isReply !== true) return detail;
@@ -70,14 +74,14 @@ function getDetail({ hop, detail }: DiagramBox): NetworkObjectStatus {
  * Draws a box's frame. If its rows are not drawn, the frame's colour shows their faults, trace hops and search matches.
  */
 function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number): SvgShape {
-  const parts = hasRows ? [] : [box, ...box.rows];
-  const isPassed = parts.some(({ hop }) => hop?.state === 'passed');
+  const undrawnParts = hasRows ? [] : [box, ...box.rows];
+  const isPassed = undrawnParts.some(({ hop }) => hop?.state === 'passed');
   const hasFault =
     !hasRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault');
   // Do not colour a faulty box red if the trace passes it, because that would suggest that the packet was dropped here.
-  const isFaulty = parts.some(({ hop }) => hop?.state === 'dropped') || (hasFault && !isPassed);
-  const isHighlighted = isPassed || parts.some(({ isSearchMatch }) => isSearchMatch);
-  const isUnknown = parts.some(({ hop }) => hop?.state === 'unknown');
+  const isFaulty = undrawnParts.some(({ hop }) => hop?.state === 'dropped') || (hasFault && !isPassed);
+  const isHighlighted = isPassed || undrawnParts.some(({ isSearchMatch }) => isSearchMatch);
+  const isUnknown = undrawnParts.some(({ hop }) => hop?.state === 'unknown');
   let [fill, stroke] = ['surface', 'edge'];
   if (isFaulty) [fill, stroke] = ['danger-soft', 'danger-line'];
   else if (isUnknown) [fill, stroke] = ['warn-soft', 'warn'];
@@ -88,6 +92,7 @@ function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number):
   };
 }
 
+/** Draws the name in the centre of a box without rows. Draws nothing if the text would be much taller than the box. */
 function drawNameOnly({ kind, name }: DiagramBox, bounds: DiagramRect, scale: number): readonly SvgShape[] {
   const font = scaled(kind === 'router' ? diagramFonts.bold : diagramFonts.plain, scale);
   if (font.size > bounds.height + 8) return [];
@@ -118,19 +123,23 @@ function drawMark(
   ].map((shape) => ({ ...shape, hop: hop.number }));
 }
 
-const inset = ({ x, y, width, height }: DiagramRect, across: number, down: number): DiagramRect => ({
-  x: x + across,
-  y: y + down,
-  width: width - 2 * across,
-  height: height - 2 * down,
+/** Shrinks a rectangle by `dx` at the left and right, and by `dy` at the top and bottom. */
+const inset = ({ x, y, width, height }: DiagramRect, dx: number, dy: number): DiagramRect => ({
+  x: x + dx,
+  y: y + dy,
+  width: width - 2 * dx,
+  height: height - 2 * dy,
 });
 
 /** Returns a row's icon size, the x coordinate of the icon's centre, and the x coordinate at which its text starts. */
 function getColumns(x: number, scale: number) {
-  const size = 14 * Math.min(scale, 1.4);
-  return { size, icon: x + padding + 1 + size / 2, text: x + boxMeasures.text - 14 + size };
+  const unscaledSize = 14;
+  const size = unscaledSize * Math.min(scale, 1.4);
+  // The text moves right by as much as the icon has grown.
+  return { size, icon: x + padding + 1 + size / 2, text: x + boxMeasures.text - unscaledSize + size };
 }
 
+/** Draws a switch's header in one line: the icon, the name and, if it fits, the right-aligned detail text. */
 function drawSwitchHead(
   { name, detail, hop, isSearchMatch }: DiagramBox,
   head: DiagramRect,
@@ -143,68 +152,79 @@ function drawSwitchHead(
   const isDetailAnAddress = /\d/.test(detail.text);
   const detailFont = scaled(isDetailAnAddress ? diagramFonts.mono : diagramFonts.plain, scale);
   const title = truncateMiddle(name, font, rightEdge - columns.text);
-  const fits =
+  const isDetailFitting =
     columns.text + estimateTextWidth(title, font) + gap + estimateTextWidth(detail.text, detailFont) <= rightEdge;
   return [
     ...(isSearchMatch ? [rectShape(inset(head, 3, 3), 5, 'accent-soft')] : []),
     ...drawMark(hop, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
     textShape(title, { x: columns.text, y }, font, 'ink'),
-    ...(fits ? [textShape(detail.text, { x: rightEdge, y }, detailFont, colourByTone[detail.tone], 'end')] : []),
+    ...(isDetailFitting
+      ? [textShape(detail.text, { x: rightEdge, y }, detailFont, colourByTone[detail.tone], 'end')]
+      : []),
   ];
 }
 
+/** Draws a router's header: the icon on a disc, and beside it the name above the detail text. */
 function drawRouterHead(
   { name, detail, hop, isSearchMatch }: DiagramBox,
   head: DiagramRect,
   scale: number,
 ): readonly SvgShape[] {
   const { y } = getRectCentre(head);
-  const [disc, x] = [{ x: head.x + 27, y }, head.x + boxMeasures.head.router];
+  const iconCentre = { x: head.x + 27, y };
+  // The icon has a square as wide as the header is tall, and the texts start after that square.
+  const x = head.x + boxMeasures.head.router;
   const textWidth = head.x + head.width - padding - x;
-  const [font, detailFont] = [
-    scaled(diagramFonts.router, Math.max(1, scale * 0.85)),
-    scaled(diagramFonts.plain, scale),
-  ];
+  const font = scaled(diagramFonts.router, Math.max(1, scale * 0.85));
+  const detailFont = scaled(diagramFonts.plain, scale);
   // Drop parts from the end of the detail text until it fits.
-  const parts = detail.text.split(' · ');
-  const shortenedTexts = parts.map((_, omitted) => parts.slice(0, parts.length - omitted).join(' · '));
+  const detailParts = detail.text.split(' · ');
+  const shortenedTexts = detailParts.map((_, omitted) =>
+    detailParts.slice(0, detailParts.length - omitted).join(' · '),
+  );
   const text =
-    shortenedTexts.find((one) => estimateTextWidth(one, detailFont) <= textWidth) ??
+    shortenedTexts.find((candidate) => estimateTextWidth(candidate, detailFont) <= textWidth) ??
     truncateMiddle(detail.text, detailFont, textWidth);
   const lineOffset = 7 + 2.5 * scale;
   return [
     ...(isSearchMatch ? [rectShape(inset(head, 3, 3), 21, 'accent-soft')] : []),
-    { tag: 'circle', attributes: { cx: disc.x, cy: y, r: 18, fill: toPaint('hover') } },
-    ...drawMark(hop, 'router', disc, 20, 'ink-2'),
+    { tag: 'circle', attributes: { cx: iconCentre.x, cy: y, r: 18, fill: toPaint('hover') } },
+    ...drawMark(hop, 'router', iconCentre, 20, 'ink-2'),
     textShape(truncateMiddle(name, font, textWidth), { x, y: y - lineOffset }, font, 'ink'),
     textShape(text, { x, y: y + lineOffset }, detailFont, colourByTone[detail.tone]),
   ];
 }
 
-/** Draws a box's rows. Addresses are omitted if the picture is zoomed out too far for them to fit. */
+/**
+ * Draws a box's rows. From left to right, a row has an icon, a name, an address and a right-aligned status. The port
+ * rows share their column widths, which are computed first: the status column, and then the names and addresses in the
+ * remaining width. Addresses are omitted if the picture is zoomed out too far for them to fit.
+ */
 function drawRows(
   { kind, rows }: DiagramBox,
   bounds: DiagramRect,
   scale: number,
 ): readonly (FigureTarget | Pick<FigureTarget, 'shapes'>)[] {
-  const [plain, bold, mono] = [
-    scaled(diagramFonts.plain, scale),
-    scaled(diagramFonts.bold, scale),
-    scaled(diagramFonts.mono, scale),
-  ];
+  const plainFont = scaled(diagramFonts.plain, scale);
+  const boldFont = scaled(diagramFonts.bold, scale);
+  const monoFont = scaled(diagramFonts.mono, scale);
   const columns = getColumns(bounds.x, scale);
   const rightEdge = bounds.x + bounds.width - padding;
-  const ports = rows.filter(({ id }) => id !== null);
+  const portRows = rows.filter(({ id }) => id !== null);
   const getColumnWidth = (textOf: (row: DiagramRow) => string, font: DiagramFont) =>
-    getMaxTextWidth(ports.map(textOf), font);
-  const namesWidth = getColumnWidth(({ name }) => name, bold);
-  // The status gets the width that short names leave, because shortening `node-2 down` would cut out the number.
-  const maxStatusWidth = Math.max((rightEdge - columns.text) * 0.55, rightEdge - columns.text - namesWidth - gap);
+    getMaxTextWidth(portRows.map(textOf), font);
+  const namesWidth = getColumnWidth(({ name }) => name, boldFont);
+  const rowTextWidth = rightEdge - columns.text;
+  const usualStatusWidth = rowTextWidth * 0.55;
+  // A status may use its usual share of the row, and also any width that short names leave unused. Shortening a status
+  // such as `node-2 down` would cut out the node's number.
+  const maxStatusWidth = Math.max(usualStatusWidth, rowTextWidth - namesWidth - gap);
   const getStatusText = ({ id, status }: DiagramRow) =>
-    truncateMiddle(status.text, plain, id === null ? (rightEdge - columns.text) * 0.55 : maxStatusWidth);
-  const widthLeftOfStatus = rightEdge - columns.text - getColumnWidth(getStatusText, plain) - gap;
-  const addressesWidth = getColumnWidth(({ address }) => address, mono);
+    truncateMiddle(status.text, plainFont, id === null ? usualStatusWidth : maxStatusWidth);
+  const widthLeftOfStatus = rowTextWidth - getColumnWidth(getStatusText, plainFont) - gap;
+  const addressesWidth = getColumnWidth(({ address }) => address, monoFont);
   const hasAddresses = addressesWidth > 0 && (scale === 1 || namesWidth + gap + addressesWidth <= widthLeftOfStatus);
+  // Names yield to addresses, but only down to a third of the width that the two share.
   const maxNameWidth = hasAddresses
     ? Math.min(namesWidth, Math.max(widthLeftOfStatus - gap - addressesWidth, widthLeftOfStatus / 3))
     : widthLeftOfStatus;
@@ -221,31 +241,42 @@ function drawRows(
     let highlight: 'danger' | 'accent' | null = null;
     if (hop?.state === 'dropped') highlight = 'danger';
     else if (hop?.state === 'passed') highlight = 'accent';
-    const font = hop === null ? plain : bold;
-    const widthBesideStatus = rightEdge - columns.text - estimateTextWidth(getStatusText(row), plain) - gap;
-    // If both do not fit, the name of the deciding ACL takes the place of the number of ACLs.
+    const font = hop === null ? plainFont : boldFont;
+    const widthBesideStatus = rowTextWidth - estimateTextWidth(getStatusText(row), plainFont) - gap;
+    // A summary row with a hop names the ACL that decided about the packet. Its status, the number of ACLs, is hidden
+    // if the name needs the space.
     const hidesStatus = isSummaryRow && hop !== null && estimateTextWidth(name, font) > widthBesideStatus;
-    const summaryTitleWidth = hidesStatus ? rightEdge - columns.text : widthBesideStatus;
+    const summaryTitleWidth = hidesStatus ? rowTextWidth : widthBesideStatus;
     const maxTitleWidth = isSummaryRow ? summaryTitleWidth : maxNameWidth;
     const title = estimateTextWidth(name, font) > maxTitleWidth ? (row.shortName ?? name) : name;
     const ink = highlight ?? (isSummaryRow || status.tone === 'idle' ? 'ink-2' : 'ink');
     const background = rectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
     const addressAt = { x: columns.text + maxNameWidth + gap, y };
     const searchBackground = row.isSearchMatch ? [background] : [];
+    const backgroundShapes =
+      hop !== null && highlight !== null ? [{ ...background, hop: hop.number }] : searchBackground;
+    const iconColour = highlight ?? colourByTone[row.icon === 'fault' ? 'fault' : 'idle'];
     const shapes = [
-      ...(hop !== null && highlight !== null ? [{ ...background, hop: hop.number }] : searchBackground),
-      ...drawMark(
-        isSummaryRow ? null : hop,
-        row.icon,
-        { x: columns.icon, y },
-        columns.size,
-        highlight ?? colourByTone[row.icon === 'fault' ? 'fault' : 'idle'],
-      ),
+      ...backgroundShapes,
+      ...drawMark(isSummaryRow ? null : hop, row.icon, { x: columns.icon, y }, columns.size, iconColour),
       textShape(truncateMiddle(title, font, maxTitleWidth), { x: columns.text, y }, font, ink),
       ...(hasAddresses
-        ? [textShape(truncateMiddle(address, mono, widthLeftOfStatus - gap - maxNameWidth), addressAt, mono, 'ink-3')]
+        ? [
+            textShape(
+              truncateMiddle(address, monoFont, widthLeftOfStatus - gap - maxNameWidth),
+              addressAt,
+              monoFont,
+              'ink-3',
+            ),
+          ]
         : []),
-      textShape(hidesStatus ? '' : getStatusText(row), { x: rightEdge, y }, plain, colourByTone[status.tone], 'end'),
+      textShape(
+        hidesStatus ? '' : getStatusText(row),
+        { x: rightEdge, y },
+        plainFont,
+        colourByTone[status.tone],
+        'end',
+      ),
     ].filter(({ text }) => text !== '');
     if (id === null) return { shapes };
     const accessibleName = joinParts(`${words.port} ${name}`, address, status.text);

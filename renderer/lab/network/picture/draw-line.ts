@@ -14,9 +14,11 @@ import { diagramFonts, boxMeasures, maxLabelScale } from './sizes.ts';
 import { truncateMiddle, estimateTextWidth } from './text.ts';
 
 /**
- * Draws a connection of the Network view as a dotted line, which becomes bold with an arrowhead where the traced packet
- * passes. When zoomed out too far for texts, it is thin and solid instead, because so many dots flicker and are slow to
- * draw.
+ * Draws a connection of the Network view, with its label.
+ * - Normally the line is dotted.
+ * - When zoomed out too far for texts, it is thin and solid, because so many dots flicker and are slow to draw.
+ * - If the traced packet passes, a bold line with an arrowhead is drawn on top, for each direction that the packet
+ *   takes.
  * @param scale the factor for texts and lines, which keep their size on the screen when the picture is zoomed out
  */
 export function drawDiagramLine(
@@ -25,9 +27,10 @@ export function drawDiagramLine(
   scale: number,
 ): DiagramFigure {
   const strokeScale = Math.min(scale, 8);
-  const wholePath = roundedPath(points);
-  // Lines can run together for a stretch. Only a traced line is drawn whole; otherwise each draws its unshared part.
-  const unsharedPath = roundedPath(unsharedPoints);
+  const wholePath = buildRoundedPath(points);
+  // Several lines can run together for a stretch, which only one of them draws. `unsharedPoints` is the part that this
+  // line draws. The bold line of a trace uses the whole path.
+  const unsharedPath = buildRoundedPath(unsharedPoints);
   const hasTexts = scale <= maxLabelScale;
   const plainAttributes = {
     d: unsharedPath,
@@ -37,14 +40,16 @@ export function drawDiagramLine(
     'stroke-dasharray': hasTexts ? `${2 * strokeScale} ${4 * strokeScale}` : 'none',
   };
   const tracedAttributes = { d: wholePath, fill: 'none', stroke: toPaint('accent'), 'stroke-width': 2.5 * strokeScale };
-  const tracedShapes = line.leavingHopNumbers.flatMap((hop, end): readonly SvgShape[] =>
-    hop === null
-      ? []
-      : [
-          { tag: 'path', attributes: tracedAttributes, hop },
-          { ...drawArrowhead(end === 0 ? points : points.toReversed(), Math.min(scale, 2)), hop },
-        ],
-  );
+  // For each end of the line, `leavingHopNumbers` has the number of the trace's step that leaves from that end, or
+  // null.
+  const tracedShapes = line.leavingHopNumbers.flatMap((hop, endIndex): readonly SvgShape[] => {
+    if (hop === null) return [];
+    const travelledPoints = endIndex === 0 ? points : points.toReversed();
+    return [
+      { tag: 'path', attributes: tracedAttributes, hop },
+      { ...drawArrowhead(travelledPoints, Math.min(scale, 2)), hop },
+    ];
+  });
   const name = [line.name, line.address, line.status?.text].filter(Boolean).join(', ');
   const shapes = [
     ...(line.isSearchMatch ? [rectShape(bounds, 4, 'accent-soft')] : []),
@@ -68,20 +73,21 @@ function drawLabel(
   const { y } = getRectCentre(bounds);
   const maxWidth = bounds.width - 8;
   const font = { ...diagramFonts.small, size: diagramFonts.small.size * scale };
-  const mono = { ...diagramFonts.smallMono, size: font.size };
+  const monoFont = { ...diagramFonts.smallMono, size: font.size };
   const statusText = truncateMiddle(status?.text ?? '', font, maxWidth);
   const statusWidth = statusText === '' ? 0 : estimateTextWidth(statusText, font) + boxMeasures.gap;
-  const addressText =
-    statusText === '' || statusWidth + estimateTextWidth(address, mono) <= maxWidth
-      ? truncateMiddle(address, mono, maxWidth)
-      : '';
-  const addressWidth =
-    addressText === '' ? 0 : estimateTextWidth(addressText, mono) + (statusText === '' ? 0 : boxMeasures.gap);
-  // The label's rectangle is sized for larger texts, so align the text to the side next to its line.
-  const isLeftOfLine = points.some((at) => Math.abs(at.x - bounds.x - bounds.width) <= 6 && Math.abs(at.y - y) < 400);
+  const hasRoomForAddress = statusText === '' || statusWidth + estimateTextWidth(address, monoFont) <= maxWidth;
+  const addressText = hasRoomForAddress ? truncateMiddle(address, monoFont, maxWidth) : '';
+  const gapAfterAddress = statusText === '' ? 0 : boxMeasures.gap;
+  const addressWidth = addressText === '' ? 0 : estimateTextWidth(addressText, monoFont) + gapAfterAddress;
+  const isNearRightEdge = (point: DiagramPoint) =>
+    Math.abs(point.x - bounds.x - bounds.width) <= 6 && Math.abs(point.y - y) < 400;
+  // The label's rectangle is sized for larger texts. If the line runs along the rectangle's right edge, align the texts
+  // to the right, so that they stay next to the line.
+  const isLeftOfLine = points.some(isNearRightEdge);
   const x = bounds.x + 4 + (isLeftOfLine ? maxWidth - addressWidth - estimateTextWidth(statusText, font) : 0);
   return [
-    textShape(addressText, { x, y }, mono, 'ink-3'),
+    textShape(addressText, { x, y }, monoFont, 'ink-3'),
     textShape(statusText, { x: x + addressWidth, y }, font, status?.tone === 'fault' ? 'danger' : 'ink'),
   ].filter(({ text }) => text !== '');
 }
@@ -92,7 +98,8 @@ function getPointTowards(from: DiagramPoint, to: DiagramPoint, distance: number)
   return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
-function roundedPath(points: readonly DiagramPoint[]): string {
+/** Builds an SVG path through the points, with a curve at each corner. A curve uses at most half of a segment. */
+function buildRoundedPath(points: readonly DiagramPoint[]): string {
   const text = ({ x, y }: DiagramPoint) => `${x} ${y}`;
   return points
     .map((at, index) => {
@@ -107,9 +114,11 @@ function roundedPath(points: readonly DiagramPoint[]): string {
     .join('');
 }
 
+/** Draws a triangle whose tip is the last point, in the direction of the last segment. */
 function drawArrowhead(points: readonly DiagramPoint[], scale: number): SvgShape {
   const [before = { x: 0, y: 0 }, tip = before] = points.slice(-2);
   const base = getPointTowards(tip, before, 9 * scale);
+  // The offset from the middle of the triangle's base to its corners, at a right angle to the segment.
   const [dx, dy] = [(tip.y - base.y) * 0.6, (tip.x - base.x) * 0.6];
   const d = `M${tip.x} ${tip.y}L${base.x + dx} ${base.y - dy}L${base.x - dx} ${base.y + dy}z`;
   return { tag: 'path', attributes: { d, fill: toPaint('accent') } };

@@ -38,6 +38,7 @@ export class ElkWorker {
     this.#worker?.terminate();
   }
 
+  /** Loads the worker and registers the layout algorithm, with retries. */
   async #start(): Promise<Worker> {
     let cause: unknown;
     for (const delayMs of loadRetryDelaysMs) {
@@ -59,9 +60,9 @@ export class ElkWorker {
    * still be computing.
    */
   async #request<T>(worker: Worker, message: object): Promise<T> {
-    const done = new AbortController();
-    const timer = setTimeout(() => done.abort(), responseTimeoutMs);
-    const signal = AbortSignal.any([done.signal, this.#closed.signal]);
+    const requestEnded = new AbortController();
+    const timer = setTimeout(() => requestEnded.abort(), responseTimeoutMs);
+    const signal = AbortSignal.any([requestEnded.signal, this.#closed.signal]);
     try {
       return await new Promise<T>((resolve, reject) => {
         signal.throwIfAborted();
@@ -77,7 +78,7 @@ export class ElkWorker {
       throw error;
     } finally {
       clearTimeout(timer);
-      done.abort();
+      requestEnded.abort();
     }
   }
 }

@@ -76,21 +76,24 @@ const options = {
 };
 
 /**
- * Prepares a diagram for ELK. Lines are directed away from the uplinks (the boxes that lead out of OVN) or, in a
- * network without one, from its first router.
+ * Prepares a diagram for ELK, which arranges boxes in layers along the direction of their lines. This is the first step
+ * of a layout. ELK then runs, and {@link buildDiagramLayout} converts its result.
+ * Lines are directed away from the uplinks (the boxes that lead out of OVN) or, in a network without an uplink, from
+ * its first router. A box's depth is its distance from there, counted in lines.
  */
 export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   const { order, depths } = orderBoxes(diagram);
   const indexById = new Map(order.map(({ id }, index) => [id, index]));
   const getIndex = (id: string) => indexById.get(id) ?? 0;
-  // Ranks compare by depth first, and then by position in `order`.
+  // A line points from the box with the lower rank to the box with the higher rank. Ranks compare by depth first, and
+  // then by position in `order`.
   const getRank = (id: string) => (depths.get(id) ?? 0) * order.length + getIndex(id);
   const edges = diagram.lines
     .map((line) => {
       const isReversed = getRank(line.from) > getRank(line.to);
       return {
         line,
-        isTurned: isReversed,
+        isReversed,
         source: isReversed ? line.to : line.from,
         target: isReversed ? line.from : line.to,
       };
@@ -100,16 +103,17 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   for (const depth of depths.values()) layerSizes[depth] = (layerSizes[depth] ?? 0) + 1;
   const outDegrees = new Map<string, number>();
   for (const { source } of edges) outDegrees.set(source, (outDegrees.get(source) ?? 0) + 1);
+  // A box with many outgoing lines gets one ELK port. All those lines start at that port, which makes them a bus.
   const listBusPorts = (id: string) => ((outDegrees.get(id) ?? 0) > maxParallelLines ? [`bus of ${id}`] : []);
-  const sized = (box: DiagramBox) => ({ id: box.id, ...measureDiagramBox(box) });
+  const toSizedBox = (box: DiagramBox) => ({ id: box.id, ...measureDiagramBox(box) });
   return {
     graph: {
       id: 'network',
       layoutOptions: { ...options, 'elk.direction': Math.max(0, ...layerSizes) > maxBoxesPerRow ? 'RIGHT' : 'DOWN' },
-      children: order.map((box, at) => ({
-        ...sized(box),
+      children: order.map((box, index) => ({
+        ...toSizedBox(box),
         ports: listBusPorts(box.id).map((id) => ({ id })),
-        layoutOptions: { 'elk.position': `(${at},${at})` },
+        layoutOptions: { 'elk.position': `(${index},${index})` },
       })),
       // ELK ignores a label without text, so give it a placeholder.
       edges: edges.map(({ line, source, target }) => ({
@@ -119,26 +123,27 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
         labels: [{ text: '.', ...measureLineLabel(line) }],
       })),
     },
-    reversedLineIds: edges.filter(({ isTurned: isReversed }) => isReversed).map(({ line }) => line.id),
-    unconnectedBoxes: diagram.boxes.filter(({ id }) => !indexById.has(id)).map(sized),
+    reversedLineIds: edges.filter(({ isReversed }) => isReversed).map(({ line }) => line.id),
+    unconnectedBoxes: diagram.boxes.filter(({ id }) => !indexById.has(id)).map(toSizedBox),
   };
 }
 
 /**
- * Orders the connected boxes, each before those that it leads to, and finds the depth of each by a breadth-first search
- * from the top.
+ * Arranges the connected boxes in trees, by a breadth-first search from the uplinks. Returns `depths`, the distance of
+ * each box from its root, and `order`, which lists each box followed by its subtree.
  */
 function orderBoxes({ boxes, lines }: NetworkDiagram) {
   const neighbours = new Map<string, Set<string>>();
-  const join = (one: string, other: string) =>
+  const addNeighbour = (one: string, other: string) =>
     neighbours.set(one, (neighbours.get(one) ?? new Set<string>()).add(other));
   for (const { from, to } of lines) {
-    join(from, to);
-    join(to, from);
+    addNeighbour(from, to);
+    addNeighbour(to, from);
   }
   const connected = boxes.filter(({ id }) => neighbours.has(id));
   const depths = new Map<string, number>();
   const childrenByBox = new Map<DiagramBox, readonly DiagramBox[]>();
+  // Records the depth and the children of each unvisited box that the roots reach. Returns the roots.
   const visitFrom = (roots: readonly DiagramBox[]): readonly DiagramBox[] => {
     const queue = [...roots];
     for (const { id } of roots) depths.set(id, 0);
@@ -183,16 +188,16 @@ export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): 
   const unconnected = placeInColumns(plan.unconnectedBoxes, graph);
   const edges = (arranged.edges ?? []).map(({ id, sections = [], labels = [] }) => {
     const points = sections
-      .flatMap((one) => [one.startPoint, ...(one.bendPoints ?? []), one.endPoint])
+      .flatMap((section) => [section.startPoint, ...(section.bendPoints ?? []), section.endPoint])
       .map(toRoundedPoint);
     return { id, points, label: toRect(labels[0]) };
   });
   const unsharedParts = findUnsharedParts(edges.map(({ points }) => points));
   const lines = edges.map(({ id, points, label }) => {
-    const directed = (path: readonly DiagramPoint[]) => (reversedIds.has(id) ? path.toReversed() : path);
+    const inDiagramDirection = (path: readonly DiagramPoint[]) => (reversedIds.has(id) ? path.toReversed() : path);
     const linePath: DiagramLinePath = {
-      points: directed(points),
-      unsharedPoints: directed(unsharedParts.get(points) ?? points),
+      points: inDiagramDirection(points),
+      unsharedPoints: inDiagramDirection(unsharedParts.get(points) ?? points),
       label,
     };
     return [id, linePath] as const;
@@ -206,9 +211,11 @@ export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): 
 }
 
 /**
- * Finds the part of each line that no shorter line covers. The lines of a bus share their first point (at the box) and
- * their second (entering the bus), and each leaves the bus at its third. Among lines that run the same way, each one's
- * part starts where the previous one leaves.
+ * Finds the part of each line that no shorter line covers, so that no stretch is drawn twice.
+ * The lines of a bus share their first point (at the box) and their second point (where they enter the bus). Each line
+ * leaves the bus at its third point. The lines that run the same way along a bus are visited from the shortest to the
+ * longest. Each line's own part starts where the previous line's corner begins.
+ * @returns the unshared points, keyed by the line's array of points. A line that is drawn whole has no entry
  */
 function findUnsharedParts(
   lines: readonly (readonly DiagramPoint[])[],
@@ -218,16 +225,18 @@ function findUnsharedParts(
     if (start === undefined || busEntry === undefined || leaves === undefined) return [];
     const [x, y] = [leaves.x - busEntry.x, leaves.y - busEntry.y];
     const direction = { x: Math.sign(x), y: Math.sign(y) };
+    // The bus is horizontal or vertical, so one of `x` and `y` is 0, and their sum is the distance along the bus.
     return { points, leaves, direction, bus: JSON.stringify([start, busEntry, direction]), length: Math.abs(x + y) };
   });
+  // For each bus, the point up to which the shorter lines have drawn it.
   const busEnds = new Map<string, DiagramPoint>();
-  const parts = new Map<readonly DiagramPoint[], readonly DiagramPoint[]>();
+  const unsharedParts = new Map<readonly DiagramPoint[], readonly DiagramPoint[]>();
   for (const { points, leaves, direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
     const end = busEnds.get(bus);
-    if (end !== undefined) parts.set(points, [end, ...points.slice(2)]);
+    if (end !== undefined) unsharedParts.set(points, [end, ...points.slice(2)]);
     busEnds.set(bus, { x: leaves.x - direction.x * lineCornerRadius, y: leaves.y - direction.y * lineCornerRadius });
   }
-  return parts;
+  return unsharedParts;
 }
 
 /**
@@ -239,14 +248,21 @@ function placeInColumns(
   graph: BoxSize,
 ): readonly (readonly [string, DiagramRect])[] {
   const area = boxes.reduce((sum, { width, height }) => sum + (width + gap) * (height + gap), 0);
-  const maxHeight = Math.max(graph.height, Math.sqrt(area / 2.5), 280);
+  const canvasAspectRatio = 2.5;
+  const minColumnHeight = 280;
+  const maxHeight = Math.max(graph.height, Math.sqrt(area / canvasAspectRatio), minColumnHeight);
   let x = graph.width === 0 ? 0 : Math.ceil(graph.width) + 2 * gap;
-  let [y, widest] = [0, 0];
+  let [y, columnWidth] = [0, 0];
   return boxes.map(({ id, width, height }) => {
-    if (y > 0 && y + height > maxHeight) [x, y, widest] = [x + widest + gap, 0, 0];
+    const isColumnFull = y > 0 && y + height > maxHeight;
+    if (isColumnFull) {
+      x = x + columnWidth + gap;
+      y = 0;
+      columnWidth = 0;
+    }
     const rect = { x, y, width, height };
     y += height + gap;
-    widest = Math.max(widest, width);
+    columnWidth = Math.max(columnWidth, width);
     return [id, rect];
   });
 }

@@ -53,18 +53,25 @@
   let lastFocusedKey = $state<string | null>(null);
   const allFigures = $derived(listPlacedFigures(picture));
   const scale = $derived(getTextScale(camera.renderedRegion.zoom));
+  /** The diagram is a single tab stop. It is in the figure that was focused last, or else in the first box. */
   const tabStopFigure = $derived(
     allFigures.find(({ key, ids }) => key === lastFocusedKey || ids.includes(lastFocusedKey ?? '')) ??
       allFigures.find(({ kind }) => kind !== 'line'),
   );
+  /** The target that is the tab stop: the one focused last if it is still drawn, or else the figure's main target. */
   const tabStopKey = $derived(
     tabStopFigure?.draw(scale).targets.find(({ key }) => key === lastFocusedKey)?.key ?? tabStopFigure?.key ?? null,
   );
   const selectedFigure = $derived(allFigures.find(({ ids }) => ids.includes(lab.object ?? '')));
+  /**
+   * The figures near the screen. The tab stop and the selection are always rendered, so that they can take the focus.
+   */
   const renderedFigures = $derived(
     allFigures.filter(
-      (one) =>
-        one === tabStopFigure || one === selectedFigure || isTouchingRect(one.bounds, camera.renderedRegion.bounds),
+      (figure) =>
+        figure === tabStopFigure ||
+        figure === selectedFigure ||
+        isTouchingRect(figure.bounds, camera.renderedRegion.bounds),
     ),
   );
 
@@ -84,7 +91,7 @@
     });
   });
 
-  const tracedBoxes = $derived(picture.diagram.boxes.filter(({ hop: step }) => step !== null));
+  const tracedBoxes = $derived(picture.diagram.boxes.filter(({ hop }) => hop !== null));
   /**
    * Identifies the trace that is shown, so that the camera frames each trace once. Empty if there is nothing to frame.
    */
@@ -101,14 +108,19 @@
     });
   });
 
+  /**
+   * Selects the clicked object. A figure's elements have the object's id in `data-select`, and the target's key in
+   * `data-key`.
+   */
   function onclick({ target }: MouseEvent): void {
-    const { select, key } = (target instanceof Element && target.closest<SVGElement>('[data-select]')?.dataset) || {};
+    const clickedElement = target instanceof Element ? target.closest<SVGElement>('[data-select]') : null;
+    const { select, key } = clickedElement?.dataset ?? {};
     if (select === undefined || key === undefined) return;
     lastFocusedKey = key;
     network.select(select);
   }
 
-  function goTo(target: FigureTarget | undefined): void {
+  function selectAndFocus(target: FigureTarget | undefined): void {
     if (target === undefined) return;
     lastFocusedKey = target.key;
     lab.selectObject(target.ids[0]);
@@ -116,25 +128,27 @@
     void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
   }
 
-  /** Handles the same keys as a node in the Cluster view. */
+  /**
+   * Handles the same keys as a node in the Cluster view: `neighbour` moves to the nearest target in an arrow's
+   * direction, `ends` moves to the first or last target, and the zoom and pan keys move the camera. The remaining
+   * shortcut selects the focused object.
+   */
   function onkeydown(event: KeyboardEvent): void {
     const { select, key } = event.target instanceof SVGElement ? event.target.dataset : {};
     const shortcut = findShortcut('node', event);
     if (select === undefined || key === undefined || shortcut === null || shortcut === 'menu') return;
     event.preventDefault();
     event.stopPropagation();
-    const listTargets = (figures: typeof allFigures) => figures.flatMap((one) => one.draw(scale).targets);
+    const listTargets = (figures: typeof allFigures) => figures.flatMap((figure) => figure.draw(scale).targets);
     if (shortcut === 'neighbour') {
       const targets = listTargets(allFigures);
-      const next = findNearestNode(
-        new Map(targets.map((one) => [one.key, getRectCentre(one.bounds)])),
-        key,
-        getArrowDirection(event),
-      );
-      goTo(targets.find((one) => one.key === next));
-    } else if (shortcut === 'ends')
-      goTo(listTargets(allFigures.filter(({ kind }) => kind !== 'line')).at(event.key === 'Home' ? 0 : -1));
-    else if (shortcut === 'pan') camera.panBy(...getPanOffset(getArrowDirection(event)));
+      const centreByKey = new Map(targets.map((target) => [target.key, getRectCentre(target.bounds)]));
+      const neighbourKey = findNearestNode(centreByKey, key, getArrowDirection(event));
+      selectAndFocus(targets.find((target) => target.key === neighbourKey));
+    } else if (shortcut === 'ends') {
+      const boxTargets = listTargets(allFigures.filter(({ kind }) => kind !== 'line'));
+      selectAndFocus(boxTargets.at(event.key === 'Home' ? 0 : -1));
+    } else if (shortcut === 'pan') camera.panBy(...getPanOffset(getArrowDirection(event)));
     else if (shortcut === 'zoom') camera.zoomBy(event.key === '-' ? 0.8 : 1.25);
     else if (shortcut === 'fit') camera.fit();
     else network.select(select);
@@ -188,8 +202,8 @@
         style:scale={1 / camera.renderedRegion.zoom}
       >
         <svg role="presentation" style:scale={camera.renderedRegion.zoom}>
-          {#each renderedFigures as one (one.key)}<Figure
-              placed={one}
+          {#each renderedFigures as figure (figure.key)}<Figure
+              placed={figure}
               {scale}
               selected={lab.object}
               focused={tabStopKey}

@@ -21,11 +21,13 @@ export interface RenderedRegion {
 }
 
 /**
- * Decides which part of the diagram to render for a viewport. It returns `before` as long as that is sufficient,
- * because rendering costs many frames.
+ * Decides which part of the diagram to render for a viewport. Rendering costs many frames, so the previous region is
+ * reused as long as it covers the screen. After a pan, the region grows to cover the newly visible tiles. It is
+ * replaced by just the visible tiles if it has grown too large, or if the zoom has changed too much.
+ * @param isMoving whether the user is dragging or zooming at this moment
  */
 export function chooseRenderedRegion(
-  before: RenderedRegion | null,
+  previous: RenderedRegion | null,
   screen: DiagramRect,
   viewport: Viewport,
   isMoving: boolean,
@@ -34,26 +36,26 @@ export function chooseRenderedRegion(
   const visible = screenToWorldRect(screen, viewport);
   // The scale is rounded to a power of two, so that the grid of tiles stays the same over a range of zooms.
   const tileSize = tileSizePx * 2 ** Math.round(Math.log2(1 / zoom));
-  const needed = expandToTiles(visible, tileSize);
-  const fresh = { bounds: needed, zoom };
-  if (before === null) return fresh;
-  const stretch = Math.max(zoom / before.zoom, before.zoom / zoom);
-  const hasZoomedTooFar = isMoving ? stretch > maxStretch : getTextScale(zoom) !== getTextScale(before.zoom);
-  if (hasZoomedTooFar) return fresh;
+  const neededBounds = expandToTiles(visible, tileSize);
+  const minimalRegion = { bounds: neededBounds, zoom };
+  if (previous === null) return minimalRegion;
+  const stretch = Math.max(zoom / previous.zoom, previous.zoom / zoom);
+  const hasZoomedTooFar = isMoving ? stretch > maxStretch : getTextScale(zoom) !== getTextScale(previous.zoom);
+  if (hasZoomedTooFar) return minimalRegion;
   // The region adopts a new zoom only after the gesture has ended.
-  const reused = isMoving || zoom === before.zoom ? before : { ...before, zoom };
-  if (isWithinRect(visible, before.bounds)) return reused;
-  const bounds = getEnclosingRect([before.bounds, needed].flatMap((one) => [one, getFarCorner(one)]));
-  return getArea(bounds) > maxAreaRatio * getArea(needed) ? fresh : { ...reused, bounds };
+  const reused = isMoving || zoom === previous.zoom ? previous : { ...previous, zoom };
+  if (isWithinRect(visible, previous.bounds)) return reused;
+  const bounds = getEnclosingRect([previous.bounds, neededBounds].flatMap((rect) => [rect, getFarCorner(rect)]));
+  return getArea(bounds) > maxAreaRatio * getArea(neededBounds) ? minimalRegion : { ...reused, bounds };
 }
 
 const getFarCorner = ({ x, y, width, height }: DiagramRect) => ({ x: x + width, y: y + height });
 const getArea = ({ width, height }: DiagramRect) => width * height;
 
-function expandToTiles(part: DiagramRect, step: number): DiagramRect {
-  const end = getFarCorner(part);
+function expandToTiles(rect: DiagramRect, tileSize: number): DiagramRect {
+  const end = getFarCorner(rect);
   return getEnclosingRect([
-    { x: Math.floor(part.x / step) * step, y: Math.floor(part.y / step) * step },
-    { x: Math.ceil(end.x / step) * step, y: Math.ceil(end.y / step) * step },
+    { x: Math.floor(rect.x / tileSize) * tileSize, y: Math.floor(rect.y / tileSize) * tileSize },
+    { x: Math.ceil(end.x / tileSize) * tileSize, y: Math.ceil(end.y / tileSize) * tileSize },
   ]);
 }

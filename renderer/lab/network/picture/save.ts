@@ -42,25 +42,26 @@ export async function saveDiagram(picture: LaidOutDiagram, name: string, format:
  * @param resolveToken returns the value of a CSS variable such as `--ink`
  */
 export function renderDiagramSvg(picture: LaidOutDiagram, resolveToken: (token: string) => string): string {
-  const element = ({ tag, attributes, text = '' }: SvgShape) => {
+  const toXml = ({ tag, attributes, text = '' }: SvgShape) => {
     const pairs = Object.entries(attributes).map(([name, value]) => {
-      const plain = String(value).replace(/var\((--[\w-]+)\)/g, (_, token: string) => resolveToken(token));
-      return ` ${name}="${escapeXml(plain.replace(/\s+/g, ' ').trim())}"`;
+      // The file has no style sheet, so replace each `var(--ink)` and the like with its value.
+      const resolvedValue = String(value).replace(/var\((--[\w-]+)\)/g, (_, token: string) => resolveToken(token));
+      return ` ${name}="${escapeXml(resolvedValue.replace(/\s+/g, ' ').trim())}"`;
     });
     return `<${tag}${pairs.join('')}>${escapeXml(text)}</${tag}>`;
   };
   const figures = listPlacedFigures(picture).map((placed) => {
     const { shapes, targets } = placed.draw(1);
     const parts = targets.map(
-      (one) => `<g><title>${escapeXml(one.name)}</title>${one.shapes.map(element).join('')}</g>`,
+      (target) => `<g><title>${escapeXml(target.name)}</title>${target.shapes.map(toXml).join('')}</g>`,
     );
-    return `<g class="${placed.kind}">${shapes.map(element).join('')}${parts.join('')}</g>`;
+    return `<g class="${placed.kind}">${shapes.map(toXml).join('')}${parts.join('')}</g>`;
   });
   const [width, height] = [picture.layout.width + 2 * svgMargin, picture.layout.height + 2 * svgMargin];
   const viewBox = [-svgMargin, -svgMargin, width, height].join(' ');
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${viewBox}">`,
-    element(rectShape({ x: -svgMargin, y: -svgMargin, width, height }, 0, 'sunken')),
+    toXml(rectShape({ x: -svgMargin, y: -svgMargin, width, height }, 0, 'sunken')),
     ...figures,
     '</svg>\n',
   ].join('\n');

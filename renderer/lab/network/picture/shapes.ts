@@ -78,10 +78,10 @@ export const getRectCentre = ({ x, y, width, height }: DiagramRect): DiagramPoin
 /** Builds the shape of an icon. @param at its centre */
 export function iconShape(name: NetworkIconName, at: DiagramPoint, size: number, colour: ColourToken): SvgShape {
   const transform = `translate(${at.x - size / 2} ${at.y - size / 2}) scale(${size / 16})`;
-  const round = { 'stroke-linecap': 'round', 'stroke-linejoin': 'round', 'stroke-width': 1.5 };
+  const roundedStroke = { 'stroke-linecap': 'round', 'stroke-linejoin': 'round', 'stroke-width': 1.5 };
   return {
     tag: 'path',
-    attributes: { ...round, d: networkIconPaths[name], transform, fill: 'none', stroke: toPaint(colour) },
+    attributes: { ...roundedStroke, d: networkIconPaths[name], transform, fill: 'none', stroke: toPaint(colour) },
   };
 }
 
@@ -95,6 +95,7 @@ export function textShape(
 ): SvgShape {
   const attributes = {
     x: at.x,
+    // SVG places a text by its baseline, which lies this far below the centre.
     y: Math.round(at.y + font.size * 0.35),
     fill: toPaint(colour),
     'font-family': font.isMono === true ? 'var(--mono)' : 'var(--sans)',
@@ -113,6 +114,7 @@ export function rectShape({ x, y, width, height }: DiagramRect, radius: number, 
 /** Builds the SVG path of a rectangle with corners of radius `r`. */
 export function buildRoundedRectPath({ x, y, width, height }: DiagramRect, r: number): string {
   const corner = (dx: number, dy: number) => `a${r} ${r} 0 0 1 ${dx * r} ${dy * r}`;
+  // The lengths of the straight edges. The path runs clockwise from the left end of the top edge.
   const [across, down] = [width - 2 * r, height - 2 * r];
   return `M${x + r} ${y}h${across}${corner(1, 1)}v${down}${corner(-1, 1)}h${-across}${corner(-1, -1)}v${-down}${corner(1, -1)}z`;
 }

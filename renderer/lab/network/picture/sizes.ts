@@ -44,15 +44,18 @@ export function measureDiagramBox({ kind, name, detail, rows }: DiagramBox): Box
     ports.map((port) => port.address),
     diagramFonts.mono,
   );
+  // A switch has its name and detail text side by side. A router has them one above the other, beside a square icon.
   const titleWidth =
     kind === 'switch'
       ? text + estimateTextWidth(name, diagramFonts.switch) + gap + estimateTextWidth(detail.text, diagramFonts.mono)
       : head.router +
         Math.max(estimateTextWidth(name, diagramFonts.router), estimateTextWidth(detail.text, diagramFonts.plain));
-  const needed = Math.max(titleWidth, text + namesWidth + gap + addressesWidth + gap + statusWidthReserve) + side;
+  const neededWidth = Math.max(titleWidth, text + namesWidth + gap + addressesWidth + gap + statusWidthReserve) + side;
+  // A router's corners are rounder, so its last row needs more padding below.
+  const bottomPadding = (kind === 'router' ? 4 : 1) * foot;
   return {
-    width: boxWidths.find((width) => width >= needed) ?? Math.max(...boxWidths),
-    height: head[kind] + (rows.length === 0 ? 0 : rows.length * row + (kind === 'router' ? 4 : 1) * foot),
+    width: boxWidths.find((width) => width >= neededWidth) ?? Math.max(...boxWidths),
+    height: head[kind] + (rows.length === 0 ? 0 : rows.length * row + bottomPadding),
   };
 }
 
@@ -63,6 +66,7 @@ export const maxLabelScale = 1.35;
 export function measureLineLabel({ address, statusTexts }: DiagramLine): BoxSize {
   const addressWidth = Math.min(240, estimateTextWidth(address, diagramFonts.smallMono));
   const statusWidth = Math.min(200, getMaxTextWidth(statusTexts, diagramFonts.small));
+  // The label must fit both texts side by side at normal size, and either text alone at the largest scale.
   const combinedWidth = statusWidth === 0 ? 0 : addressWidth + boxMeasures.gap + statusWidth;
   return {
     width: Math.ceil(Math.max(combinedWidth, maxLabelScale * Math.max(addressWidth, statusWidth))) + 8,

@@ -12,7 +12,10 @@ export interface DiagramFont {
 export const replaceUnprintable = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu, '□');
 
-/** The widths of ASCII characters in DejaVu Sans, in em and rounded up. */
+/**
+ * The widths of characters in DejaVu Sans, in em and rounded up. The first matching pattern applies, and the last one
+ * covers the rest of printable ASCII.
+ */
 const widths: readonly (readonly [RegExp, number])[] = [
   [/[ijlI.,:;'| ·/]/, 0.33],
   [/[ftr!()[\]\\-]/, 0.41],
@@ -54,10 +57,10 @@ export function truncateMiddle(text: string, font: DiagramFont, maxWidth: number
   if (remainingWidth < 0) return '';
   // Take characters from the start and from the end in turn, until the width is used up.
   for (let turn = 0; ; turn++) {
-    const next = (turn % 2 === 0 ? characters.shift() : characters.pop()) ?? '';
-    remainingWidth -= estimateTextWidth(next, font);
+    const character = (turn % 2 === 0 ? characters.shift() : characters.pop()) ?? '';
+    remainingWidth -= estimateTextWidth(character, font);
     if (remainingWidth < 0) return `${start}…${end}`;
-    if (turn % 2 === 0) start += next;
-    else end = next + end;
+    if (turn % 2 === 0) start += character;
+    else end = character + end;
   }
 }

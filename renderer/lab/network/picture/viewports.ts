@@ -49,16 +49,16 @@ export function getAnchoredViewport(
   after: DiagramLayout,
 ): Viewport {
   const middle = getRectCentre(screenToWorldRect(freeArea, viewport));
-  let nearestBoxShift = { distance: Infinity, x: 0, y: 0 };
+  let nearestBox = { distance: Infinity, x: 0, y: 0 };
   for (const [id, oldBox] of before.boxes) {
     const newBox = after.boxes.get(id);
     const distance = Math.hypot(getRectCentre(oldBox).x - middle.x, getRectCentre(oldBox).y - middle.y);
-    if (newBox !== undefined && distance < nearestBoxShift.distance)
-      nearestBoxShift = { distance, x: oldBox.x - newBox.x, y: oldBox.y - newBox.y };
+    if (newBox !== undefined && distance < nearestBox.distance)
+      nearestBox = { distance, x: oldBox.x - newBox.x, y: oldBox.y - newBox.y };
   }
   return {
     ...viewport,
-    x: viewport.x + nearestBoxShift.x * viewport.zoom,
-    y: viewport.y + nearestBoxShift.y * viewport.zoom,
+    x: viewport.x + nearestBox.x * viewport.zoom,
+    y: viewport.y + nearestBox.y * viewport.zoom,
   };
 }

@@ -22,10 +22,14 @@ const proseFact = (name: string, value: string): Fact => ({ name, value, plain: 
 export function listNetworkObjectFacts(network: IndexedNetwork, object: NetworkObject): readonly Fact[] {
   const specificFacts = object.port === null ? listOwnerFacts(object) : listPortFacts(network, object);
   const { id, name, alias } = getNorthboundRow(object);
-  const inOvn = { name: labels.inOvn, value: alias === undefined ? '' : name };
-  return [...specificFacts, inOvn, { name: labels.id, value: id }].filter(({ value }) => value !== '');
+  // An object with an alias is titled by the alias, so its real name needs a fact.
+  const ovnNameFact = { name: labels.inOvn, value: alias === undefined ? '' : name };
+  return [...specificFacts, ovnNameFact, { name: labels.id, value: id }].filter(({ value }) => value !== '');
 }
 
+/**
+ * Lists the facts of a switch or router, called the owner of its ports. `pinnedTo` is a router's only chassis, if any.
+ */
 function listOwnerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
   if (kind === 'switch') return [{ name: labels.subnets, value: owner.subnets.join(' ') }];
   const { enabled, pinnedTo } = owner;
@@ -77,14 +81,19 @@ export function listRelatedObjects(network: IndexedNetwork, { kind, owner, port 
   ];
 }
 
+/** Lists a port's relatives in a VLAN trunk: its parent port, and its child ports in the order of their VLAN tags. */
 function listTrunkRelatives({ switches }: IndexedNetwork, port: SwitchPort) {
-  const ports = switches.flatMap((one) => one.ports);
-  const parent = ports.filter(({ name }) => name === port.trunk?.parent);
-  const children = ports
+  const allPorts = switches.flatMap(({ ports }) => ports);
+  const parents = allPorts.filter(({ name }) => name === port.trunk?.parent);
+  const children = allPorts
     .filter(({ trunk }) => trunk?.parent === port.name)
     .toSorted((a, b) => (a.trunk?.tag ?? 0) - (b.trunk?.tag ?? 0));
   return [
-    ...parent.map((one) => ({ id: one.id, role: labels.childOf(port.trunk?.tag ?? 0), name: getRowTitle(one) })),
-    ...children.map((one) => ({ id: one.id, role: labels.child(one.trunk?.tag ?? 0), name: getRowTitle(one) })),
+    ...parents.map((parent) => ({
+      id: parent.id,
+      role: labels.childOf(port.trunk?.tag ?? 0),
+      name: getRowTitle(parent),
+    })),
+    ...children.map((child) => ({ id: child.id, role: labels.child(child.trunk?.tag ?? 0), name: getRowTitle(child) })),
   ];
 }

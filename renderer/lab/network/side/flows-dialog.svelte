@@ -27,7 +27,7 @@
   let response = $state.raw<(LogicalFlows & { readonly at: number }) | null>(null);
   let error = $state.raw<WireError | null>(null);
   let filter = $state('');
-  let field = $state<HTMLElement | null>(null);
+  let filterInput = $state<HTMLElement | null>(null);
   const matchingFlows = $derived.by(() => {
     const needle = filter.trim().toLowerCase();
     const allFlows = response?.flows ?? [];
@@ -35,7 +35,7 @@
       `${stage} ${match} ${actions}`.toLowerCase().includes(needle),
     );
   });
-  const shown = $derived(matchingFlows.slice(0, maxRows));
+  const shownFlows = $derived(matchingFlows.slice(0, maxRows));
 
   onMount(() => {
     const closed = new AbortController();
@@ -47,11 +47,11 @@
   });
 </script>
 
-<Dialog open title={words.title(name)} width={1000} focus={() => field} {onClose}>
+<Dialog open title={words.title(name)} width={1000} focus={() => filterInput} {onClose}>
   <div class="row">
-    <input bind:this={field} bind:value={filter} aria-label={words.filter} placeholder={words.filter} />
+    <input bind:this={filterInput} bind:value={filter} aria-label={words.filter} placeholder={words.filter} />
     <span class="sub t12" role="status">
-      {#if response !== null}{words.count(shown.length, matchingFlows.length, response.flows.length)}
+      {#if response !== null}{words.count(shownFlows.length, matchingFlows.length, response.flows.length)}
       {:else if error === null}{words.loading}{/if}
     </span>
   </div>
@@ -66,11 +66,11 @@
           </tr>
         </thead>
         <tbody>
-          {#each shown as flow, index (index)}
-            {@const isFirst = flow.stage !== shown[index - 1]?.stage}
-            <tr class:first={isFirst}>
+          {#each shownFlows as flow, index (index)}
+            {@const isFirstOfStage = flow.stage !== shownFlows[index - 1]?.stage}
+            <tr class:first={isFirstOfStage}>
               <td>
-                {#if isFirst}{flow.table} <b>{flow.stage}</b>{/if}
+                {#if isFirstOfStage}{flow.table} <b>{flow.stage}</b>{/if}
               </td>
               <td>{flow.priority}</td>
               <td>{flow.match}</td>

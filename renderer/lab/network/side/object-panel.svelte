@@ -37,18 +37,21 @@
   let showsFlows = $state(false);
 
   const shownNetwork = $derived(network.shown);
+  /** Its `owner` is a switch or router, and its `port` is null if the object is the owner itself. */
   const object = $derived(shownNetwork?.objects.get(id));
   const isLive = $derived(lab.past.shown === null);
-  const hops = $derived((isLive && network.trace.current?.hops) || []);
+  /** The path of the traced packet, by which the tables highlight the rows that it matched. */
+  const hops = $derived(isLive ? (network.trace.current?.hops ?? []) : []);
   const addWorkload = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
   /** The nodes on which the object's gateways are active. Breaking one of them makes a gateway fail over. */
   const gatewayNodes = $derived.by(() => {
     if (object?.kind !== 'router') return [];
-    const activeChassis = (object.port === null ? object.owner.ports : [object.port]).map(({ activeOn }) => activeOn);
+    const routerPorts = object.port === null ? object.owner.ports : [object.port];
+    const activeChassis = routerPorts.map(({ activeOn }) => activeOn);
     return [...new Set(activeChassis.flatMap((chassis) => (chassis?.runs === true ? (chassis.node ?? []) : [])))];
   });
   /** The node on which to run the commands. Any member that can reach OVN's databases will do. */
-  const node = $derived(
+  const commandNode = $derived(
     lab.live?.nodes.find(({ state, auxiliary, cut }) => state === 'running' && auxiliary === undefined && !cut)?.name,
   );
 </script>
@@ -111,13 +114,14 @@
       <Facts facts={listNetworkObjectFacts(shownNetwork, object)} />
     </Section>
   {/snippet}
+  <!-- A port has its details first. A switch or router has them last, after its tables. -->
   {#if port !== null}{@render details()}{/if}
   {#each buildNetworkTables(shownNetwork, object) as table, index (`${index} ${table.title} ${table.note}`)}<Table
       {table}
       {hops}
     />{/each}
-  {#if isLive && node !== undefined}
-    <TryCommands {node} commands={listInspectCommands(shownNetwork, object, lab.recipe)} {onTry} />
+  {#if isLive && commandNode !== undefined}
+    <TryCommands node={commandNode} commands={listInspectCommands(shownNetwork, object, lab.recipe)} {onTry} />
   {/if}
   {#if port === null}{@render details()}{/if}
   {#if showsFlows}<FlowsDialog {id} {name} onClose={() => (showsFlows = false)} />{/if}
