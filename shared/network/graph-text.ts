@@ -173,7 +173,7 @@ export function renderMermaid({ boxes, connections }: NetworkGraph): string {
   const escape = (text: string) =>
     text.replace(
       /[^\p{L}\p{N} ./-]/gu,
-      (connection) => `#${/\p{Cc}/u.test(connection) ? 32 : connection.codePointAt(0)};`,
+      (character) => `#${/\p{Cc}/u.test(character) ? 32 : character.codePointAt(0)};`,
     );
   const label = (lines: readonly string[]) => `"${lines.map(escape).join('<br>')}"`;
   const mermaidIds = new Map(boxes.map(({ id, kind }, index) => [id, `${kind}${index + 1}`]));
