@@ -45,8 +45,9 @@ export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
 }
 
 /**
- * Plans the deploy of a lab whose OVN databases are Raft clusters, or the completion of an interrupted one. Nodes whose
- * servers respond are not changed.
+ * Plans the deploy of a lab whose OVN databases are Raft clusters, or the completion of an interrupted deploy. It
+ * starts the nodes, issues missing certificates, forms the clusters with one chain per server node, connects the
+ * remaining nodes as chassis, and waits until everything works. Nodes whose servers respond are not changed.
  */
 export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
@@ -221,13 +222,13 @@ function hasCertificate(lab: OvnLab, node: string): boolean {
 
 /**
  * Builds the commands that create the logical switch of the demo. In a new cluster the first node has a working server,
- * so the command can use its local socket. On a busy machine that server may have lost its leadership, and then
- * forwards the write.
+ * so the command can use its local socket. `--no-leader-only` is needed because that server may have lost its
+ * leadership on a busy machine; it then forwards the write.
  */
 function demoCommands(
   labNode: OvnNodeAddresses,
   labNodes: readonly OvnNodeAddresses[],
-  isNew: boolean,
+  isNewCluster: boolean,
 ): readonly NodeCommand[] {
   const localSocketOptions = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
   return [
@@ -235,7 +236,7 @@ function demoCommands(
     on(
       labNode.node,
       'ovn-nbctl',
-      ...(isNew ? localSocketOptions : []),
+      ...(isNewCluster ? localSocketOptions : []),
       '--timeout=20',
       ...buildDemoSwitchArgs(labNodes),
     ),

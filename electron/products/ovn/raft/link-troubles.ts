@@ -25,7 +25,9 @@ const oneTunnelDown: TroubleClaim = {
 
 /**
  * Troubles of the Raft recipe with partitions and slow links. They check the headline, and the effect of a membership
- * change in that state.
+ * change in that state. In each, `stage` causes the fault, `headline` and `claims` are the expected result, and
+ * `sequel` lists further checks. Nodes are named by their role in the Northbound: `leader`, and the two followers
+ * `follower` and `other`.
  */
 export const ovnRaftLinkTroubles: readonly Trouble[] = [
   exactTrouble({

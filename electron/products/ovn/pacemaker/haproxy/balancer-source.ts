@@ -80,19 +80,19 @@ export class BalancerSource extends PolledSource {
 }
 
 /**
- * Adds to each server the time of its last change. An earlier value is kept if it differs by less than two seconds,
- * which comes from rounding and slow responses.
+ * Adds to each server the time at which it last went up or down. The time from the previous poll is kept if the new one
+ * differs by less than two seconds, since such a difference comes from rounding and slow responses.
  */
 function withSince(
   backends: readonly BackendStat[],
-  before: readonly WatchedBackend[],
+  previousBackends: readonly WatchedBackend[],
   now: Millis,
 ): readonly WatchedBackend[] {
   return backends.map((backend) => ({
     ...backend,
     servers: backend.servers.map((server) => {
       const since = server.lastChange === null ? null : now - server.lastChange * 1000;
-      const earlierServers = before.find(({ name }) => name === backend.name)?.servers;
+      const earlierServers = previousBackends.find(({ name }) => name === backend.name)?.servers;
       const earlierSince = earlierServers?.find(({ name }) => name === server.name)?.since ?? null;
       const isSameChange = since !== null && earlierSince !== null && Math.abs(since - earlierSince) < 2000;
       return { ...server, since: isSameChange ? earlierSince : since };

@@ -80,8 +80,9 @@ function promotedNodes({ entities }: Observations, resource: string): readonly s
 }
 
 /**
- * Combines the entities of the cluster and of the balancer. The result counts as responding if either source does. The
- * entities of the other one then report their own state as unknown.
+ * Combines the entities (displayed objects, such as resources and backends) of the cluster and of the balancer. The
+ * result counts as responding if either source does. The entities of an unresponsive source report their own state as
+ * unknown.
  */
 function mergeEntities(
   clusterEntities: EntitiesView | null,
@@ -90,11 +91,12 @@ function mergeEntities(
 ): EntitiesView {
   const sources = clusterEntities === null ? [balancer] : [clusterEntities, balancer];
   const responding = sources.filter(({ answers }) => answers);
-  const times = (responding.length > 0 ? responding : sources).flatMap(({ observedAt }): readonly Millis[] =>
+  const reportedSources = responding.length > 0 ? responding : sources;
+  const times = reportedSources.flatMap(({ observedAt }): readonly Millis[] =>
     observedAt === null ? [] : [observedAt],
   );
   return {
-    source: (responding.length > 0 ? responding : sources).map(({ source }) => source).join(', '),
+    source: reportedSources.map(({ source }) => source).join(', '),
     observedAt: times.length === 0 ? null : Math.max(...times),
     answers: responding.length > 0,
     entities: [...(clusterEntities?.entities ?? []), ...balancerEntities],
@@ -113,11 +115,11 @@ export function diagnoseBalancerOutage(
 ): DatabaseOutage | null {
   const servers = facts.stats.find((one) => one.name === name)?.servers;
   if (active === null || servers === undefined || !facts.answers || facts.cut) return null;
-  const up = servers.filter((server) => server.up).map((server) => server.name);
-  if (up.length === 0) return { why: `${facts.node} has no server for ${short}` };
-  const wrong = up.filter((node) => node !== active);
-  if (wrong.length === 0) return null;
-  const isPartly = wrong.length < up.length;
-  const why = `${facts.node} ${isPartly ? 'also ' : ''}sends clients to ${formatList(wrong)}, but only ${active} is active`;
-  return { why, ...(isPartly ? { partly: true as const } : {}) };
+  const nodesUp = servers.filter((server) => server.up).map((server) => server.name);
+  if (nodesUp.length === 0) return { why: `${facts.node} has no server for ${short}` };
+  const inactiveNodesUp = nodesUp.filter((node) => node !== active);
+  if (inactiveNodesUp.length === 0) return null;
+  const affectsOnlySomeClients = inactiveNodesUp.length < nodesUp.length;
+  const why = `${facts.node} ${affectsOnlySomeClients ? 'also ' : ''}sends clients to ${formatList(inactiveNodesUp)}, but only ${active} is active`;
+  return { why, ...(affectsOnlySomeClients ? { partly: true as const } : {}) };
 }

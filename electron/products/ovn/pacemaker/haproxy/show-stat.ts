@@ -43,10 +43,10 @@ export function parseShowStat(text: string): readonly BackendStat[] {
     throw new LabError('source/unreadable', 'show stat: the line "# pxname,svname,…" is missing.', {
       detail: text.slice(0, 400),
     });
-  const names = splitCsvLine(head.slice(2));
+  const columnNames = splitCsvLine(head.slice(2));
   const rows = lines.map((line) => {
     const values = splitCsvLine(line);
-    return new Map(names.map((name, index) => [name, values[index] ?? '']));
+    return new Map(columnNames.map((name, index) => [name, values[index] ?? '']));
   });
   const backends = rows.filter((row) => row.get('svname') === 'BACKEND').map((row) => row.get('pxname') ?? '');
   return backends.flatMap((name): readonly BackendStat[] => {
@@ -77,7 +77,7 @@ const parseCount = (text: string | undefined): number | null =>
 
 /** Splits a CSV line into its values. A `"` within a quoted value is doubled. */
 function splitCsvLine(line: string): readonly string[] {
-  return [...line.matchAll(/(?:^|,)(?:"((?:[^"]|"")*)"|([^,]*))/g)].map(([, quoted, plain]) =>
-    quoted === undefined ? (plain ?? '') : quoted.replaceAll('""', '"'),
+  return [...line.matchAll(/(?:^|,)(?:"((?:[^"]|"")*)"|([^,]*))/g)].map(([, quoted, unquoted]) =>
+    quoted === undefined ? (unquoted ?? '') : quoted.replaceAll('""', '"'),
   );
 }

@@ -41,20 +41,20 @@ function listBackendWarnings(
     const upNames = up.map((server) => server.name);
     if (upNames.length === 0) {
       if (!hasPersisted(`${name} none`, debounceMs.noServer)) return [];
-      const checks = servers
-        .map(
-          (server) => `${server.name} ${server.status === 'MAINT' ? server.status : (server.check ?? server.status)}`,
-        )
-        .join(', ');
+      // `MAINT` means that a server was disabled by hand, so that its last check says nothing.
+      const describeCheck = ({ status, check }: WatchedServer) => (status === 'MAINT' ? status : (check ?? status));
+      const checks = servers.map((server) => `${server.name} ${describeCheck(server)}`).join(', ');
       const message = `${node} has no server for ${short} (${checks}), so clients cannot connect.`;
-      const disabled = servers.find((server) => server.status === 'MAINT' && promoted?.includes(server.name) === true);
+      const disabledPromoted = servers.find(
+        (server) => server.status === 'MAINT' && promoted?.includes(server.name) === true,
+      );
       const advice =
-        disabled === undefined
+        disabledPromoted === undefined
           ? { fix: 'Check in `pcs status` why no server is promoted.' }
           : adviseCommandOnNode(
               node,
-              `${disabled.name} is promoted, but disabled in HAProxy. Enable it`,
-              formatSocketCommand(`enable server ${name}/${disabled.name}`),
+              `${disabledPromoted.name} is promoted, but disabled in HAProxy. Enable it`,
+              formatSocketCommand(`enable server ${name}/${disabledPromoted.name}`),
             );
       return [{ code: 'balancer/no-server', message, ...advice, node, peers: [], database }];
     }
@@ -74,8 +74,9 @@ function listBackendWarnings(
 }
 
 /**
- * Explains why several servers of a backend are UP. Returns null as long as that can be normal: during a failover, and
- * when HAProxy starts.
+ * Explains why several servers of a backend are UP. There are three cases: the check only connects; several servers
+ * accept writes (split brain); or HAProxy has not noticed a change yet. Returns null while the state may still be part
+ * of a failover, or of HAProxy's start.
  */
 function explainSeveralServers(
   { name: backend, up }: { readonly name: string; readonly up: readonly WatchedServer[] },

@@ -65,6 +65,7 @@ export function parseCib(text: string): Cib {
         xmlChildren(element, 'meta_attributes')
           .flatMap(listNameValuePairs)
           .some(([name, value]) => name === 'notify' && isTrueValue(value));
+      // `notify` on the clone takes precedence, and is checked below.
       const notifyOutsideClone = notifies(primitive) ? 'primitive' : 'none';
       return {
         id: xmlAttribute(primitive, 'id'),
@@ -94,7 +95,10 @@ export function listAddressResources({ resources }: Cib, resource: string): read
     .map(({ id }) => id);
 }
 
-/** Parses an element below `<constraints>`. */
+/**
+ * Parses an element below `<constraints>`: an order, a colocation or a location. A constraint of any other kind is only
+ * described by its tag and id.
+ */
 export function parseCibConstraint(element: Element): PacemakerConstraint {
   const getAttribute = (name: string) => xmlAttribute(element, name);
   const id = getAttribute('id');
@@ -103,15 +107,15 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
     getAttribute(name) === '' || getAttribute(name) === 'Started' ? '' : `${getAttribute(name)} `;
   switch (element.tagName) {
     case 'rsc_order': {
-      const first = getAttribute('first-action') || 'start';
+      const firstAction = getAttribute('first-action') || 'start';
       // Pacemaker uses the first action if the second is missing.
-      const text = `${first} ${getAttribute('first')} then ${getAttribute('then-action') || first} ${getAttribute('then')}`;
+      const text = `${firstAction} ${getAttribute('first')} then ${getAttribute('then-action') || firstAction} ${getAttribute('then')}`;
       return {
         id,
         resources: [getAttribute('first'), getAttribute('then')],
         text,
         leftByMove,
-        ...(first === 'promote' ? { ties: 'afterPromotion' } : {}),
+        ...(firstAction === 'promote' ? { ties: 'afterPromotion' } : {}),
       };
     }
     case 'rsc_colocation': {
@@ -142,6 +146,11 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
 /** The score that `INFINITY` stands for (Pacemaker Explained, "Infinity Math"). */
 const infinity = 1_000_000;
 
+/**
+ * Parses the score of a location constraint, and the nodes to which it applies.
+ * @param node the node that the constraint names, or an empty string if it has a rule instead
+ * @param text the score as written
+ */
 function parseLocation(node: string, text: string, rule: Element | null): NonNullable<PacemakerConstraint['location']> {
   // A score can also be the name of an attribute, which could have any value. It counts as infinite.
   const nonNumericScore = text === '-INFINITY' ? -infinity : infinity;

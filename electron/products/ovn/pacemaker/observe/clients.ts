@@ -23,11 +23,11 @@ export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): Prod
       const usesTls = settings[`${id}Protocol`] === 'ssl';
       const probe = probeClients(lab, {
         ...createOvsdbProbe(lab, database, { getTls: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
-        getAddress: ({ node }, writes) => {
-          // The first three bytes of the management network. Only the server that accepts writes is behind the shared
-          // address.
+        getAddress: ({ node }, acceptsWrites) => {
+          // Only the server that accepts writes is behind the shared address, so other servers get no address. `mgmt`
+          // is the first three bytes of the management network.
           const mgmt = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
-          return writes && mgmt !== undefined
+          return acceptsWrites && mgmt !== undefined
             ? formatMasterRemotes(getMasterIp({ mgmt, underlay: '' }, settings), settings)[id]
             : null;
         },

@@ -46,6 +46,7 @@ export function parseQuorumtool(text: string): QuorumtoolStatus {
     needed: parseInt(field('Quorum'), 10),
     flags: field('Flags').split(/\s+/).filter(Boolean),
     blocked: /^Quorum:.*Activity blocked/m.test(text),
+    // A row of the table has the node id, the votes and the name, e.g. `  1  1 node-1 (local)`.
     members: [...text.matchAll(/^ +([0-9]+) +([0-9]+) +(\S+)( \(local\))?$/gm)].map(
       ([, id = '', votes, name = '', local]) => ({
         id,

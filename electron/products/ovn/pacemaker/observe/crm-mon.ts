@@ -99,6 +99,7 @@ export function parseCrmMon(text: string): CrmMon {
     ]),
   );
   return {
+    // The time of the query is left out of the hash, because it differs in every output.
     digest: createHash('sha256')
       .update(text.replace(/<last_update [^>]*>|last_updated="[^"]*"/g, ''))
       .digest('hex'),
@@ -166,7 +167,8 @@ function readInstance(element: Element): ResourceInstance {
 function formatNodeStatus(node: Element): string {
   const online = isXmlAttributeTrue(node, 'online');
   const pending = isXmlAttributeTrue(node, 'pending');
-  if (isXmlAttributeTrue(node, 'unclean')) return `UNCLEAN (${online ? 'online' : pending ? 'pending' : 'offline'})`;
+  const notOnlineState = pending ? 'pending' : 'offline';
+  if (isXmlAttributeTrue(node, 'unclean')) return `UNCLEAN (${online ? 'online' : notOnlineState})`;
   if (pending) return 'pending';
   if (isXmlAttributeTrue(node, 'standby_onfail') && online) return 'standby (on-fail)';
   if (isXmlAttributeTrue(node, 'standby')) {

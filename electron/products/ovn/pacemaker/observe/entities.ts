@@ -13,8 +13,9 @@ import type { PlacementInputs } from './node-cluster-view.ts';
 import { explainResourcePlacement } from './placement.ts';
 
 /**
- * Converts the nodes' reports into the entities that Quorate shows: Pacemaker's resources and where they run, including
- * the virtual IP address.
+ * Converts the nodes' reports into entities, the objects that Quorate displays: one for each Pacemaker resource,
+ * including the virtual IP address. An entity has a state, the nodes that it is `on`, and *facts*, which are labelled
+ * lines of detail.
  * @param reasons the configuration (CIB) and scores that explain the placement; null until they have been read, which
  *   happens after each change
  * @param lastCib the previous configuration. It supplies the address while `reasons` is null
@@ -28,8 +29,8 @@ export function buildPacemakerEntities(
   if (mon === null) return storedEntities(reports);
   const roles = listReportedRoles(reports);
   return [...groupInstancesByResource(mon.instances)].map(([resource, instances]) => {
-    const [first] = instances;
-    const agent = first?.agent ?? '';
+    const [firstInstance] = instances;
+    const agent = firstInstance?.agent ?? '';
     const configured = (reasons?.cib ?? lastCib)?.resources.find(({ id }) => id === resource);
     const ip = configured?.parameters['ip'];
     const resourceRoles = roles.filter((one) => one.resource === resource);
@@ -54,9 +55,9 @@ export function buildPacemakerEntities(
       facts: [
         ...fact('Address', ip, 'address'),
         ...fact('Agent', agent),
-        ...fact('Clone', first?.clone ?? undefined, 'clone'),
+        ...fact('Clone', firstInstance?.clone ?? undefined, 'clone'),
         ...explanatoryFact('Why here', placementExplanation ?? undefined, 'placement'),
-        ...describeConstraints(cib, [resource, first?.clone]),
+        ...describeConstraints(cib, [resource, firstInstance?.clone]),
         ...explanatoryFact(
           'Fail count',
           mon.history
@@ -73,7 +74,7 @@ export function buildPacemakerEntities(
             })
             .join('; '),
         ),
-        ...(first?.managed === false ? [{ label: 'Managed', value: 'no' }] : []),
+        ...(firstInstance?.managed === false ? [{ label: 'Managed', value: 'no' }] : []),
       ],
     };
   });
@@ -88,6 +89,7 @@ function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
   const stored = reports.flatMap(({ answers, clusterView }) =>
     answers && clusterView !== null ? (clusterView.stored ?? []) : [],
   );
+  // The nodes' copies can differ, so the most complete one is used.
   const countEntries = ({ resources, constraints }: Cib) => resources.length + constraints.length;
   const [cib] = stored.toSorted((a, b) => countEntries(b) - countEntries(a));
   return (cib?.resources ?? []).map(({ id, clone, agent, parameters }) => ({
@@ -126,9 +128,11 @@ function describeConstraints(
   }));
 }
 
+/** Returns a list with one fact, or an empty list if there is no value. */
 const fact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
   value === undefined || value === '' ? [] : [{ ...(id === undefined ? {} : { id }), label, value }];
 
+/** Like {@link fact}, but marks the fact as an explanation. */
 const explanatoryFact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
   fact(label, value, id).map((one) => ({ ...one, explains: true }));
 

@@ -30,9 +30,11 @@ export class FailureLines implements ObserverPart {
    * @param failures all that Pacemaker currently lists
    */
   setFailures(failures: readonly FailedResourceAction[]): void {
-    const known = this.#lines;
-    this.#lines = new Map(failures.map((failure) => [getFailureKey(failure), known.get(getFailureKey(failure))]));
-    for (const failure of failures.filter((one) => !known.has(getFailureKey(one)))) void this.#search(failure);
+    const previousLines = this.#lines;
+    this.#lines = new Map(
+      failures.map((failure) => [getFailureKey(failure), previousLines.get(getFailureKey(failure))]),
+    );
+    for (const failure of failures.filter((one) => !previousLines.has(getFailureKey(one)))) void this.#search(failure);
   }
 
   /** Returns the log line of a failure, or null if it is not known. */

@@ -34,27 +34,28 @@ export interface MembershipFacts {
 }
 
 /**
- * Builds the `DatabaseView` of Corosync's membership, with each node's partition as that node sees it. Corosync has no
- * leader. The node shown as leader is Pacemaker's designated controller (DC), if the node itself reports that it is the
- * DC.
+ * Builds the `DatabaseView` of Corosync's membership, with one replica per node, as that node sees its partition.
+ * Corosync has no leader. The node shown as leader is Pacemaker's designated controller (DC), if the node itself
+ * reports that it is the DC.
+ * On a busy machine, a slow node must not look like an election or a lost quorum. So in the cases below, a node is
+ * marked as `asking`: its response is still expected.
  */
 export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = listKnownServers(nodeFacts);
   // Corosync's own number of needed votes is used, because with `two_node` one of two is enough (votequorum(5)).
   const responding = nodeFacts.filter(({ answers, clusterView }) => answers && clusterView?.corosync != null);
-  const best = responding.find(({ clusterView }) => clusterView?.corosync?.quorate) ?? responding[0];
-  const needed = best?.clusterView?.corosync?.needed;
-  // Only Pacemaker knows the DC. If Pacemaker runs but responds on no node, the DC is unknown. That does not mean that
-  // there is an election.
+  const referenceNode = responding.find(({ clusterView }) => clusterView?.corosync?.quorate) ?? responding[0];
+  const needed = referenceNode?.clusterView?.corosync?.needed;
+  // Only Pacemaker knows the DC, so the DC is unknown if Pacemaker responds on no node.
   const isDcUnknown = !nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
-  // If too few nodes respond to Quorate, but Corosync on one of them has a quorum, then its members are present and
-  // only respond late.
+  // If too few nodes respond to Quorate, but Corosync on one node has a quorum, then the members that this node lists
+  // are present and only respond late.
   const lateMembers =
-    best?.clusterView?.corosync?.quorate === true && responding.length < (needed ?? 0)
-      ? best.clusterView.corosync.members
+    referenceNode?.clusterView?.corosync?.quorate === true && responding.length < (needed ?? 0)
+      ? referenceNode.clusterView.corosync.members
       : [];
-  // Nor is there an election if other nodes name a DC whose own tools are slow or hang. In both cases, the node counts
-  // as not having responded yet (`asking`).
+  // A node whose Pacemaker does not respond is still expected if it may be the DC: either the DC is unknown, or other
+  // nodes name this node.
   const isNamedAsDc = (node: string) =>
     nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker?.dc === node);
   const replicas = nodeFacts.map((facts): Replica => {
@@ -69,7 +70,7 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
     ...corosyncMembership,
     electionTimer: null,
     ...(needed === undefined ? {} : { needed }),
-    ...withoutQuorum(best?.clusterView?.pacemaker?.noQuorumPolicy),
+    ...withoutQuorum(referenceNode?.clusterView?.pacemaker?.noQuorumPolicy),
     ...(leaderlessSince === null ? {} : { leaderlessSince }),
     replicas,
   };
@@ -101,6 +102,7 @@ function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly Known
     ])
       names.set(id, name);
     if (!isCorosyncRunning) for (const { id } of clusterView.configured) ids.add(id);
+    // The last known links of an unresponsive node may list nodes that have been removed since.
     if (isCorosyncRunning && !answers) continue;
     for (const { id } of clusterView.links?.links[0]?.nodes ?? []) ids.add(id);
   }
@@ -111,6 +113,10 @@ function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly Known
   });
 }
 
+/**
+ * Describes one node's Corosync as a replica. Its links are formatted like Raft connections: `->2` works, `(->2)` does
+ * not.
+ */
 function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): Replica {
   const { node, answers, clusterView, cut, asking } = facts;
   const isConfigured = servers.some((server) => server.node === node);
@@ -141,8 +147,8 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
         .filter(({ id }) => id !== ownServer?.id)
         .map(({ id, state }) => (state === 'connected' ? `->${id}` : `(->${id})`)),
     ),
-    // The list is empty if other nodes list this node but it has no configuration itself, i.e. pcs was interrupted
-    // between writing the files.
+    // The list is empty for a node outside the cluster. It is also empty for a listed node without a configuration of
+    // its own, which happens if pcs was interrupted.
     servers: corosync === null && (!isConfigured || clusterView?.configured.length === 0) ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
     observedAt: facts.lastAnswerAt,
@@ -154,6 +160,7 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
   });
 }
 
+/** Classifies a node: by the engine's state, then by whether its Corosync runs, and otherwise as the DC or a voter. */
 function getKind({ state, answers, clusterView }: MembershipFacts, leads: boolean, isConfigured: boolean): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';

@@ -70,11 +70,12 @@ export function parseNodeClusterView(report: string): NodeClusterView {
 const timeoutExitCodes: readonly (number | undefined)[] = [124, 137];
 
 /**
- * Determines which daemons do not run (`stopped`), and which run but do not respond (`silent`).
- * `cluster-state` only queries daemons that run, so a daemon without an exit code is stopped, and one whose tool timed
- * out is unresponsive.
- * Older node images query both daemons in any case, so another failure of a tool proves little. It only counts for
- * Pacemaker, and only while Corosync runs, which is started first.
+ * Determines which daemons do not run (`stopped`), and which run but do not respond (`silent`). For a daemon without a
+ * response, the exit code of its tool decides.
+ * - No exit code: the daemon is stopped, because `cluster-state` only queries daemons that run.
+ * - A timeout: the daemon is unresponsive.
+ * - Another failure proves little, because older node images also query stopped daemons. Only Pacemaker then counts as
+ *   unresponsive, and only if Corosync, which starts first, has responded.
  */
 function classifyDaemons(
   parts: ReadonlyMap<string, ReportPart>,

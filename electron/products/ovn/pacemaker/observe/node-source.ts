@@ -51,10 +51,12 @@ export interface NodeSourceOptions extends SourceOptions {
 const socket = '/run/cluster-state.sock';
 
 /**
- * Observes one node's view of its Pacemaker cluster. `crm_mon` does not report changes, so `cluster-watch` in the node
- * does: it sends a line when something may have changed. The node is polled then, and also at regular intervals. After
- * each change, the node with the best report is also queried for the reasons, i.e. the configuration and scores that
- * explain where resources run.
+ * Observes one node's view of its Pacemaker cluster, through the node's service `cluster-state`. It has three requests.
+ * - `state`: a poll, which returns the node's view. The node is polled after each change, and at regular intervals.
+ * - `watch`: stays open. The node's `cluster-watch` sends a line when something may have changed, and other lines as a
+ *   sign of life.
+ * - `why`: returns the *reasons*, i.e. the configuration and scores that explain where resources run. After a change,
+ *   they are only requested from the node whose report stands for the whole cluster.
  */
 export class PacemakerNodeSource extends PolledSource {
   #clusterView: NodeClusterView | null = null;
@@ -133,6 +135,7 @@ export class PacemakerNodeSource extends PolledSource {
     this.#watch?.close();
   }
 
+  /** Opens the watch if necessary, requests the state, and requests its reasons if they are needed and not known. */
   protected async pollOnce(): Promise<void> {
     this.#mayHaveChanged = false;
     this.#polledAt = performance.now();
@@ -141,7 +144,8 @@ export class PacemakerNodeSource extends PolledSource {
       const report = await this.#request('state', timingMs.response);
       const response = withoutTimes(report);
       const clusterView = response === this.#response ? this.#clusterView : parseNodeClusterView(report);
-      // The first response always gets its reasons, because it is not known yet which node has the best report.
+      // The first response always gets its reasons, because it is not known yet which node's report will stand for the
+      // cluster.
       const needsReasons = this.#requestsReasons || this.#clusterView === null;
       if (needsReasons && clusterView?.pacemaker != null && this.#explainedResponse !== response) {
         // The response and its reasons are shown together, unless crm_simulate takes long.
@@ -191,10 +195,12 @@ export class PacemakerNodeSource extends PolledSource {
     );
   }
 
+  /** Records whether the last poll got no response or an incomplete one, and since when that has been so. */
   #noteLate(late: boolean): void {
     this.#lateSince = late ? (this.#lateSince ?? this.#polledAt) : null;
   }
 
+  /** Stores a response that differs from the last one, and reports if the membership has changed. */
   #acceptResponse(response: string, clusterView: NodeClusterView | null): void {
     if (response === this.#response || clusterView === null) return;
     const before = this.#clusterView;
@@ -218,6 +224,7 @@ export class PacemakerNodeSource extends PolledSource {
     }
   }
 
+  /** Starts the request `watch`. If it ends before its first line, the node's image is assumed not to support it. */
   #openWatch(): void {
     const watch = this.options.sockets.open(socket);
     this.#watch = watch;

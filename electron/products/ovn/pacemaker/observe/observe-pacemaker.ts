@@ -39,6 +39,11 @@ export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): Pro
   return new PacemakerWatch(lab, sources);
 }
 
+/**
+ * Combines the nodes' reports about Pacemaker with the observations of the managed databases. Each node reports its own
+ * view of the cluster. The *best* report stands for the whole cluster: preferably that of the designated controller
+ * (DC), in the partition with a quorum. `mon` is the `crm_mon` output in that report.
+ */
 class PacemakerWatch implements ProductWatch {
   readonly #sources: NodeSources<PacemakerNodeSource>;
   readonly #managed: () => Observations;
@@ -61,35 +66,42 @@ class PacemakerWatch implements ProductWatch {
     this.#failureLines = lab.add(new FailureLines(lab));
   }
 
+  /**
+   * Passes the latest state on to the parts that work in the background: the forecast, and the search for log lines.
+   */
   react(): void {
     const { state, leader } = getQuorum(this.#buildMembership());
     // If no node responds, it is unknown whether there is a designated controller (DC).
     if (state !== 'unknown') this.#leaderless.record(leader !== null, this.lab.now());
-    const best = chooseBestReport(this.#collectReports());
-    const mon = best?.clusterView?.pacemaker;
+    const bestReport = chooseBestReport(this.#collectReports());
+    const mon = bestReport?.clusterView?.pacemaker;
     const hasResource = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
     // The forecast waits for the DC instead of using a node that only responds sooner, because the DC has the cached
     // results of earlier simulations.
-    const awaitsDc = this.#sources.of(mon?.dc ?? '')?.asking === true && mon?.dc !== best?.node;
-    this.#forecaster.setState(best !== null && hasResource && !awaitsDc ? { node: best.node, mon } : null);
+    const awaitsDc = this.#sources.of(mon?.dc ?? '')?.asking === true && mon?.dc !== bestReport?.node;
+    this.#forecaster.setState(bestReport !== null && hasResource && !awaitsDc ? { node: bestReport.node, mon } : null);
     if (mon != null) this.#failureLines.setFailures(mon.failures);
   }
 
+  /**
+   * Returns the observations of the managed databases, extended by Corosync's membership, Pacemaker's members and
+   * resources, the predicted failovers, outages of the virtual IP address, and the warnings about all of these.
+   */
   current(hasPersisted: HasPersisted): Observations {
     const managed = this.#managed();
     const reports = this.#collectReports();
-    const best = chooseBestReport(reports);
-    for (const source of this.#sources.all) source.setRequestsReasons(source.node === best?.node);
-    const source = best === null ? undefined : this.#sources.of(best.node);
+    const bestReport = chooseBestReport(reports);
+    for (const source of this.#sources.all) source.setRequestsReasons(source.node === bestReport?.node);
+    const source = bestReport === null ? undefined : this.#sources.of(bestReport.node);
     const observed: Observed = {
-      source: best === null ? 'crm_mon' : `crm_mon on ${best.node}`,
+      source: bestReport === null ? 'crm_mon' : `crm_mon on ${bestReport.node}`,
       observedAt: source?.lastAnswerAt ?? null,
       answers: source !== undefined,
     };
     const reasons = source?.reasons ?? null;
     this.#lastCib = reasons?.cib ?? this.#lastCib;
     const entities = buildPacemakerEntities(reports, reasons, this.#lastCib);
-    const mon = best?.clusterView?.pacemaker ?? null;
+    const mon = bestReport?.clusterView?.pacemaker ?? null;
     const members: readonly MemberView[] =
       mon === null ? [] : buildPacemakerMembers(mon, observed, (node) => this.#getCorosyncAddress(node));
     const corosync = markOfflineReplicas(this.#buildMembership(), reports);
@@ -118,6 +130,7 @@ class PacemakerWatch implements ProductWatch {
       answers: new Map(
         this.lab.nodes.all.map((node) => [node.node, this.#observeNode(node, managed.answers.get(node.node))]),
       ),
+      // A node's deploy is unfinished until ovn-controller, its last service, has been started.
       unfinished: new Set(
         reports
           .filter(({ clusterView }) => clusterView?.unstarted.includes('ovn-controller'))
@@ -191,6 +204,7 @@ class PacemakerWatch implements ProductWatch {
     return this.#sources.of(node)?.clusterView?.links?.links[0]?.address ?? '';
   }
 
+  /** Returns whether and when a node has responded, either about the cluster or about a managed database. */
   #observeNode(node: FoundNode, managed: Observed | undefined): Observed {
     const source = this.#sources.of(node.node);
     const lastResponseAt = Math.max(source?.lastAnswerAt ?? 0, managed?.observedAt ?? 0);
@@ -206,9 +220,9 @@ class PacemakerWatch implements ProductWatch {
  * Whether the node is disconnected from Corosync's network. If the address of its link is unknown, any disconnected
  * network counts.
  */
-function isCut(node: FoundNode, link: string | undefined): boolean {
+function isCut(node: FoundNode, linkAddress: string | undefined): boolean {
   const detached = listDetachedAddresses(node);
-  return link === undefined ? detached.length > 0 : detached.includes(link);
+  return linkAddress === undefined ? detached.length > 0 : detached.includes(linkAddress);
 }
 
 /**

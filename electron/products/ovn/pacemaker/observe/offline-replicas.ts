@@ -22,6 +22,10 @@ export function markOfflineReplicas(database: DatabaseView, reports: readonly No
   return { ...database, replicas };
 }
 
+/**
+ * Explains why a responding node is not online: a daemon is stopped, it is still joining, or its Corosync has a
+ * problem.
+ */
 function explainOffline({ node, clusterView }: NodeReport, status: string, hasVote: boolean): Impairment {
   const cause = 'offline';
   if (clusterView !== null && clusterView.stopped.length > 0) {

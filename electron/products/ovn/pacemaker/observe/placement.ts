@@ -13,17 +13,17 @@ export function explainResourcePlacement(
   { cib, scores, mon }: { readonly cib: Cib; readonly scores: PlacementScores; readonly mon: CrmMon },
 ): string | null {
   const clone = cib.resources.find(({ id }) => id === resource)?.clone ?? resource;
-  const promotion = scores.promotion.filter((one) => one.resource === resource);
+  const promotionScores = scores.promotion.filter((one) => one.resource === resource);
   const relevantScores =
-    promotion.length > 0 ? promotion : scores.allocation.filter((one) => one.resource === resource);
+    promotionScores.length > 0 ? promotionScores : scores.allocation.filter((one) => one.resource === resource);
   const hostScore = relevantScores.find(({ node }) => node === hostNode);
   if (hostScore === undefined) return null;
   const others = relevantScores.filter(({ node }) => node !== hostNode);
-  const kind = promotion.length > 0 ? 'promotion score' : 'score';
+  const scoreName = promotionScores.length > 0 ? 'promotion score' : 'score';
   const isBest = others.every(({ score }) => parseScoreValue(score) < parseScoreValue(hostScore.score));
   const otherScores = others.map(({ node, score }) => `${node} ${score}`).join(', ');
   const reasons = [
-    `${hostNode} has the ${isBest ? 'highest ' : ''}${kind}, ${hostScore.score}${otherScores === '' ? '' : ` (${otherScores})`}`,
+    `${hostNode} has the ${isBest ? 'highest ' : ''}${scoreName}, ${hostScore.score}${otherScores === '' ? '' : ` (${otherScores})`}`,
     ...cib.constraints
       .filter(({ resources }) => resources[0] === resource || resources[0] === clone)
       // Constraints on the resource itself, and those left by a move or ban, whose ids start with `cli-`.

@@ -27,6 +27,9 @@ export function listResourceWarnings(
   ];
 }
 
+/**
+ * Adds to a warning the advice to run a command. The command is also listed, so that other warnings do not repeat it.
+ */
 const withCommand = (warning: Warning, command: string, remedy?: Remedy): WarningWithCommands => ({
   warning: { ...warning, ...adviseCommand(command, remedy) },
   commands: [command],
@@ -66,8 +69,9 @@ function unmanagedWarnings(
   const instances = chooseBestReport(reports)?.clusterView?.pacemaker?.instances ?? [];
   const unmanagedInstances = instances.filter(({ id, managed }) => id === resource && !managed);
   const repairs = (outlook.forecast?.repairs ?? []).filter(({ name }) => /^(?:is-managed|maintenance)/.test(name));
-  if (unmanagedInstances.length === 0 || (repairs.length === 0 && !hasPersisted('unmanaged', causeTimeoutMs)))
-    return [];
+  if (unmanagedInstances.length === 0) return [];
+  // The repairs name the setting that is the cause. Without any, the warning first waits for the next forecast.
+  if (repairs.length === 0 && !hasPersisted('unmanaged', causeTimeoutMs)) return [];
   const nodes = unmanagedInstances.flatMap((one) => one.nodes).toSorted();
   const where = nodes.length === 0 ? '' : ` on ${formatList(nodes)}`;
   const why = repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
@@ -86,7 +90,7 @@ function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): reado
     const { task, node, result, reason } = failure;
     const resource = getFailedResourceId(failure);
     const history = mon?.history.find((one) => one.node === node && one.resource === resource);
-    const count = history?.failCount ?? 0;
+    const failCount = history?.failCount ?? 0;
     const outcome = result === 'Timed Out' ? `${task} timed out` : `${task} returned "${result}"`;
     const command = `pcs resource cleanup ${resource}`;
     const cleanup = adviseCommand(command, actionRemedy('cleanup'));
@@ -97,7 +101,7 @@ function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): reado
       message:
         history?.blocked === true
           ? `${resource} is blocked on ${node} after a failure: ${outcome}.`
-          : `${resource} failed on ${node}: ${outcome}${count > 0 ? ` (fail count ${count})` : ''}.`,
+          : `${resource} failed on ${node}: ${outcome}${failCount > 0 ? ` (fail count ${failCount})` : ''}.`,
       ...(wouldFailAgain ? unknownCause(`When it is repaired, let Pacemaker try again: \`${command}\``) : cleanup),
       ...(quote === null ? {} : { quote }),
       node,

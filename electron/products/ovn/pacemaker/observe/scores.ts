@@ -46,6 +46,7 @@ export function parsePlacementScores(text: string): PlacementScores {
   };
 }
 
+/** Removes the number of a clone's instance from its id, e.g. `:0` from `ovndb_servers:0`. */
 const withoutNumber = (id: string) => id.replace(/:[0-9]+$/, '');
 
 /** Converts a printed score to a number, to compare it with others. */

@@ -66,8 +66,8 @@ function roleMismatchWarnings(
     const role = reported.find((one) => one.node === node)?.role;
     if (role !== 'Promoted' && role !== 'Unpromoted') return [];
     const expected = role === 'Promoted' ? 'active' : 'backup';
-    const replicates = state === 'active' || line?.startsWith('replicating: ') === true;
-    if (state === expected && replicates) return [];
+    const isActiveOrReplicating = state === 'active' || line?.startsWith('replicating: ') === true;
+    if (state === expected && isActiveOrReplicating) return [];
     if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.differ)) return [];
     const problem =
       state === expected
@@ -79,6 +79,7 @@ function roleMismatchWarnings(
         message: `${short} on ${node} ${problem}.`,
         ...adviseCommand(`pcs resource restart ${clone} ${node}`),
         node,
+        // An empty `peers` list leaves the warning out while the node's link to the leader is cut, which explains it.
         ...(state === expected ? { peers: [] } : {}),
         database,
       },
@@ -87,8 +88,9 @@ function roleMismatchWarnings(
 }
 
 /**
- * Warns if no node has the virtual IP address, the only one that clients know. A refresh only helps if Pacemaker
- * believes that the address is up; otherwise the forecast has the cause.
+ * Warns if a server is active, but no node has the virtual IP address, the only address that clients know. `on` lists
+ * the nodes on which Pacemaker believes the address to be. If there are any, a refresh helps. Otherwise the warnings
+ * from the forecast give the cause.
  */
 function missingAddressWarnings(
   { addresses, reports, databases }: PacemakerWarningFacts,
@@ -173,12 +175,13 @@ function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly W
 function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
   const promotedNodesByResource = new Map<string, readonly string[]>();
   for (const { resource, role, node, by } of listReportedRoles(reports))
+    // `by` is the node that has reported the role.
     if (role === 'Promoted' && node === by)
       promotedNodesByResource.set(resource, [...(promotedNodesByResource.get(resource) ?? []), node]);
   const isOnline = (node: string) =>
     chooseBestReport(reports)?.clusterView?.pacemaker?.nodes.some(({ name, online }) => name === node && online) ===
     true;
-  const holders = entities
+  const addressHolders = entities
     .filter(({ kind }) => kind === 'address')
     .map((address) => ({
       name: address.name,
@@ -195,7 +198,7 @@ function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFac
         ),
         database: corosync.id,
       })),
-    ...holders
+    ...addressHolders
       .filter(({ nodes }) => nodes.length > 1)
       .map(({ name, nodes }): Warning => ({
         code: 'address/twice',
@@ -208,10 +211,11 @@ function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFac
 
 /**
  * Words the warning about two promoted nodes.
- * @param isIntended whether Pacemaker sees both, so that its configuration must allow it
+ * @param areBothOnline whether Pacemaker sees both nodes. Then its configuration allows two promoted nodes, and no
+ *   partition is the cause
  */
-const describeTwoPromoted = (fact: string, isIntended: boolean) =>
-  isIntended
+const describeTwoPromoted = (fact: string, areBothOnline: boolean) =>
+  areBothOnline
     ? {
         message: `${fact}.`,
         fix: 'Pacemaker sees both. When it demotes one, the writes that only this one has are lost.',

@@ -16,7 +16,9 @@ const quorumPolicy = (policy: string) => configureCluster(`pcs property set no-q
 
 /**
  * Troubles that check the headline's fault tolerance where it depends on Corosync's votes, and on what Pacemaker does
- * without a quorum.
+ * without a quorum. In each, `stage` causes the fault, and `margin` is the expected tolerance. Nodes are named by role,
+ * also as variables in scripts: `leader` is the promoted node, `follower` and `other` are the two backups, and
+ * `followers` means both.
  */
 export const pacemakerQuorumTroubles: readonly Trouble[] = [
   marginTrouble({

@@ -11,7 +11,7 @@ import { appctlScript, debianOvnFolders } from '../../troubles/layout.ts';
 import { nodeLosses } from '../../../../core/recipes/troubles/common.ts';
 
 const serverCommandPrefix = `${appctlScript(debianOvnFolders)} ovsdb-server`;
-const settings = { address: 'haproxy' };
+const haproxySettings = { address: 'haproxy' };
 
 /**
  * Returns a script that lets a backup replicate from the promoted node instead of the balancer. The balancer could
@@ -23,7 +23,11 @@ function replicateDirectly(id: 'nb' | 'sb', port: number): string {
   return `${database}/set-active-ovsdb-server tcp:$leaderAddress:${port}\n${database}/connect-active-ovsdb-server`;
 }
 
-/** Troubles with network faults between the servers, and on the path from clients to the promoted one. */
+/**
+ * Troubles with network faults between the servers, and on the path from clients to the promoted one. In each, `stage`
+ * causes the fault, `margin` or `headline` is the expected result, and `sequel` lists further checks. Nodes are named
+ * by role: `leader` is the promoted node, `follower` and `other` are the backups, and `entry` is the load balancer.
+ */
 export const pacemakerNetworkTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'promoted-without-remote',
@@ -58,14 +62,14 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'haproxy-healthy',
     title: 'Nothing is broken behind HAProxy',
-    settings,
+    settings: haproxySettings,
     stage: [],
     margin: survivesAnyNode,
   }),
   marginTrouble({
     name: 'haproxy-failover',
     title: 'The promoted node is killed behind HAProxy',
-    settings,
+    settings: haproxySettings,
     stage: [{ on: 'leader', act: 'kill' }],
     margin: dependsOnNodes('followers'),
   }),
@@ -73,7 +77,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
     marginTrouble({
       name: `balancer-${state}`,
       title: `The load balancer is ${state}`,
-      settings,
+      settings: haproxySettings,
       stage: [{ on: 'entry', act }],
       margin: expectsOutage,
       warning: 'balancer/away',
@@ -82,7 +86,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'haproxy-uses-backups',
     title: 'HAProxy also sends clients to backups, because its check only connects',
-    settings,
+    settings: haproxySettings,
     stage: [
       { on: 'followers', run: `${replicateDirectly('nb', 6641)}\n${replicateDirectly('sb', 6642)}` },
       // Whether a backup listens depends on the order in which the servers were started.
@@ -95,7 +99,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'balancer-cut',
     title: 'The load balancer does not reach the promoted node',
-    settings: { ...settings, manage_northd: true },
+    settings: { ...haproxySettings, manage_northd: true },
     stage: [cutLinks('entry', 'leader')],
     headline: 'Clients cannot write',
     expect: 'no-writes',

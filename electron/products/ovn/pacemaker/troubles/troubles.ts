@@ -11,7 +11,13 @@ import { pacemakerNetworkTroubles } from './network.ts';
 import { pacemakerQuorumTroubles, pacemakerPromotionTroubles } from './margins.ts';
 import { databaseClone, configureCluster, databaseResource, waitUntilIdleScript } from './scripts.ts';
 
-/** Declares a trouble that an administrator's command on the promoted node causes. */
+/**
+ * Declares a trouble that an administrator's command on the promoted node causes. Nodes are named by role, also as
+ * variables in scripts: `leader` is the promoted node, and `follower` and `other` are the two backups.
+ * @param diagnosis the warning that Quorate must give
+ * @param expect the expected headline: a number of nodes that the lab can lose, `followers` if it can only lose
+ *   backups, or `no-writes`. Null leaves it open
+ */
 const commandTrouble = (
   name: string,
   title: string,
@@ -31,15 +37,20 @@ const commandTrouble = (
 /**
  * Also offers a trouble as a challenge. These troubles suit that, because Pacemaker keeps its configuration over a
  * restart.
+ * @param report the symptom that the user is told
  */
 const asChallenge = (trouble: Trouble, report: string, hint: string): Trouble => ({
   ...trouble,
   challenge: { level: 'medium', report, look: hint },
 });
 
-const noFailover = 'Writes work, but they would stop for good if the promoted node failed.';
+const noFailoverReport = 'Writes work, but they would stop for good if the promoted node failed.';
 
-const blocked = (text: string): ExpectedWarning => ({ about: 'follower', code: 'replica/blocked', texts: [text] });
+const blockedBackupWarning = (text: string): ExpectedWarning => ({
+  about: 'follower',
+  code: 'replica/blocked',
+  texts: [text],
+});
 
 /** Troubles that prevent a failover. Nothing looks wrong in `pcs status` until a node fails. */
 const failoverTroubles: readonly Trouble[] = [
@@ -51,7 +62,7 @@ const failoverTroubles: readonly Trouble[] = [
       { code: 'failover/blocked' },
       'followers',
     ),
-    noFailover,
+    noFailoverReport,
     'Let Pacemaker check its configuration: `crm_verify -LV`',
   ),
   commandTrouble(
@@ -66,10 +77,10 @@ const failoverTroubles: readonly Trouble[] = [
       'address-pinned',
       'The address avoids both backups',
       'pcs constraint location VirtualIP avoids "$follower" "$other"',
-      { ...blocked('pcs constraint delete'), about: 'followers' },
+      { ...blockedBackupWarning('pcs constraint delete'), about: 'followers' },
       'followers',
     ),
-    noFailover,
+    noFailoverReport,
     'See where the address may run: `pcs constraint --full`',
   ),
   commandTrouble(
@@ -90,7 +101,7 @@ const failoverTroubles: readonly Trouble[] = [
     'unhealthy',
     'A backup is marked as unhealthy',
     `pcs property set node-health-strategy=migrate-on-red && attrd_updater -N "$follower" -n '#health-disk' -U red`,
-    blocked('health'),
+    blockedBackupWarning('health'),
     1,
   ),
   commandTrouble('too-few-clones', 'Only two servers may run', `pcs resource meta ${databaseClone} clone-max=2`, {
@@ -101,7 +112,7 @@ const failoverTroubles: readonly Trouble[] = [
     'standby',
     'A backup was left in standby',
     'pcs node standby "$follower"',
-    blocked('pcs node unstandby'),
+    blockedBackupWarning('pcs node unstandby'),
     1,
   ),
   commandTrouble('ban-forgotten', 'A ban of the address was forgotten', 'pcs resource ban VirtualIP "$follower"', {
@@ -206,6 +217,7 @@ const backupTroubles: readonly Trouble[] = [
   },
 ];
 
+/** Declares a trouble that a command on the load balancer (the role `entry`) causes, and that stops all writes. */
 const balancerTrouble = (name: string, title: string, run: string, diagnosis: ExpectedWarning): Trouble => ({
   name,
   title,
