@@ -21,7 +21,8 @@
   /** The maximum number of files that start expanded. More would make the dialog slow. */
   const maxExpandedFiles = 20;
   /**
-   * When a new version is compared with an earlier one, the changed files matter. Otherwise, all but Markdown files do.
+   * Whether a file should start expanded. While the user reviews an unapproved update of an earlier version, the
+   * changed files matter. Otherwise, all files except Markdown files matter.
    */
   const isWorthReading = ({ path, change }: ReviewedFile) =>
     review.earlier === undefined || review.approved ? !path.endsWith('.md') : change !== 'same';

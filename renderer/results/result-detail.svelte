@@ -30,8 +30,10 @@
   import WritingReport from './writing/report.svelte';
 
   /**
-   * The right half of the Results page for a stored result. It loads the full report, shows the one for the result's
-   * kind, and offers to save it, compare it or run the test again.
+   * The right half of the Results page for a stored result. It loads the full report, and offers to save it, to compare
+   * it or to run the test again.
+   * The body is the comparison while Compare… is active, and otherwise the report for the result's kind. A result's
+   * `figures` are the few numbers that are stored in its list entry, or null if its run produced none.
    */
   interface Props {
     row: ResultRow;
@@ -56,18 +58,20 @@
    * brought back.
    */
   const reloadKey = $derived(JSON.stringify([result, stores.runs?.some((run) => run.lab === result.lab)]));
-  // `reloadKey` is never empty. It is only read here so that it is the one dependency of the request.
+  // The request must repeat only when `reloadKey` changes. So the condition, which is never true, reads `reloadKey`,
+  // and `untrack` hides all other dependencies.
   const loaded = trackLatestResponse(() => (reloadKey === '' ? null : untrack(() => loadFullReport(client, result))));
   const report = $derived(loaded.value);
   /** The results of the same kind that have figures, including this one. */
-  const peers = $derived(
+  const sameKindResults = $derived(
     (stores.results ?? []).filter(({ kind, figures }) => kind === result.kind && figures !== null),
   );
-  const drills = $derived(peers.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : [])));
-  const runsOfSameTest = $derived([result, ...listEarlierRuns(result, peers, maxEarlierRuns)]);
+  /** The figures of all drills, for the CSV file. Empty unless this result is a drill. */
+  const drills = $derived(sameKindResults.flatMap((entry) => (entry.kind === 'drill' ? (entry.figures ?? []) : [])));
+  const runsOfSameTest = $derived([result, ...listEarlierRuns(result, sameKindResults, maxEarlierRuns)]);
   /** The heading of the comparison, or null if this result cannot be compared. */
   const comparison = $derived.by(() => {
-    if (result.figures === null || peers.length < 2) return null;
+    if (result.figures === null || sameKindResults.length < 2) return null;
     if (result.kind === 'drill') return { title: words.drill.all, lead: words.drill.allLead };
     return result.kind === 'experiment'
       ? { title: words.experiment.comparison, lead: words.experiment.sameAxis }
@@ -121,7 +125,7 @@
     {/if}
   {/snippet}
   {#if loaded.error !== null}<Failure error={loaded.error} />{/if}
-  {#if activeComparison !== null}<Compare {result} {peers} {all} {lab} />
+  {#if activeComparison !== null}<Compare {result} peers={sameKindResults} {all} {lab} />
   {:else if report?.drill?.at != null}<DrillReport drill={report.drill} {before} {steps} />
   {:else if report?.proof !== undefined}<ProofReport proof={report.proof} {before} {steps} />
   {:else if report?.experiment !== undefined}<ExperimentReport view={report.experiment} {before} {steps} />

@@ -34,6 +34,9 @@
   /** The current minute, so that the day headings are recomputed once a minute instead of every second. */
   const minute = $derived(Math.floor(secondsClock.now / 60_000));
   const days = $derived(groupRowsByDay(rows, minute * 60_000));
+  /** Formats a time as `HH:MM`. The time 0 means unknown, and yields an empty text. */
+  const formatHourAndMinute = (at: number) => (at === 0 ? '' : formatTimeOfDay(at).slice(0, 'HH:MM'.length));
+  /** The row that the Tab key focuses: the selected row if it is listed, and otherwise the first row. */
   const tabStopId = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
   let list = $state<HTMLElement | null>(null);
 
@@ -70,14 +73,16 @@
       bind:value={() => kind, (chosen: ResultRowKind | null) => onFilter({ showsAll, kind: chosen })}
     >
       <option value={null}>{words.allKinds}</option>
-      {#each kinds as one (one)}<option value={one}>{resultWords.kinds[one][1]}</option>{/each}
+      {#each kinds as optionKind (optionKind)}<option value={optionKind}>
+          {resultWords.kinds[optionKind][1]}
+        </option>{/each}
     </select>
   </div>
   <div class="days" bind:this={list}>
-    {#each days as [day, ofDay] (day)}
+    {#each days as [day, dayRows] (day)}
       <h2>{day}</h2>
       <ul>
-        {#each ofDay as row (row.id)}
+        {#each dayRows as row (row.id)}
           {@const about = [resultWords.kinds[row.kind][0], row.subject, row.labText].filter((part) => part !== '')}
           <li>
             <a
@@ -91,7 +96,7 @@
                 {#if row.mark === null}<Icon icon={resultKindIcons[row.kind]} />{:else}<Mark kind={row.mark} />{/if}
               </span>
               <span class="title"><Unbroken text={row.title} /></span>
-              <time>{row.at === 0 ? '' : formatTimeOfDay(row.at).slice(0, 5)}</time>
+              <time>{formatHourAndMinute(row.at)}</time>
               <span class="about"><Unbroken text={about.join(' · ')} /></span>
             </a>
           </li>

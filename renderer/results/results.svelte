@@ -37,6 +37,7 @@
   const { stores, router } = shell;
   const snapshots = new SnapshotList(shell);
   snapshots.follow();
+  /** Whether the results of all labs are listed, even within a lab's screen. */
   let showsAll = $state(false);
   let kind = $state<ResultRowKind | null>(null);
   let main = $state<HTMLElement | null>(null);
@@ -46,13 +47,14 @@
   const allRows = $derived(buildResultRows(stores.results ?? [], snapshots.all ?? [], isGone));
   const labRows = $derived(allRows.filter((row) => lab === null || showsAll || belongsToLab(row, lab)));
   const rows = $derived(labRows.filter((row) => kind === null || row.kind === kind));
+  /** The id of the row that the route selects. If it selects none, the newest row is shown. */
   const requestedId = $derived(id === snapshotsResultId ? undefined : id);
   const shownRow = $derived(requestedId === undefined ? rows[0] : allRows.find((row) => row.id === requestedId));
   const shownId = $derived(shownRow?.id);
   const awaitsSnapshots = $derived(snapshots.all === null && snapshots.error === null && shell.canDeploy);
   const isLoading = $derived(stores.results === null || awaitsSnapshots);
 
-  // This special id selects no result. It sets the filters to the lab's snapshots.
+  // `snapshotsResultId` in the route selects no result. Instead, it sets the filters to show the lab's snapshots.
   $effect.pre(() => {
     if (id !== snapshotsResultId) return;
     kind = 'snapshot';
@@ -67,6 +69,7 @@
     });
   });
 
+  /** Applies the list's filters, and clears the selection if they hide the selected result. */
   function applyFilter(filter: { readonly showsAll: boolean; readonly kind: ResultRowKind | null }): void {
     ({ showsAll, kind } = filter);
     if (!rows.some((row) => row.id === id)) router.replace(resultsRoute(lab));

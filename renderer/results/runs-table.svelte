@@ -30,7 +30,7 @@
   const rows = $derived(results.map((result) => ({ result, figures: describeResult(result).figures })));
   /** `end` is the time at the end of the bars' axis. It is 0 if there are no bars. */
   const { end, bars } = $derived(
-    buildDrillBars(results.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : []))),
+    buildDrillBars(results.flatMap((result) => (result.kind === 'drill' ? (result.figures ?? []) : []))),
   );
 </script>
 

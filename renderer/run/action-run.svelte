@@ -15,12 +15,16 @@
   /**
    * The card beside the canvas (the drawing of the lab) for a run that keeps the lab on the screen: the steps of an
    * action, a data load or a restore, or the panel of a proof or an experiment.
+   * The card subscribes to its run, and closes by itself when there is nothing left to read.
    */
   interface Props {
     runId: string;
     lab: LabState;
     onShell: (node: string) => void;
-    /** Whether a walkthrough is open. It then tells the learner what an action has done, so the card can close. */
+    /**
+     * Whether a walkthrough is open. The walkthrough then tells the learner what an action has done, so the card can
+     * close.
+     */
     isInWalkthrough: boolean;
   }
   let { runId, lab, onShell, isInWalkthrough }: Props = $props();
@@ -39,11 +43,12 @@
         run = runView;
         // The card of a proof or an experiment stays until the user closes it, however it ended.
         if (runView.proof !== undefined || runView.experiment !== undefined) return;
-        // `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. A failed data
-        // load also ends as `kept`, without the user's choice, and its error must stay visible.
+        // The state `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. The
+        // exception is a failed data load, which ends as `kept` without the user's choice. Its error must stay visible.
         if (runView.state === 'kept' && runView.kind !== 'load-data') close();
-        // A finished restore closes, because the lab itself shows its result. In a walkthrough, a run without a result
-        // of its own also closes. Any other run stays open, so that its output can be read.
+        // When a run is done, its card stays open so that the output can be read, except in two cases:
+        // - A restore closes, because the lab itself shows the result.
+        // - In a walkthrough, a run that reports no result text closes.
         const staysOpen =
           runView.kind !== 'restore-snapshot' &&
           (!untrack(() => isInWalkthrough) || findActionResult(runView) !== null);

@@ -28,12 +28,14 @@
     /** Marks the only command of its step. It is expanded by default, and has no status mark or duration of its own. */
     alone: boolean;
   }
-  let { runId, step, index, command, showNode, showOutput, alone }: Props = $props();
+  let { runId, step, index, command, showNode, showOutput, alone: isOnlyCommand }: Props = $props();
   const shell = getShell();
+  const maxUnclampedLength = 200;
   /** The command and its output with secrets unmasked. They are held only here, and only while they are shown. */
   let revealed = $state.raw<{ readonly line: string; readonly output: string } | null>(null);
   /**
-   * Whether the user expanded or collapsed the command. While this is null, running and failed commands are expanded.
+   * Whether the user expanded or collapsed the command. Null until the user does either, in which case `open` below
+   * decides.
    */
   let userExpanded = $state<boolean | null>(null);
   /**
@@ -43,13 +45,13 @@
   const isExpectedFailure = $derived(command.state === 'done' && command.exitCode !== null && command.exitCode !== 0);
   const open = $derived(
     userExpanded ??
-      (alone || showOutput || isExpectedFailure || command.state === 'running' || command.state === 'failed'),
+      (isOnlyCommand || showOutput || isExpectedFailure || command.state === 'running' || command.state === 'failed'),
   );
   /**
-   * Whether the command line is truncated. A long command that was expanded automatically is truncated, so that its
-   * output stays visible.
+   * Whether the command line is clamped to its first lines. This applies to a long command that was expanded
+   * automatically, so that its output stays visible. A click shows all of it.
    */
-  const clamped = $derived(open && userExpanded === null && command.line.length > 200);
+  const clamped = $derived(open && userExpanded === null && command.line.length > maxUnclampedLength);
 
   async function toggleSecret(): Promise<void> {
     if (revealed !== null) revealed = null;
@@ -78,7 +80,7 @@
 
 <div class="command {command.state}">
   <div class="line">
-    {#if !alone}<Mark kind={getStepMark(command.state)} size={14} name={command.state} />{/if}
+    {#if !isOnlyCommand}<Mark kind={getStepMark(command.state)} size={14} name={command.state} />{/if}
     {#if showNode}<span class="on">{command.on}</span>{/if}
     <button
       class="text"
@@ -107,7 +109,7 @@
         <span class="exit">{words.run.exit(command.exitCode)}</span>
       {/if}
     {/if}
-    {#if !alone}<time>{time}</time>{/if}
+    {#if !isOnlyCommand}<time>{time}</time>{/if}
   </div>
   {#if open && output !== ''}
     <!-- A region that scrolls must be reachable by keyboard. -->

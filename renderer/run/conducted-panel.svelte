@@ -23,6 +23,10 @@
     title: string;
     /** A line below the title. */
     about: string;
+    /**
+     * The name of the close button, and the confirmation for cancelling, without the label of its Continue button
+     * (`keep`).
+     */
     texts: { readonly close: string; readonly cancel: Omit<ConfirmationQuestion, 'keep'> };
     onClose: () => void;
     /** Content shown below the title while the run is in progress. */
@@ -72,7 +76,7 @@
       <summary class="sub t12">{words.run.stepCount(run.steps.length)}</summary>
       {#if showsSteps}
         <ol>
-          {#each run.steps as one (one.id)}<StepRow {run} step={one} {lab} />{/each}
+          {#each run.steps as step (step.id)}<StepRow {run} {step} {lab} />{/each}
         </ol>
       {/if}
     </details>

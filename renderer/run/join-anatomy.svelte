@@ -27,6 +27,10 @@
     if (at === null || step.startedAt === null) return '';
     return at <= step.startedAt ? words.run.join.earlier : formatPreciseDuration(at - step.startedAt);
   }
+  /**
+   * Returns a stage's tooltip. `when` says what must be observed for the stage, and the state `none` means that the
+   * node gets no replica of the stage's database.
+   */
   function describeStage({ state, when, at }: JoinStage): string {
     if (state === 'none') return words.run.join.noCopy(node);
     return state === 'done'

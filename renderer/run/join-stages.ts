@@ -9,8 +9,11 @@ import { words } from '../lib/words.ts';
 import { noRole } from '../../shared/model/members.ts';
 
 /**
- * One stage of a node's join, as shown under the run's step. `done`: it was observed. `now`: the first stage not yet
- * observed, while the step is running. `none`: the node joined, but has no replica of this database.
+ * One stage of a node's join, as shown under the run's step. Its state is one of these:
+ * - `done`: the stage was observed.
+ * - `now`: the first stage that is not yet observed, while the step is running.
+ * - `todo`: any other stage that is not yet observed.
+ * - `none`: the node joined, but has no replica of this stage's database.
  */
 export interface JoinStage {
   readonly id: string;
@@ -25,6 +28,7 @@ export interface JoinStage {
   readonly when: string;
 }
 
+/** A stage before its state is known: its texts, as in {@link JoinStage}, and how to recognise that it is done. */
 interface StageDefinition {
   readonly id: string;
   readonly title: string;
@@ -32,8 +36,8 @@ interface StageDefinition {
   /** Recognises the event that reports the stage, among those since the join began. */
   readonly event?: (event: LabEvent) => boolean;
   /**
-   * Whether the current view shows the stage as done. This covers a missing event, because nobody was observing the lab
-   * at the time.
+   * Whether the current view shows the stage as done. This is the fallback for an event that is missing because nobody
+   * was observing the lab at the time.
    */
   readonly isDoneInView: boolean;
   /** When the stage was reached, for a stage that has no event. */
@@ -42,15 +46,23 @@ interface StageDefinition {
   readonly none?: boolean;
 }
 
-/** Returns the node that joins in this step, or null for any other step. */
+/**
+ * Returns the node that joins in this step, whose id then has the form `join:node-2`. Returns null for any other step.
+ */
 export function findJoiningNode(step: StepView): string | null {
   return /^join:(.+)$/.exec(step.id)?.[1] ?? null;
 }
 
 /**
- * Lists the stages of a join with their state: token, trust, member, one for each further database, and role. The token
- * stage is done when its command has finished. The others are done when an event or the current view of the lab shows
- * it. Empty if no node joins in this step, or the step has not begun.
+ * Lists the stages of a node's join with their state, so that the user can see how far the join has come. Empty if no
+ * node joins in this step, or the step has not begun.
+ * The stages are, in order:
+ * 1. Token: the command that creates the join token has finished.
+ * 2. Trust: the node appears in the product's member list.
+ * 3. Member: the member list shows the node as online.
+ * 4. One stage for each further database: the node has a replica of it.
+ * 5. Role: the node has its final role, such as voter.
+ * All stages but the first are done when an event or the current view of the lab shows it.
  */
 export function listJoinStages(
   run: RunView,
@@ -62,9 +74,10 @@ export function listJoinStages(
   if (node === null || view === null || step.startedAt === null) return [];
   // The step that creates the node's join token, for products that use one.
   const tokenStep = run.steps.find(({ id }) => id === `add:${node}`);
-  // The membership database is the one that stores the product's member list, and is its first database. A product
-  // without a member list has none.
-  const membershipDatabase = tokenStep !== undefined || view.members.length > 0 ? view.databases[0] : undefined;
+  // The membership database stores the product's member list, and is always the first database. A product has a member
+  // list if it uses join tokens or already lists members. Other products only get the replica stages.
+  const hasMemberList = tokenStep !== undefined || view.members.length > 0;
+  const membershipDatabase = hasMemberList ? view.databases[0] : undefined;
   const stages = [
     ...(tokenStep === undefined ? [] : [tokenStage(tokenStep, node)]),
     ...(membershipDatabase === undefined ? [] : admissionStages(node, view)),
@@ -72,17 +85,17 @@ export function listJoinStages(
     ...(membershipDatabase === undefined ? [] : [finalRoleStage(node, view, membershipDatabase)]),
   ];
   const { startedAt } = step;
-  const newEvents = events.filter(({ timestamp }) => Date.parse(timestamp) >= startedAt);
+  const eventsSinceStart = events.filter(({ timestamp }) => Date.parse(timestamp) >= startedAt);
   const evaluated = stages.map((stage) => {
-    const event = stage.event === undefined ? undefined : newEvents.find(stage.event);
+    const event = stage.event === undefined ? undefined : eventsSinceStart.find(stage.event);
     const at = event === undefined ? (stage.at ?? null) : Date.parse(event.timestamp);
     return { stage, at, done: event !== undefined || stage.isDoneInView };
   });
   const currentStage = step.state === 'running' ? evaluated.find(({ done }) => !done) : undefined;
   return evaluated.map((evaluation): JoinStage => {
-    const { id, title, when, none } = evaluation.stage;
+    const { id, title, when, none: hasNoReplica } = evaluation.stage;
     if (evaluation.done) return { id, title, when, state: 'done', at: evaluation.at };
-    if (none === true) return { id, title, when, state: 'none', at: null };
+    if (hasNoReplica === true) return { id, title, when, state: 'none', at: null };
     return { id, title, when, state: evaluation === currentStage ? 'now' : 'todo', at: null };
   });
 }
@@ -94,6 +107,7 @@ function tokenStage(step: StepView, node: string): StageDefinition {
 /** Builds the two stages in which the product accepts a node: it appears in the member list, and then it is online. */
 function admissionStages(node: string, view: LabView): readonly StageDefinition[] {
   const member = view.members.find(({ name }) => name === node);
+  // A member event names the member in `actor_id`. If it reports a change, `attributes.is` has the new value.
   const isMemberEvent = ({ type, actor_id: name }: LabEvent) => type === 'member' && name === node;
   const { trust, member: memberTexts } = words.run.join;
   return [
@@ -130,13 +144,14 @@ function replicaStages(
       event: ({ action, attributes }: LabEvent) =>
         action === 'replica-added' && attributes['database'] === database.id && attributes['node'] === node,
       isDoneInView: getQuorum(database).members.includes(node),
-      none: step.state === 'done' && database.replicas.some((one) => one.node === node && one.kind === 'none'),
+      none:
+        step.state === 'done' && database.replicas.some((replica) => replica.node === node && replica.kind === 'none'),
     }));
 }
 
 /**
- * A member's role by the kind of its replica of the membership database, for products whose member list uses other
- * terms.
+ * Maps the kind of a node's replica of the membership database to the node's role, for products whose member list uses
+ * other terms for roles.
  */
 const rolesByReplicaKind: Partial<Record<ReplicaKind, string>> = {
   leader: 'voter',
@@ -145,6 +160,10 @@ const rolesByReplicaKind: Partial<Record<ReplicaKind, string>> = {
   spare: 'spare',
 };
 
+/**
+ * Returns a node's role as `voter`, `stand-by`, `spare` or `noRole`. If the member list uses another term, the role
+ * follows from the node's replica.
+ */
 function getMemberRole(node: string, view: LabView, membershipDatabase: DatabaseView): string {
   const listedRole = view.members.find(({ name }) => name === node)?.role ?? noRole;
   if ([noRole, ...Object.values(rolesByReplicaKind)].includes(listedRole)) return listedRole;
@@ -153,16 +172,16 @@ function getMemberRole(node: string, view: LabView, membershipDatabase: Database
 }
 
 /**
- * Builds the last stage, in which the node has its final role. The first three members get a vote. For any other, the
- * role is only known once the product reports it.
+ * Builds the last stage, in which the node has its final role. In a lab of at least three nodes, the first three
+ * members become voters. For any other member, the final role is unknown (`noRole`) until the product reports it.
  */
 function finalRoleStage(node: string, view: LabView, membershipDatabase: DatabaseView): StageDefinition {
   const role = getMemberRole(node, view, membershipDatabase);
   const otherVoterCount = view.members.filter(
     ({ name }) => name !== node && getMemberRole(name, view, membershipDatabase) === 'voter',
   ).length;
-  const voterCount = 3;
-  const getsVote = view.nodes.length >= voterCount && otherVoterCount < voterCount;
+  const targetVoterCount = 3;
+  const getsVote = view.nodes.length >= targetVoterCount && otherVoterCount < targetVoterCount;
   const expectedRole = getsVote ? 'voter' : role;
   return {
     id: 'role',

@@ -11,8 +11,11 @@
   import { showDoneToast } from './done-toast.ts';
 
   /**
-   * The page for a lab's route. It shows the run page while a run such as a deploy takes over the screen, and otherwise
-   * the lab screen, with smaller runs beside the canvas.
+   * The page for a lab's route. What it shows depends on the lab's current run:
+   * - A run such as a deploy takes over the screen, with the run page.
+   * - A smaller run, such as an action, appears as a card beside the canvas of the lab screen.
+   * - The user can set the run page aside, to use a terminal in the lab. The lab screen then has a bar that leads back
+   *   to the run.
    */
   interface Props {
     lab: string;
@@ -35,14 +38,16 @@
   /** Whether the run keeps the lab on the screen, instead of replacing it with the run page. */
   const staysOnLab = $derived(alwaysShowsCard || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
-  /** Whether the run's steps are shown beside the canvas. A snapshot only shows them after a failure. */
-  const hasSteps = $derived(alwaysShowsCard || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
-  const cardRunId = $derived(hasSteps ? runId : null);
+  /**
+   * Whether the run's steps are shown in a card beside the canvas. Taking a snapshot only shows them after a failure.
+   */
+  const showsCard = $derived(alwaysShowsCard || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
+  const cardRunId = $derived(showsCard ? runId : null);
   const isSetAside = $derived(runId !== null && setAsideRunId === runId);
   const drillRunId = $derived(kind === 'drill' ? runId : null);
 
-  // Follow the run, because it leaves the list of runs when it ends, and its end must still be shown. For a snapshot, a
-  // toast does that.
+  // A run leaves the list of runs when it ends, but its end must still be shown, so have the shell follow it. Taking a
+  // snapshot is exempt, because a toast reports its end.
   $effect(() => {
     if (runId !== null && kind !== 'take-snapshot') shell.followRun(lab, runId, kind);
   });
@@ -57,6 +62,10 @@
     return runKind === 'take-snapshot' || runKind === 'restore-snapshot';
   }
 
+  /**
+   * Handles each update of a run that has the run page. If the run is done, or the user keeps the lab as it is after a
+   * failure (`kept`), this returns to the lab screen.
+   */
   function onRun(run: RunView): void {
     latestRun = run;
     if (run.state === 'undone' || run.state === 'cancelled') setAsideRunId = null;
@@ -70,6 +79,7 @@
     if (run.state === 'done') showDoneToast(shell, run);
   }
 
+  /** Sets the run page aside, and opens a terminal on a node. */
   function onShell(_lab: string, node: string): void {
     setAsideRunId = runId;
     shell.actions.request(`shell:${node}`);

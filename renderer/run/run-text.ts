@@ -6,7 +6,11 @@ import { words } from '../lib/words.ts';
 import { getRunProgress } from '../lib/progress.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 
-/** Returns the heading above a run's steps, e.g. its progress or how it ended. */
+/**
+ * Returns the heading above a run's steps: its progress, or how it ended.
+ * A failed run waits for the user's decision. It then ends as `undone` if what it created is removed, or as `kept` if
+ * the lab stays as it is. A refusal is a failure before the run has changed anything.
+ */
 export function getRunHeading(run: RunView): string {
   const { at: stepNumber, all: stepCount } = getRunProgress(run);
   if (run.kind === 'load-data' && run.error !== undefined) return words.data.notLoaded;
@@ -50,7 +54,9 @@ export function describeStepFailure(run: RunView, step: StepView | undefined): s
     .find((text) => text !== '' && message.includes(text));
   if (quotedOutput === undefined) return message;
   const [textBeforeOutput = ''] = message.split(quotedOutput);
-  return textBeforeOutput.trim() === '' ? message : `${textBeforeOutput.trim().replace(/:$/, '')}.`;
+  const summary = textBeforeOutput.trim();
+  // The colon that introduced the output becomes a full stop.
+  return summary === '' ? message : `${summary.replace(/:$/, '')}.`;
 }
 
 /** Whether an undone run was cancelled by the user, which is the case if no step failed. */
@@ -78,18 +84,25 @@ function describeLabState(run: RunView): string {
 }
 
 /**
- * Returns the line below a run's heading: the elapsed or total time and, while it runs, how long the last such run
- * took. After a failure, it says what state the lab is in.
+ * Returns the line below a run's heading. After a failure or a refusal, it says what state the lab is in. Otherwise it
+ * has the elapsed or total time.
+ * @param lastDurationMs how long the last such run took, which is added while this run is in progress
  */
 export function getRunNote(run: RunView, now: number, lastDurationMs: number | null): string {
   const time = formatPreciseDuration((run.endedAt ?? now) - run.startedAt);
   if (findRunRefusal(run) !== null) return describeLabState(run);
   if (run.state === 'failed') return `${describeFailure(run)} ${describeLabState(run)}`.trim();
-  if (run.kind === 'load-data' && (run.state === 'undone' || run.state === 'kept')) return describeLabState(run);
-  if (run.state === 'undone')
-    return `${words.run.undone(run.receipt?.remained.length ?? 0)} ${words.run.inTotal(time)}.`;
-  if (run.state === 'cancelled')
-    return `${isDataReplacingRun(run) ? describeLabState(run) : words.run.destroyCancelled} ${words.run.inTotal(time)}.`;
+  // A data load that has stopped ends as `undone` or `kept`, instead of waiting in `failed`.
+  const isStoppedLoad = run.kind === 'load-data' && (run.state === 'undone' || run.state === 'kept');
+  if (isStoppedLoad) return describeLabState(run);
+  if (run.state === 'undone') {
+    const leftoverCount = run.receipt?.remained.length ?? 0;
+    return `${words.run.undone(leftoverCount)} ${words.run.inTotal(time)}.`;
+  }
+  if (run.state === 'cancelled') {
+    const labState = isDataReplacingRun(run) ? describeLabState(run) : words.run.destroyCancelled;
+    return `${labState} ${words.run.inTotal(time)}.`;
+  }
   if (run.state === 'undoing') return words.run.soFar(time);
   if (run.state !== 'running') return words.run.inTotal(time);
   const lastTimeText = lastDurationMs === null ? [] : [words.run.lastTime(formatPreciseDuration(lastDurationMs))];
@@ -102,7 +115,11 @@ export function describeCreatedObjects({ made }: RunView): string {
   return containers + networks === 0 ? words.ask.nothing : words.run.created(containers, networks);
 }
 
-/** Returns the footer below a run's steps: what the run has created so far, and what removes it. */
+/**
+ * Returns the footer below a run's steps. While the run is running, or has failed and awaits the user's decision, the
+ * footer says what the run has created or changed, and what removes that. If there is nothing to say, it is the run's
+ * title.
+ */
 export function getRunFooter(run: RunView): string {
   const { kind, lab, state, title, made } = run;
   const isUnfinished = state === 'running' || state === 'failed';
@@ -112,7 +129,10 @@ export function getRunFooter(run: RunView): string {
   if (findRunRefusal(run) !== null) return title;
   if (kind === 'load-data' && isUnfinished) return words.data.footer;
   const hasCreated = made.containers + made.networks > 0;
-  if (kind === 'action' && !hasCreated) return wasRolledBack(run) || state === 'done' ? title : words.run.actionChanges;
+  if (kind === 'action' && !hasCreated) {
+    const isDoneOrRolledBack = wasRolledBack(run) || state === 'done';
+    return isDoneOrRolledBack ? title : words.run.actionChanges;
+  }
   if (!isUnfinished) return title;
   if (!hasCreated) return words.run.createdNothing;
   const objects = describeCreatedObjects(run);
@@ -130,17 +150,18 @@ export interface StepText {
 }
 
 /**
- * Chooses what a step's collapsed row shows: the failed command, or the running one, or the first one, and how many
- * more there are.
- * @param previousStep its commands are not repeated, because parallel steps can begin with the same wait
+ * Chooses what a step's collapsed row shows: one command, and how many more there are. The command is the failed one,
+ * or else the running one, or else the first.
+ * @param previousStep the step in the row above. Its commands are skipped when choosing the first, because parallel
+ *   steps can begin with the same wait.
  */
 export function getStepText(step: StepView, previousStep?: StepView): StepText {
+  const isInPreviousStep = ({ on, line }: StepView['commands'][number]) =>
+    previousStep?.commands.some((other) => other.on === on && other.line === line) === true;
   const shownCommand =
     step.commands.find((command) => command.state === 'failed') ??
     step.commands.find((command) => command.state === 'running') ??
-    step.commands.find(
-      ({ on, line }) => !previousStep?.commands.some((other) => other.on === on && other.line === line),
-    ) ??
+    step.commands.find((command) => !isInPreviousStep(command)) ??
     step.commands[0];
   const otherCommandCount = step.commands.length - 1;
   // Omit a note that the command line already contains, such as the name of an image.

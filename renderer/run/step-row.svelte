@@ -16,8 +16,8 @@
   import { getStepText } from './run-text.ts';
 
   /**
-   * One step in a run's list: its status, where it runs, its command or title, and its duration. It expands to show all
-   * commands with their output.
+   * One step in a run's list: its status, where it runs (`step.on`), its command or title, and its duration. It expands
+   * to show all commands with their output.
    */
   interface Props {
     run: RunView;
@@ -30,8 +30,12 @@
   let { run, step, lab, help }: Props = $props();
   const id = $props.id();
 
-  const text = $derived(getStepText(step, run.steps[run.steps.indexOf(step) - 1]));
-  /** Whether the run was refused. The reason is then shown above the steps, which stay collapsed. */
+  const previousStep = $derived(run.steps[run.steps.indexOf(step) - 1]);
+  const text = $derived(getStepText(step, previousStep));
+  /**
+   * Whether the run was refused before it changed anything. The reason is then shown above the steps, which stay
+   * collapsed.
+   */
   const isRefused = $derived(findRunRefusal(run) !== null);
   /**
    * Whether this step's failure stopped the run. If the run continues, the step is being retried, e.g. with another
@@ -46,9 +50,12 @@
     run.kind === 'action' &&
       run.state === 'done' &&
       findActionResult(run) === null &&
-      step === run.steps.findLast(({ commands: all }) => all.some(({ output }) => output.trim() !== '')),
+      step === run.steps.findLast((other) => other.commands.some(({ output }) => output.trim() !== '')),
   );
-  /** Whether a command failed as expected. It is there to demonstrate its error, so the output is worth showing. */
+  /**
+   * Whether a command failed as expected. Such a command exists to demonstrate its error, so its output is worth
+   * showing.
+   */
   const hasExpectedFailure = $derived(
     step.commands.some(({ state, exitCode }) => state === 'done' && (exitCode ?? 0) !== 0),
   );
@@ -57,19 +64,16 @@
    * action's result are expanded.
    */
   let userExpanded = $state<boolean | null>(null);
-  const open = $derived(
-    userExpanded ??
-      (step.state === 'running' ||
-        stopped ||
-        isOutputTheResult ||
-        (run.kind === 'action' && hasExpectedFailure && findActionResult(run) === null)),
-  );
+  const showsExpectedFailure = $derived(run.kind === 'action' && hasExpectedFailure && findActionResult(run) === null);
+  const isOpenByDefault = $derived(step.state === 'running' || stopped || isOutputTheResult || showsExpectedFailure);
+  const open = $derived(userExpanded ?? isOpenByDefault);
   /**
-   * Whether the row shows its title instead of its command. Loading a file and restoring the earlier data run the same
-   * commands, so only the titles tell them apart.
+   * Whether the collapsed row shows the step's title instead of its command. A data load needs this: loading a file and
+   * restoring the earlier data run the same commands, so only the titles tell those steps apart.
    */
   const titled = $derived(run.kind === 'load-data');
   const isExpandable = $derived(step.commands.length > 0);
+  /** The dimmed text after the command or title. */
   const note = $derived.by(() => {
     if (!open) return titled ? step.note : text.note;
     // A note that is the step's result is shown in the expanded body instead.

@@ -23,8 +23,11 @@
   import WaysOut from './ways-out.svelte';
 
   /**
-   * The panel with a run's steps, on the run page or beside the lab's canvas: a heading, a progress bar, the list of
-   * steps, and the buttons to cancel or leave.
+   * The panel with a run's steps: a heading, a progress bar, the list of steps, and the buttons to cancel or leave. It
+   * fills the run page, or is a closable card beside the lab's canvas.
+   * Above the steps, it shows what the run has produced: an action's result, the summary of a data load (`run.loaded`),
+   * the list of what was removed (`run.receipt`), or a refusal, which is a failure before any change. A failed run
+   * waits for the user's decision, for which `WaysOut` has the buttons.
    */
   interface Props {
     run: RunView;
@@ -38,6 +41,7 @@
   }
   let { run, lab, onScript, onClose, onShell }: Props = $props();
   const shell = getShell();
+  const isCard = $derived(onClose !== undefined);
   let list = $state<HTMLOListElement | null>(null);
   /** The id of the run that is being cancelled, or null. */
   let cancellingRunId = $state<string | null>(null);
@@ -50,10 +54,13 @@
   // widely.
   const durationKey = $derived(run.kind === 'action' || run.kind === 'drill' ? run.title : run.kind);
   const lastDurationMs = $derived(recipe === '' ? null : durations.get(durationKey, recipe, nodeCount));
+  // Store the duration of a successful run, as the estimate for the next one.
   $effect(() => {
     if (run.state === 'done' && run.endedAt !== null && recipe !== '')
       durations.set(durationKey, recipe, nodeCount, run.endedAt - run.startedAt);
   });
+
+  /** `at` is the number of the current step, counted from 1, and `all` is the number of steps. */
 
   const progress = $derived(getRunProgress(run));
   const currentStep = $derived(run.steps[progress.at - 1]);
@@ -62,7 +69,9 @@
   const note = $derived.by(() => {
     if (isCancelling && isDataReplacingRun(run)) return words.run.cancellingRestore;
     if (isCancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
-    return getRunNote(run, run.endedAt === null ? tenthsClock.now : run.startedAt, lastDurationMs);
+    // The note of an ended run ignores `now`, so the clock is not read, and causes no more updates.
+    const now = run.endedAt === null ? tenthsClock.now : run.startedAt;
+    return getRunNote(run, now, lastDurationMs);
   });
   const result = $derived(findActionResult(run));
   const refusal = $derived(findRunRefusal(run));
@@ -71,6 +80,7 @@
    * its error.
    */
   const loadError = $derived(run.kind === 'load-data' && run.state !== 'failed' ? run.error : undefined);
+  const hasEnded = $derived(run.state !== 'running' && run.state !== 'failed' && run.state !== 'undoing');
   const footer = $derived(getRunFooter(run));
   const isPartlyRestored = $derived(run.kind === 'restore-snapshot' && run.state === 'cancelled');
   const hasLab = $derived(run.kind !== 'destroy' && labSummary !== undefined);
@@ -84,11 +94,11 @@
     return `${run.title}: ${title}`;
   });
 
-  // Keep the running or failed step in view, or the top if a message is shown there.
+  // Scroll to the top if a message is shown there. Otherwise keep the running or failed step in view.
   $effect(() => {
     const stepIndex = progress.at - 1;
-    if (refusal !== null || loadError !== undefined || run.loaded)
-      return void list?.parentElement?.scrollTo({ top: 0 });
+    const hasMessageAtTop = refusal !== null || loadError !== undefined || Boolean(run.loaded);
+    if (hasMessageAtTop) return void list?.parentElement?.scrollTo({ top: 0 });
     if (run.state !== 'running' && run.state !== 'failed') return;
     list?.children[stepIndex]?.scrollIntoView({ block: 'nearest' });
     // A failed step can be taller than the window, and its buttons matter most.
@@ -114,9 +124,9 @@
   <header>
     <div class="row">
       <div class="grow">
-        <h2>{onClose === undefined ? title : run.title}</h2>
+        <h2>{isCard ? run.title : title}</h2>
         <p class="sub t12 two">
-          <RichText advice text={onClose === undefined ? note : `${title} · ${note}`} />
+          <RichText advice text={isCard ? `${title} · ${note}` : note} />
         </p>
       </div>
       {#if onScript !== undefined && (hasLab || run.state === 'running')}
@@ -129,9 +139,9 @@
       {/if}
       {#if run.state === 'running'}
         <Button small busy={isCancelling} onclick={() => void cancel()}>{words.run.cancel}</Button>
-      {:else if run.state !== 'failed' && run.state !== 'undoing' && onClose !== undefined}
+      {:else if hasEnded && onClose !== undefined}
         <Button small kind="quiet" icon={X} name={labWords.actions.close} onclick={onClose} />
-      {:else if run.state !== 'failed' && run.state !== 'undoing'}
+      {:else if hasEnded}
         {#if hasLab}
           <Button
             small
@@ -188,7 +198,8 @@
       {/each}
     </ol>
   </div>
-  {#if onClose === undefined || footer !== run.title}<footer>{footer}</footer>{/if}
+  <!-- A card already has the run's title as its heading. -->
+  {#if !isCard || footer !== run.title}<footer>{footer}</footer>{/if}
   <div class="unseen" aria-live="polite">{announcement}</div>
 </section>
 

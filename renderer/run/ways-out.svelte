@@ -28,11 +28,14 @@
   let busy = $state(false);
 
   const fix = $derived(step?.error?.fix ?? run.error?.fix);
-  /** Where the step failed. If that is the engine or all nodes, `node` below is undefined. */
+  /**
+   * Where the step failed: a node's name, or a label for the engine or for all nodes. With such a label, `failedNode`
+   * is undefined.
+   */
   const failedOn = $derived(step?.commands.find(({ state }) => state === 'failed')?.on ?? step?.on);
   const lab = $derived(shell.stores.lab(run.lab));
-  const node = $derived(lab?.nodes.find(({ name }) => name === failedOn));
-  const isDown = $derived(node?.state === 'stopped' || node?.state === 'created');
+  const failedNode = $derived(lab?.nodes.find(({ name }) => name === failedOn));
+  const isNodeDown = $derived(failedNode?.state === 'stopped' || failedNode?.state === 'created');
 
   /** Retries the run. @param nodeToStart a stopped node that the step needs, which is started first */
   async function retry(nodeToStart?: string): Promise<void> {
@@ -52,7 +55,7 @@
     busy = false;
   }
 
-  async function keep(): Promise<void> {
+  async function keepLabAsItIs(): Promise<void> {
     await shell.attempt(shell.client.call('run.keep', { runId: run.id }));
   }
 
@@ -68,25 +71,33 @@
     {#if fix}<RichText advice text={fix} />{/if}
   </p>
   <div class="row">
-    {#if node !== undefined && isDown}
-      {@const isRisky = lab !== undefined && findSecondPrimaryRisk(lab, 'start', [node.name], []) !== null}
-      <Button small kind={isRisky ? 'plain' : 'primary'} icon={RotateCw} {busy} onclick={() => void retry(node.name)}>
-        {words.run.startAndRetry(node.name)}
+    {#if failedNode !== undefined && isNodeDown}
+      {@const isRisky = lab !== undefined && findSecondPrimaryRisk(lab, 'start', [failedNode.name], []) !== null}
+      <Button
+        small
+        kind={isRisky ? 'plain' : 'primary'}
+        icon={RotateCw}
+        {busy}
+        onclick={() => void retry(failedNode.name)}
+      >
+        {words.run.startAndRetry(failedNode.name)}
       </Button>
     {/if}
     <Button
       small
-      kind={isDown ? 'plain' : 'primary'}
-      {...isDown ? {} : { icon: RotateCw }}
+      kind={isNodeDown ? 'plain' : 'primary'}
+      {...isNodeDown ? {} : { icon: RotateCw }}
       {busy}
       onclick={() => void retry()}
     >
       {words.run.retry}
     </Button>
-    {#if node?.state === 'running'}
-      <Button small icon={SquareTerminal} onclick={() => onShell(node.name)}>{words.run.shell(node.name)}</Button>
+    {#if failedNode?.state === 'running'}
+      <Button small icon={SquareTerminal} onclick={() => onShell(failedNode.name)}>
+        {words.run.shell(failedNode.name)}
+      </Button>
     {/if}
-    <Button small onclick={() => void keep()}>{words.run.keep}</Button>
+    <Button small onclick={() => void keepLabAsItIs()}>{words.run.keep}</Button>
     {#if !isDataReplacingRun(run)}
       <Button small kind="quiet" onclick={() => void undo()}>{words.run.undo}</Button>
     {/if}

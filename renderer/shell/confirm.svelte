@@ -7,7 +7,12 @@
   import RiskyButtons from '../parts/risky-buttons.svelte';
   import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 
-  /** The confirmation dialog. It shows the question that `shell.questions` holds, and reports the user's response. */
+  /**
+   * The confirmation dialog. It shows the question that `shell.questions` holds, and reports the user's response.
+   * A question's `go` and `keep` are the labels of the confirm and cancel buttons, and its `facts` are pairs of a label
+   * and a text. Its `option` is a checkbox, which has its own facts and note for when it is checked. A `risky` question
+   * gets other buttons, which can offer a safer alternative (`instead`).
+   */
   const shell = getShell();
   const question = $derived(shell.questions.asked);
   let cancelButton = $state<HTMLButtonElement | null>(null);

@@ -20,15 +20,19 @@
   }
   let { onLabFile }: Props = $props();
   const shell = getShell();
-  let isOver = $state(false);
+  let isDraggingOver = $state(false);
+  /**
+   * The props of the load dialog while it is open. `canAdd` says whether the recipe can add to the lab's data instead
+   * of replacing it.
+   */
   let pendingLoad = $state.raw<{ lab: string; sources: readonly DataSource[]; canAdd: boolean } | null>(null);
   const lab = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
   const recipe = $derived(lab === null ? undefined : shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
   const hintInLab = $derived(recipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
 
   /**
-   * Takes over a drag event that carries files. Returns false for other drags, and if a node on the canvas has already
-   * handled it.
+   * Takes over a drag event that carries files, and returns true. Returns false if the event carries no files, or if a
+   * node on the canvas has already handled the event.
    */
   function claimFileDrag(event: DragEvent): boolean {
     if (!isFileDrag(event) || event.defaultPrevented) return false;
@@ -38,54 +42,57 @@
   }
 
   function ondrop(event: DragEvent): void {
-    isOver = false;
+    isDraggingOver = false;
     if (!claimFileDrag(event) || event.dataTransfer === null) return;
     void shell.attempt(
       isFolderDrop(event.dataTransfer) ? openFolder(event.dataTransfer) : openFile(event.dataTransfer),
     );
   }
 
-  // The data of a drop can only be read during its event, so both functions read it before their first `await`.
+  // Reviews a dropped folder as a recipe, or offers to load it into the open lab as data.
+  // The data of a drop can only be read during its event, so this function and `openFile` read it before their first
+  // `await`.
   async function openFolder(drop: DataTransfer): Promise<void> {
     const [folder] = drop.files;
     if (lab === null || !mayLoadData(recipe))
       return openDroppedRecipe(shell, folder, () => listDroppedFiles(drop, isIgnoredRecipeFile));
-    const picked = await listDroppedFiles(drop, isIgnoredRecipeFile);
+    const droppedEntries = await listDroppedFiles(drop, isIgnoredRecipeFile);
     // A recipe has its `recipe.yaml` directly in the dropped folder, at a path such as `nats/recipe.yaml`.
-    const isRecipe = picked.some(
+    const isRecipe = droppedEntries.some(
       ({ path, file }) => file !== null && path.split('/').length === 2 && isRecipeFile(file),
     );
-    if (isRecipe) await openDroppedRecipe(shell, folder, async () => picked);
-    else await askToLoad(picked);
+    if (isRecipe) await openDroppedRecipe(shell, folder, async () => droppedEntries);
+    else await askToLoad(droppedEntries);
   }
 
   async function openFile(drop: DataTransfer): Promise<void> {
-    const [first] = drop.files;
-    if (first === undefined) return;
-    if (isWalkthroughFile(first))
-      await openWalkthrough(shell, (await readDroppedFile(drop)) ?? { file: first, handle: null });
-    else if (isRecipeFile(first)) openRecipeFile(shell, first);
-    else if (lab !== null && isDataFile(first, recipe))
+    const [firstFile] = drop.files;
+    if (firstFile === undefined) return;
+    if (isWalkthroughFile(firstFile))
+      await openWalkthrough(shell, (await readDroppedFile(drop)) ?? { file: firstFile, handle: null });
+    else if (isRecipeFile(firstFile)) openRecipeFile(shell, firstFile);
+    else if (lab !== null && isDataFile(firstFile, recipe))
       await askToLoad(await listDroppedFiles(drop, isIgnoredRecipeFile));
-    else onLabFile(first);
+    else onLabFile(firstFile);
   }
 
-  async function askToLoad(picked: readonly PickedEntry[]): Promise<void> {
-    const name = lab;
-    if (name === null) return;
+  /** Opens the dialog that asks whether to load the dropped files into the open lab. */
+  async function askToLoad(droppedEntries: readonly PickedEntry[]): Promise<void> {
+    const labName = lab;
+    if (labName === null) return;
     // A recipe folder that was deployed but never added is not in the list of recipes. In that case, request the lab's
     // own recipe.
-    const card = recipe ?? (await shell.client.call('lab.recipe', { lab: name })).card;
-    pendingLoad = { lab: name, sources: buildDataSources(picked), canAdd: card?.addsData === true };
+    const card = recipe ?? (await shell.client.call('lab.recipe', { lab: labName })).card;
+    pendingLoad = { lab: labName, sources: buildDataSources(droppedEntries), canAdd: card?.addsData === true };
   }
 </script>
 
 <svelte:window
-  ondragover={(event) => (isOver = claimFileDrag(event))}
+  ondragover={(event) => (isDraggingOver = claimFileDrag(event))}
   {ondrop}
   ondragleave={(event) => {
     // The pointer left the window, not only an element.
-    if (event.relatedTarget === null) isOver = false;
+    if (event.relatedTarget === null) isDraggingOver = false;
   }}
 />
 
@@ -93,7 +100,7 @@
   {#if pendingLoad !== null}<LoadDialog {...pendingLoad} onClose={() => (pendingLoad = null)} />{/if}
 {/key}
 
-{#if isOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">
+{#if isDraggingOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">
     <p>{lab === null ? words.files.drop : hintInLab}</p>
   </div>{/if}
 

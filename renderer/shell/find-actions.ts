@@ -21,6 +21,18 @@ const openLabBonus = 4.5;
 /** The points that an entry loses if it only opens something to read (`reads`). This outweighs `synonymCost`. */
 const readingCost = 2;
 
+/** The points that a search word loses if it matches only the name of the entry's group. */
+const groupCost = 2;
+
+/** The points that each of a synonym's meant words scores less than the one before it. */
+const laterMeaningCost = 0.5;
+
+/** The bonus that breaks ties in favour of a title that begins with the search word. */
+const titleStartBonus = 0.25;
+
+/** How many letters of a synonym must be typed before it is recognised. */
+const minSynonymPrefixLength = 3;
+
 /**
  * The limits for reference entries (`lookUp`), such as the manual's headings: how many are listed at most, and how many
  * letters must be typed before they appear.
@@ -28,9 +40,11 @@ const readingCost = 2;
 const lookUpLimits = { most: 8, letters: 3 } as const;
 
 /**
- * Searches the command palette: returns the entries that match all words of the query in any order, best first. While a
- * lab is open, entries of other labs and entries with `reads` are ranked after the rest. Entries with `lookUp` always
- * come last.
+ * Searches the command palette: returns the entries that match all words of the query in any order, best first.
+ * An entry's score is the sum of each word's best match, plus the bonuses and costs above. Two rules override the
+ * score:
+ * - While a lab is open, entries of other labs and entries that only open something to read (`reads`) follow the rest.
+ * - Reference entries (`lookUp`) always come last.
  * @param lab the open lab, or null
  */
 export function searchPaletteActions(
@@ -52,8 +66,8 @@ export function searchPaletteActions(
       // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
       // another title has both words.
       const startsWithFirstWord = matches[0]?.at[0] === 0;
-      const verbBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
-      const score = matches.reduce((sum, match) => sum + match.score, baseScore + verbBonus);
+      const leadingWordBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
+      const score = matches.reduce((sum, match) => sum + match.score, baseScore + leadingWordBonus);
       return [{ action, score, at: matches.flatMap(({ at }) => at) }];
     })
     .toSorted((a, b) => Number(isDemoted(a.action)) - Number(isDemoted(b.action)) || b.score - a.score);
@@ -74,30 +88,38 @@ export function getDefaultPaletteIndex([first]: readonly PaletteMatch[], lab: st
 const isOfOtherLab = (action: PaletteAction, lab: string | null): boolean =>
   lab !== null && action.lab !== undefined && action.lab !== lab;
 
-/** Returns the best match of one search word in an entry: in its title, group or keywords, or through a synonym. */
+/**
+ * Returns the best match of one search word in an entry, or null if there is none. The word can match the entry's
+ * title, its group or its keywords (`also`), directly or through a synonym.
+ * A match has a `score`, and in `at` the indices of the matched characters of the title. In `fuzzyScores`, a `whole`
+ * word scores more than the `start` of a word, which scores more than a match `inside` a word.
+ */
 function findBestMatch(word: string, { title, group, also = '' }: PaletteAction): FuzzyMatch | null {
+  // The words that the search word is a synonym of, each with the score that it earns if the entry has it.
   const synonymScores = paletteSynonyms.flatMap(([synonyms, meantWords]) => {
     const isWhole = synonyms.includes(word);
-    const isPrefix = word.length >= 3 && synonyms.some((synonym) => synonym.startsWith(word));
+    const isPrefix = word.length >= minSynonymPrefixLength && synonyms.some((synonym) => synonym.startsWith(word));
     if (!isWhole && !isPrefix) return [];
     // A synonym scores almost like the word itself, so "terminal" finds the shell before an entry that only has
     // "terminals".
     const firstScore = (isWhole ? fuzzyScores.whole : fuzzyScores.start) - synonymCost;
-    // The meant words are ordered best first, and each later one loses half a point.
-    return meantWords.map((meantWord, index) => [meantWord, firstScore - index / 2] as const);
+    // The meant words are ordered best first.
+    return meantWords.map((meantWord, index) => [meantWord, firstScore - index * laterMeaningCost] as const);
   });
+  const titleMatch = findFuzzyMatch(word, title);
   const inGroup = findFuzzyMatch(word, group);
-  // The candidates: the title, the group's name (which counts two points less), the keywords, and each synonym.
-  const matches = [
-    findFuzzyMatch(word, title),
-    inGroup !== null && inGroup.score >= fuzzyScores.start ? { score: inGroup.score - 2, at: [] } : null,
-    findWholeWordMatch(word, also) === null ? null : { score: fuzzyScores.whole - synonymCost, at: [] },
-    ...synonymScores.map(([meantWord, score]) => {
-      const match = findWholeWordMatch(meantWord, title);
-      return match === null && findWholeWordMatch(meantWord, also) === null ? null : { score, at: match?.at ?? [] };
-    }),
-  ].filter((match) => match !== null);
+  const startsWordOfGroup = inGroup !== null && inGroup.score >= fuzzyScores.start;
+  const groupMatch = startsWordOfGroup ? { score: inGroup.score - groupCost, at: [] } : null;
+  const isKeyword = findWholeWordMatch(word, also) !== null;
+  const keywordMatch = isKeyword ? { score: fuzzyScores.whole - synonymCost, at: [] } : null;
+  const synonymMatches = synonymScores.map(([meantWord, score]) => {
+    const inTitle = findWholeWordMatch(meantWord, title);
+    if (inTitle !== null) return { score, at: inTitle.at };
+    return findWholeWordMatch(meantWord, also) === null ? null : { score, at: [] };
+  });
+  const matches = [titleMatch, groupMatch, keywordMatch, ...synonymMatches].filter((match) => match !== null);
   const [best] = matches.toSorted((a, b) => b.score - a.score);
   // Break ties in favour of a title that begins with the word, e.g. "Restore a snapshot" for "restore".
-  return best === undefined ? null : { ...best, score: best.score + (best.at[0] === 0 ? 0.25 : 0) };
+  const startsTitle = best?.at[0] === 0;
+  return best === undefined ? null : { ...best, score: best.score + (startsTitle ? titleStartBonus : 0) };
 }

@@ -40,6 +40,7 @@ export function buildGlobalPaletteActions(
 ): readonly PaletteAction[] {
   const tasks = new LabTasks(shell);
   const labs = shell.stores.labs ?? [];
+  // An entry with `unavailable` is disabled, and shows that text as the reason.
   const engineAvailability = shell.canDeploy ? {} : { unavailable: words.engine.none };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
@@ -109,6 +110,7 @@ export function buildGlobalPaletteActions(
   ];
 }
 
+/** Builds the entries that add a recipe folder, and that show or remove each of the user's own recipes. */
 function recipeActions(shell: Shell): readonly PaletteAction[] {
   const group = groups.deploy;
   return [
@@ -153,7 +155,10 @@ function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): read
   ];
 }
 
-/** Builds the entries that operate on a lab: start, stop, snapshots, destroy and so on. */
+/**
+ * Builds the entries that operate on a lab: start, stop, snapshots, destroy and so on. Those that change the lab are
+ * marked with `changes`, so that Enter does not run them by default while another lab is open.
+ */
 function labOperationActions(
   shell: Shell,
   { name: lab, state, recipe: kind }: LabSummary,
@@ -186,7 +191,7 @@ function labOperationActions(
   ];
   return [
     { id: `script:${lab}`, group, title: words.palette.scriptLab(lab), run: () => open.script(lab) },
-    ...withDocuments(shell, kind).map((recipe) => ({
+    ...listRecipeIfItHasDocuments(shell, kind).map((recipe) => ({
       id: `documents:${lab}`,
       group,
       title: words.documents.open(recipe.documents?.title ?? '', lab),
@@ -197,10 +202,10 @@ function labOperationActions(
 }
 
 /**
- * Returns a list with the lab's recipe if its labs are deployed with files, such as preseeds, and otherwise an empty
- * list.
+ * Returns a list with the recipe if its labs are deployed with documents, which are files such as preseeds. Otherwise
+ * returns an empty list.
  */
-function withDocuments(shell: Shell, kind: string): readonly RecipeCard[] {
+function listRecipeIfItHasDocuments(shell: Shell, kind: string): readonly RecipeCard[] {
   const recipe = shell.stores.recipe(kind);
   return recipe?.documents === undefined ? [] : [recipe];
 }

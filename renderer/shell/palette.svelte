@@ -33,6 +33,8 @@
       : matches.findIndex(({ action }) => action.id === selectedId),
   );
   const activeMatch = $derived(matches[activeIndex]);
+  /** Whether Enter runs nothing because the best match would change a lab other than the open one. */
+  const isBestMatchInOtherLab = $derived(activeMatch === undefined && matches.length > 0 && selectedId === null);
 
   function run(action: PaletteAction): void {
     if (action.unavailable !== undefined) return;
@@ -82,7 +84,8 @@
       />
     </div>
     <ul id="{id}-list" role="listbox" aria-label={words.palette.title}>
-      {#each matches as { action, at }, index (index)}
+      {#each matches as { action, at: matchedIndices }, index (index)}
+        {@const startsGroup = matches[index - 1]?.action.group !== action.group}
         <!-- The focus stays in the field, which handles all keys. -->
         <!-- svelte-ignore a11y_click_events_have_key_events -->
         <li
@@ -94,21 +97,21 @@
           onpointermove={() => (selectedId = action.id)}
         >
           <span class="grow cut" title={action.title}>
-            {#each action.title as letter, place (place)}{#if at.includes(place)}<b>
+            {#each action.title as letter, letterIndex (letterIndex)}{#if matchedIndices.includes(letterIndex)}<b>
                   {letter}
                 </b>{:else}{letter}{/if}{/each}
           </span>
           {#if action.unavailable}<span class="dim t12">{action.unavailable}</span>{/if}
           {#if action.keys}<kbd>{action.keys}</kbd>{/if}
-          <span class="group">{matches[index - 1]?.action.group === action.group ? '' : action.group}</span>
+          <span class="group">{startsGroup ? action.group : ''}</span>
         </li>
       {/each}
     </ul>
     {#if matches.length === 0}<p class="none dim">{words.palette.none(query)}</p>{/if}
     <p class="hint dim t11">
-      {activeMatch === undefined && matches.length > 0 && selectedId === null
-        ? words.palette.otherLab
-        : words.palette.hint}<span class="unseen" role="status">{words.palette.count(matches.length)}</span>
+      {isBestMatchInOtherLab ? words.palette.otherLab : words.palette.hint}<span class="unseen" role="status">
+        {words.palette.count(matches.length)}
+      </span>
     </p>
   </div>
 </Dialog>

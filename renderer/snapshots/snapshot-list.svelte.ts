@@ -32,7 +32,8 @@ export class SnapshotList {
   /** Returns the name of the snapshot to which a lab is only partly restored, after an interrupted restore. */
   findPartialRestore(lab: string): string | undefined {
     const snapshotName = this.#all?.find((snapshot) => snapshot.lab === lab && snapshot.restoring === true)?.name;
-    // If a run was changing the lab, the restore may have finished since. The next response will include its result.
+    // If a run was changing the lab when the list was requested, that run may have finished the restore since. So
+    // report nothing until the next response.
     return this.#busyLabs.includes(lab) ? undefined : snapshotName;
   }
 

@@ -11,8 +11,8 @@ import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';
 
 /**
- * Resolves a role such as `leader` in a walkthrough's action to the node that has it now, for the confirmation. Returns
- * null if no single node has the role.
+ * Replaces a role such as `leader` in a walkthrough's action with the node that has the role now, for the confirmation.
+ * Returns null if no single node has the role. An action that names no node, or an unknown one, is returned unchanged.
  */
 export function resolveActionNode(action: LabAction, view: LabView | null): LabAction | null {
   if (view === null || !('node' in action) || action.node === null) return action;

@@ -20,7 +20,8 @@
   const text = words.walkthrough;
 
   const currentStep = $derived(walkthrough.view?.at ?? 0);
-  // `view.values` are the values that this command takes from earlier commands. `shown` is null while one is missing.
+  // `view.values` are the values that this command takes from the output of earlier commands. `shown` is a value's
+  // text, or null while it is missing. `step` is the index of the step that produces the value.
   const missingEarlierValue = $derived(view.values.find(({ shown, step }) => shown === null && step < currentStep));
   const isStuck = $derived(view.state === 'failed' || missingEarlierValue !== undefined);
   const notes = $derived(

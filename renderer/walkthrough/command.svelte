@@ -29,12 +29,14 @@
    */
   const isBlocked = $derived(walkthrough.isWorking || view?.values.some(({ shown }) => shown === null) === true);
   const line = $derived(view?.line ?? command.text);
+  // `command.fails` means that the walkthrough expects the command to fail.
   const status = $derived(progress === 'done' && command.fails ? 'failedAsMeant' : progress);
   const marks = { running: 'run', done: 'ok', failedAsMeant: 'stopped', failed: 'danger' } as const;
 
   /** Runs the command, ignoring the second click of a double-click. */
-  function run({ detail }: MouseEvent): void {
-    if (detail < 2) void walkthrough.type(command, true);
+  function run({ detail: clickCount }: MouseEvent): void {
+    const pressesEnter = true;
+    if (clickCount < 2) void walkthrough.type(command, pressesEnter);
   }
 </script>
 

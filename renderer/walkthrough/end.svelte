@@ -18,8 +18,10 @@
   const walkthrough = getWalkthrough();
   const text = words.walkthrough;
 
-  const skipped = $derived(view.steps.flatMap((step, index) => (step.state === 'done' ? [] : [{ step, index }])));
-  const next = $derived(walkthrough.findCard(end.next));
+  const unfinishedSteps = $derived(
+    view.steps.flatMap((step, index) => (step.state === 'done' ? [] : [{ step, index }])),
+  );
+  const nextCard = $derived(walkthrough.findCard(end.next));
   let isStarting = $state(false);
 
   async function start(card: WalkthroughCard): Promise<void> {
@@ -38,21 +40,26 @@
   </section>
 {/if}
 <section>
-  <p>{text.stepsDone(view.steps.length - skipped.length, view.steps.length)}</p>
-  {#each skipped as { step, index } (step.id)}
+  <p>{text.stepsDone(view.steps.length - unfinishedSteps.length, view.steps.length)}</p>
+  {#each unfinishedSteps as { step, index } (step.id)}
     <button class="step" onclick={() => walkthrough.go(index)}>{text.goTo(index + 1, step.title)}</button>
   {/each}
 </section>
-{#if next !== undefined}
+{#if nextCard !== undefined}
   <section class="next" aria-label={text.nextOne}>
     <header>
-      <h3 class="grow">{text.nextTitle(next.title)}</h3>
-      <Button kind="primary" busy={isStarting} aria-label={text.startName(next.title)} onclick={() => void start(next)}>
+      <h3 class="grow">{text.nextTitle(nextCard.title)}</h3>
+      <Button
+        kind="primary"
+        busy={isStarting}
+        aria-label={text.startName(nextCard.title)}
+        onclick={() => void start(nextCard)}
+      >
         {text.start}
       </Button>
     </header>
-    <p>{next.summary}</p>
-    <p class="dim t12">{text.minutes(next.minutes)} · {text.needs(next.needs.nodes, next.recipeTitle)}</p>
+    <p>{nextCard.summary}</p>
+    <p class="dim t12">{text.minutes(nextCard.minutes)} · {text.needs(nextCard.needs.nodes, nextCard.recipeTitle)}</p>
   </section>
 {/if}
 <section aria-label={text.thisLab}>

@@ -17,7 +17,9 @@
    * and the privileges that its labs need, or else its validation errors.
    */
   interface Props {
+    /** The file's path, or the name of its uploaded copy. */
     name: string;
+    /** An existing lab to run the walkthrough in. */
     lab?: string;
     onClose: () => void;
   }
@@ -32,6 +34,7 @@
   // The file is read again after each change, so that its author sees here which errors remain.
   $effect(() => shell.client.subscribe('walkthroughFile', { name }, (value) => (file = value)));
 
+  /** What `lab` was deployed with, once that is known. */
   let existingRequest = $state.raw<LabRequest | null>(null);
   $effect(() => {
     if (lab !== undefined)
@@ -42,6 +45,10 @@
    * confirmation.
    */
   let confirmedFile = $state.raw<WalkthroughFile | null>(null);
+  /**
+   * The privileges of each lab that the file deploys. `overHost` lists those that reach the host machine, which the
+   * user must confirm.
+   */
   const rights = $derived(getWalkthroughRights(file?.labs ?? [], existingRequest));
   const needsHostRights = $derived(rights.overHost.length > 0);
   const fileName = $derived(name.split(/[\\/]/).at(-1) ?? name);
@@ -72,18 +79,19 @@
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <dl tabindex="0" aria-label={text.commands}>
+      <!-- `on` is where a command runs, and `byItself` marks a command that a check runs automatically. -->
       {#each file.commands as { on, text: line, byItself }, index (index)}
         <dt>{byItself ? text.byItself(on) : on}</dt>
         <dd><code><Unbroken text={line} /></code></dd>
       {/each}
     </dl>
     {#if file.commands.length === 0}<p>{text.noCommands}</p>{/if}
-    {#each rights.labs as one, index (index)}
+    {#each rights.labs as labRights, index (index)}
       <div class="lab">
-        <p>{text.fileLab(one.text)}</p>
-        {#if one.privileges.length > 0}<p>{text.privileges}</p>{/if}
+        <p>{text.fileLab(labRights.text)}</p>
+        {#if labRights.privileges.length > 0}<p>{text.privileges}</p>{/if}
         <ul>
-          {#each one.privileges as privilege (privilege)}<li><RichText text={privilege} /></li>{/each}
+          {#each labRights.privileges as privilege (privilege)}<li><RichText text={privilege} /></li>{/each}
         </ul>
       </div>
     {/each}

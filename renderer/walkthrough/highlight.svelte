@@ -28,8 +28,9 @@
     }
     let frame = 0;
     const follow = () => {
-      const next = findElement(target)?.getBoundingClientRect() ?? null;
-      if (next === null || next.left !== box?.left || next.top !== box.top || next.width !== box.width) box = next;
+      const rect = findElement(target)?.getBoundingClientRect() ?? null;
+      const hasChanged = rect === null || rect.left !== box?.left || rect.top !== box.top || rect.width !== box.width;
+      if (hasChanged) box = rect;
       frame = requestAnimationFrame(follow);
     };
     frame = requestAnimationFrame(follow);

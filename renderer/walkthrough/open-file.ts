@@ -17,7 +17,8 @@ export const isWalkthroughFile = ({ name }: File): boolean =>
 
 /** Lets the user choose a walkthrough's Markdown file, and opens it. */
 export async function chooseWalkthrough(shell: Shell): Promise<void> {
-  const chosen = await chooseFile('text/markdown', extensions, shell.desktop === null);
+  const isInBrowser = shell.desktop === null;
+  const chosen = await chooseFile('text/markdown', extensions, isInBrowser);
   if (chosen !== null) await openWalkthrough(shell, chosen);
 }
 
@@ -33,6 +34,7 @@ export async function openWalkthrough(shell: Shell, { file, handle }: ChosenFile
   shell.walkthroughDialogs.open({ of: 'file', name });
 }
 
+/** Sends a file's content to the backend, and returns the name under which the backend has stored it. */
 async function uploadCopy(shell: Shell, file: File): Promise<string> {
   if (file.size > maxUserFileBytes) throw new Error(words.home.fileTooLarge(maxUserFileBytes / 1024));
   const bytes = new Uint8Array(await file.arrayBuffer());

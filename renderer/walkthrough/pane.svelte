@@ -20,8 +20,14 @@
   /**
    * The walkthrough pane at the left of the lab screen: the current step or the final page, a progress bar, and the
    * buttons to go back, go on, or have Quorate do the step.
+   * There are two ways to change the step. `go` shows another step of the lab as it is, and `jump` first brings the lab
+   * into the state in which that step begins. To `solve` a step is to have Quorate run its commands.
    */
   interface Props {
+    /**
+     * The walkthrough's progress. `at` is the index of the current step, `end` is the final page once that is shown,
+     * and `work` is what Quorate is doing to the lab, if anything.
+     */
     view: WalkthroughView;
     walkthrough: WalkthroughState;
   }
@@ -31,7 +37,7 @@
 
   const text = words.walkthrough;
   let body = $state<HTMLElement | null>(null);
-  const isLast = $derived(view.at === view.steps.length - 1);
+  const isLastStep = $derived(view.at === view.steps.length - 1);
   const isBusy = $derived(view.work !== null);
   /**
    * Whether "Do it for me" is offered. A step with checks is finished when they are met, and any other step when all
@@ -42,16 +48,17 @@
     const hasChecks = Object.keys(view.checks).length > 0;
     return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
   });
-  // `view.at` is the index of the current step, and `view.missed` has those of earlier steps that were not done.
+  // `view.missed` has the indices of earlier steps that were not done.
   const missedText = $derived(text.missed(view.missed.map((index) => index + 1)));
   const pageKey = $derived(view.end === null ? view.step.id : '');
   const title = $derived(view.end === null ? view.step.title : text.end);
   const positionText = $derived(view.end === null ? text.step(view.title, view.at + 1, view.steps.length) : view.title);
   const nextButton = $derived.by(() => {
     if (view.end !== null) return { title: text.keepLab, run: () => void walkthrough.leave() };
-    if (isLast) return { title: text.finish, run: () => walkthrough.finish() };
+    if (isLastStep) return { title: text.finish, run: () => walkthrough.finish() };
     return { title: view.complete ? text.next : text.skip, run: () => walkthrough.go(view.at + 1) };
   });
+  /** The pane's menu. A step whose state of the lab is `saved` is fast to jump to. */
   const items = $derived.by((): readonly MenuEntry[] => [
     ...(view.end === null
       ? [{ id: 'restart', title: text.restart, disabled: isBusy, run: () => void walkthrough.jump(view.at) }]

@@ -25,20 +25,27 @@ const text = words.walkthrough;
 
 interface WalkthroughStateDependencies {
   readonly firstSteps: { dismiss(): void };
+  /** Types into one of a node's terminals. */
   typeInto(node: string, command: string, busy?: readonly string[]): void;
+  /** Shows a terminal of a node. `key` selects one, if the node has several. */
   showShell(node: string, key?: string | null): void;
 }
 
 /**
  * The state of the open lab's walkthrough: what its pane shows, and the handlers for the pane's buttons and commands.
+ * A step offers two kinds of command. A shell command is typed into a node's terminal (`type`). A `quorate` command,
+ * called an action here, is run by the backend after any confirmation (`run`).
+ * The view's `work` is what Quorate is doing for the learner, if anything: "Do it for me" (`solve`), which performs the
+ * current step, or a `jump`, which restores the lab to the start of a step.
  */
 export class WalkthroughState {
   #view = $state.raw<WalkthroughView | null>(null);
   #isOpen = $state(true);
   #pointed = $state.raw<PointerTarget | null>(null);
   /**
-   * What a terminal was last shown for: the id of a step, and the terminal in which "Do it for me" was typing. A
-   * terminal is shown only once for each, so that the learner can switch to another.
+   * Remembers why a terminal was last shown, so that it is shown only once and the learner can then switch to another.
+   * `step` is the id of the step that had begun, and `typing` identifies the terminal in which "Do it for me" was
+   * typing. Each is `''` if there was none.
    */
   readonly #terminalShownFor = { step: '', typing: '' };
   /** The ids of the runs that the walkthrough started. The pane shows their progress, so they get no card. */
@@ -69,7 +76,7 @@ export class WalkthroughState {
   #applyView(view: WalkthroughView | null): void {
     const runId = view?.work?.runId ?? null;
     if (runId !== null) this.#ownRuns.add(runId);
-    // Dismiss the first steps, because a user who does a walkthrough needs no second introduction.
+    // Dismiss the app's first-steps guide, because a user who does a walkthrough needs no second introduction.
     if (view !== null && this.#view === null) this.parts.firstSteps.dismiss();
     this.#view = view;
   }
@@ -126,8 +133,8 @@ export class WalkthroughState {
   }
 
   /**
-   * Shows the terminal of a step's first command when the step begins, and the terminal in which "Do it for me" types.
-   * Neither is focused. Call it in an `$effect`.
+   * Shows the terminal that the learner should watch, without focusing it: the one in which "Do it for me" types, or
+   * that of a step's first command when the step begins. Call it in an `$effect`.
    */
   showTerminal(): void {
     const view = this.#view;
@@ -164,19 +171,22 @@ export class WalkthroughState {
   /** Whether an action needs confirmation, because it can break something. */
   needsConfirmation(action: LabAction): boolean {
     const { live } = this.lab;
+    // Not null if the action brings nodes back, e.g. by starting or reconnecting them.
     const comebackRemedy = findComebackRemedy(action, live);
-    if (live !== null && comebackRemedy !== null && findRemedySecondPrimaryRisk(live, comebackRemedy, []) !== null)
-      return true;
-    return action.verb === 'node'
-      ? isDisruptiveAction(action.action)
-      : !['add-member', 'capture', 'heal'].includes(action.verb);
+    const risksSecondPrimary =
+      live !== null && comebackRemedy !== null && findRemedySecondPrimaryRisk(live, comebackRemedy, []) !== null;
+    if (risksSecondPrimary) return true;
+    if (action.verb === 'node') return isDisruptiveAction(action.action);
+    const harmlessVerbs = ['add-member', 'capture', 'heal'];
+    return !harmlessVerbs.includes(action.verb);
   }
 
   /** Runs a `quorate` command of the walkthrough, with the same confirmations as the menus. */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
     const resolved = resolveActionNode(action, this.lab.live);
-    // An action that brings nodes back can create a second primary. The check then asks the user.
+    // An action that brings nodes back can create a second primary. `check` asks the user if it would, and returns
+    // `agreed` or `no` for the user's response. A user who has agreed is not asked again below.
     const comebackRemedy = resolved && findComebackRemedy(resolved, this.lab.live);
     const riskDecision =
       comebackRemedy &&
@@ -188,16 +198,23 @@ export class WalkthroughState {
       const viewForForecast = resolved === null ? null : this.lab.live;
       if (!(await this.shell.questions.ask(this.#buildQuestion(resolved ?? action, id, viewForForecast)))) return;
     }
+    // Leave the flight recorder's past, so that the user sees the effect.
     this.lab.past.returnToLive();
     await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
 
-  /** Builds the confirmation for an action. @param view the lab's view, or null if nothing can be forecast */
+  /**
+   * Builds the confirmation for an action. A fault or a promotion gets a forecast of its effects, and any other action
+   * gets its help text.
+   * @param id the id of the command that has the action
+   * @param view the lab's view, or null if nothing can be forecast
+   */
   #buildQuestion(action: LabAction, id: string, view: LabView | null): ConfirmationQuestion {
     if (action.verb === 'node' && isDisruptiveAction(action.action) && action.node !== null && view !== null)
       return buildFaultConfirmation(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
     const recipeAction =
-      action.verb === 'do' ? this.lab.recipe?.actions.find((one) => one.id === action.id) : undefined;
+      action.verb === 'do' ? this.lab.recipe?.actions.find((offered) => offered.id === action.id) : undefined;
+    // A fact is a row of the dialog: a label and a text.
     const commandFact = [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
     const promotion = view && buildPromotionQuestion(view, action, recipeAction?.promotes, this.getActionTitle(action));
     if (promotion !== null) return { ...promotion, facts: [commandFact] };

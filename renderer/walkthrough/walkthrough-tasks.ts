@@ -24,6 +24,7 @@ export class WalkthroughTasks {
 
   /**
    * Starts a walkthrough without the review dialog, because it ships with Quorate or the user has seen its commands.
+   * @param hostRights whether the user has allowed its labs to have privileges over the host machine
    */
   async startConfirmed(name: string, lab?: string, hostRights = false): Promise<void> {
     const input = {

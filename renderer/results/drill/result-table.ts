@@ -15,6 +15,7 @@ export function formatWriteGap({ outcome, gap, write }: StoredDrill): string {
   return write === null ? words.never : formatDrillTime(gap);
 }
 
+/** The columns of the CSV file: each column's heading, and the function that reads its value from a drill. */
 const columns: readonly (readonly [string, (drill: StoredDrill) => string | number | boolean | null | undefined])[] = [
   ['time', ({ at }) => new Date(at).toISOString()],
   ['lab', ({ lab }) => lab],

@@ -8,8 +8,10 @@ import { formatWriteGap, formatDrillTime } from './result-table.ts';
 const words = resultWords.drill;
 
 /**
- * Describes a drill's outcome. `lost` is the number of lost writes, or null if they could not be checked. `gap` is how
- * long writes stopped, or null if they did not come back. The outcome `limit` means that the drill timed out.
+ * Describes a drill's outcome. The outcome `limit` means that the drill timed out.
+ * `lost` is the number of lost writes, or null if they could not be checked.
+ * `gap` is how long writes stopped, or null if they did not come back.
+ * `write` is the time from the fault to the first successful write.
  */
 function describeOutcome({ outcome, lost, gap, write }: StoredDrill): ResultOutcome {
   if (lost !== null && lost > 0) return { mark: 'danger', title: words.lost(lost) };

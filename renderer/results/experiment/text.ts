@@ -5,6 +5,9 @@ import { formatExperimentFigure } from './figures.ts';
 
 const words = resultWords.experiment;
 
+/**
+ * Describes whether the experiment lost writes. If it lost none, stale reads or an early end still earn a warning mark.
+ */
 function describeOutcome({ verdict, lost, acknowledged, staleReads, complete }: StoredExperiment): ResultOutcome {
   if (verdict === 'unknown') return { mark: 'warn', title: words.unknown };
   if (verdict === 'lost') return { mark: 'danger', title: words.lost(lost ?? 0, acknowledged) };

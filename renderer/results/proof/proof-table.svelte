@@ -8,6 +8,8 @@
   /**
    * The table of a proof, in its card and its report. For each node it compares what the headline predicted with what
    * happened when the node was killed.
+   * A `trial` here is the test of one node, and its `judgement` says whether the prediction was right. A node without a
+   * trial gets a row that says why.
    */
   interface Props {
     proof: ProofView;

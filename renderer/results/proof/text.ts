@@ -13,13 +13,18 @@ export const judgementMarks: Readonly<Record<ProofJudgement, MarkKind>> = {
   'too-much': 'danger',
 };
 
-function getTitle(proof: StoredProof): string {
+/** Says for how many nodes the headline was right, or else returns the proof's summary without its full stop. */
+function describeOutcomeTitle(proof: StoredProof): string {
   // `no-first-write` means that writes failed even before the kill, so the node was not killed.
   const killed = proof.trials.filter(({ happened }) => happened !== 'no-first-write');
   if (proof.judgement === 'right' && killed.length > 0) return words.right(proof.trials.length);
   return summariseProof(proof)?.replace(/\.$/, '') ?? '';
 }
 
+/**
+ * Formats the longest time without writes, e.g. `4.2 s`. If writes never came back in some trial, the time is only a
+ * lower bound, e.g. `> 30.0 s`.
+ */
 function formatLongestOutage({ trials }: StoredProof): string {
   const seconds = Math.max(0, ...trials.map(({ secondsWithoutWrites }) => secondsWithoutWrites));
   const hasUnendedOutage = trials.some(({ happened }) => happened === 'no-writes' || happened === 'no-first-write');
@@ -28,7 +33,7 @@ function formatLongestOutage({ trials }: StoredProof): string {
 
 /** Formats a stored proof for the Results page. */
 export const proofText: ResultKindFormatter<StoredProof> = {
-  answer: (proof) => ({ mark: judgementMarks[proof.judgement], title: getTitle(proof) }),
+  answer: (proof) => ({ mark: judgementMarks[proof.judgement], title: describeOutcomeTitle(proof) }),
   subject: () => '',
   figures: (proof) => [
     { name: words.figures.tried, value: String(proof.trials.length) },

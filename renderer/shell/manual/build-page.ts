@@ -4,6 +4,7 @@ import { gfmFromMarkdown } from 'mdast-util-gfm';
 import { gfm } from 'micromark-extension-gfm';
 import type { BuiltManualPage, ManualContentsGroup, ManualPiece, ManualSection, ManualElement } from './tree.ts';
 
+/** The HTML tag for each type of Markdown node that needs no special conversion. */
 const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
   paragraph: 'p',
   strong: 'strong',
@@ -16,8 +17,9 @@ const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
 };
 
 /**
- * Converts a Markdown page of the manual into the element tree, sections and table of contents that the app shows. Only
- * the build runs this, so the app needs no Markdown parser.
+ * Converts a Markdown page of the manual into what the app shows: its title, its content, its sections for the search,
+ * and its table of contents (`listed`). Only the build runs this, so the app needs no Markdown parser.
+ * The content is a tree of pieces. A piece is a text or an HTML element.
  */
 export function buildManualPage(markdown: string): BuiltManualPage {
   const pieces = convertNode(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
@@ -44,24 +46,30 @@ function listContentsGroups(elements: readonly ManualElement[]): readonly Manual
   const groups: { title: string; urls: string[] }[] = [];
   let currentGroupUrls: string[] | undefined;
   for (const row of elements.filter(({ tag }) => tag === 'tr')) {
+    // In document order, the row's first cell is followed by the first element inside that cell.
     const [cell, cellContent] = listManualElements(row.children.slice(0, 1));
+    const isHeaderOrHasText = cell?.tag === 'th' || getText(cell ?? '') !== '';
     if (cellContent?.tag === 'strong') {
       currentGroupUrls = [];
       groups.push({ title: getText(cellContent), urls: currentGroupUrls });
-    } else if (cell?.tag === 'th' || getText(cell ?? '') !== '') currentGroupUrls = undefined;
+    } else if (isHeaderOrHasText) currentGroupUrls = undefined;
     currentGroupUrls?.push(...listManualElements(row.children).flatMap(({ url }) => url ?? []));
   }
   return groups;
 }
 
-/** Splits a page at its headings, and collects the search keywords of each section from its tables. */
+/**
+ * Splits a page at its headings. A section's search keywords (`keys`) are the inline code in the first column of its
+ * tables, such as the names of settings.
+ */
 function listSections(elements: readonly ManualElement[]): readonly ManualSection[] {
-  const headings = elements.flatMap((tag, at) =>
-    tag.anchor === undefined ? [] : [{ heading: getText(tag), anchor: tag.anchor, at }],
+  const headings = elements.flatMap((element, position) =>
+    element.anchor === undefined ? [] : [{ heading: getText(element), anchor: element.anchor, position }],
   );
-  return headings.map(({ heading, anchor, at }, index) => {
-    const keys = listFirstCellElements(elements.slice(at, headings[index + 1]?.at)).filter(({ tag }) => tag === 'code');
-    return { heading, anchor, keys: keys.map(getText).join(' ') };
+  return headings.map(({ heading, anchor, position }, index) => {
+    const sectionElements = elements.slice(position, headings[index + 1]?.position);
+    const codeElements = listFirstCellElements(sectionElements).filter(({ tag }) => tag === 'code');
+    return { heading, anchor, keys: codeElements.map(getText).join(' ') };
   });
 }
 
@@ -91,8 +99,8 @@ function convertNode(node: Nodes): readonly ManualPiece[] {
     case 'list':
       return [{ tag: node.ordered === true ? 'ol' : 'ul', children: convertChildren() }];
     case 'heading': {
-      // The anchor is derived as on GitHub. Headings are demoted by two levels, because the dialog's own title is an
-      // `h2`.
+      // The anchor is derived as on GitHub: `7. Test it` becomes `7-test-it`. Headings are demoted by two levels,
+      // because the dialog's own title is an `h2`.
       const anchor = convertChildren()
         .map(getText)
         .join('')

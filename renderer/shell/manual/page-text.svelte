@@ -34,7 +34,10 @@
   }
 </script>
 
-<!-- The snippet is on one line, because white space between the pieces would be rendered. -->
+<!--
+  Renders each piece as one of: a text, a picture, an element that is not a link, a link that can be followed, or the
+  bare content of any other link. The snippet is on one line, because white space between the pieces would be rendered.
+-->
 <!-- prettier-ignore -->
 {#snippet show(all: readonly ManualPiece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.picture !== undefined}<img src={findManualPictureUrl(piece.picture.url, page.path)} alt={piece.picture.alt} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
 

@@ -41,7 +41,7 @@ export class DaemonClient {
     const [method = '', template = ''] = endpoint.split(' ');
     const path = withQuery(withParameters(template, input.params ?? {}), input.query ?? {});
     const startedAt = performance.now();
-    const response = await this.request(method, path, input.body ?? null, input.timeout ?? 60);
+    const response = await this.request(method, path, input.body ?? null, input.timeout ?? DEFAULT_TIMEOUT_SECONDS);
     this.trace?.(`${method} ${path}: ${String(response.status)} in ${(performance.now() - startedAt).toFixed(0)} ms`);
     if (response.status === 200) return JSON.parse(response.body) as MicroOvnApi[E]['response'];
     throw new DaemonError(response.status, parseErrorText(response.status, response.body));
@@ -66,7 +66,7 @@ export class DaemonClient {
     try {
       return await new Promise<{ status: number; body: string }>((resolve, reject) => {
         const outgoing = request(options, (incoming) => {
-          collect(incoming).then((text) => {
+          readBody(incoming).then((text) => {
             resolve({ status: incoming.statusCode ?? 0, body: text });
           }, reject);
         });
@@ -74,28 +74,33 @@ export class DaemonClient {
         outgoing.end(payload);
       });
     } catch (thrown) {
+      // Go writes `GET` as `Get`.
       const verb = method.charAt(0) + method.slice(1).toLowerCase();
       const url = goQuote(`http://${CONTROL_SOCKET}${path}`);
       throw new CommandError(`${verb} ${url}: ${this.describeFailure(thrown)}`, { cause: thrown });
     }
   }
 
+  /** Describes a failed request in the words of Go's HTTP client, as MicroOVN would. */
   private describeFailure(thrown: unknown): string {
     if (!(thrown instanceof Error)) return String(thrown);
     if (thrown.name === 'AbortError' || thrown.name === 'TimeoutError') return 'context deadline exceeded';
     const { code = '', syscall } = thrown as NodeJS.ErrnoException;
-    const text = {
+    const goMessagesByCode = {
       ENOENT: 'no such file or directory',
       ECONNREFUSED: 'connection refused',
       EACCES: 'permission denied',
     };
     if (syscall === 'connect') {
-      return `dial unix ${this.socket}: connect: ${text[code as keyof typeof text] ?? thrown.message}`;
+      return `dial unix ${this.socket}: connect: ${goMessagesByCode[code as keyof typeof goMessagesByCode] ?? thrown.message}`;
     }
     return code === 'ECONNRESET' ? 'EOF' : thrown.message;
   }
 }
 
+const DEFAULT_TIMEOUT_SECONDS = 60;
+
+/** Fills in a path's parameters, such as `:name` in `/1.0/service/:name`. */
 function withParameters(template: string, parameters: Readonly<Record<string, string>>): string {
   return template.replace(/:(\w+)/g, (_, name: string) => encodeURIComponent(parameters[name] ?? ''));
 }
@@ -105,7 +110,7 @@ function withQuery(path: string, query: Readonly<Record<string, string | undefin
   return definedEntries.length === 0 ? path : `${path}?${new URLSearchParams(definedEntries).toString()}`;
 }
 
-async function collect(incoming: IncomingMessage): Promise<string> {
+async function readBody(incoming: IncomingMessage): Promise<string> {
   incoming.setEncoding('utf8');
   let text = '';
   for await (const chunk of incoming) text += String(chunk);

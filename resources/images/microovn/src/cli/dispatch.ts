@@ -19,8 +19,9 @@ export async function dispatch(
   const { path, rest } = findCommand([root], argv);
   const command = path.at(-1) ?? root;
   try {
-    // No subcommand matched, so any positional argument is a mistyped one.
-    if (command.commands !== undefined && path.length === 1) {
+    // The root command takes no arguments. If no subcommand matched, a positional argument is a mistyped subcommand.
+    const isRootCommand = path.length === 1;
+    if (command.commands !== undefined && isRootCommand) {
       const unknownWord = findFirstPositional(rest, path);
       if (unknownWord !== undefined) return reportUnknown(unknownWord, root, environment);
     }
@@ -36,8 +37,8 @@ export async function dispatch(
 }
 
 /**
- * Descends through the subcommands named in the arguments. Returns the command's path (the root command, then each
- * subcommand) and the remaining arguments.
+ * Descends through the subcommands named in the arguments. Returns the command's `path` (the root command, then each
+ * subcommand), and in `rest` the arguments without the subcommands' names.
  */
 function findCommand(path: CommandPath, argv: readonly string[]): { path: CommandPath; rest: readonly string[] } {
   const command = path.at(-1) ?? path[0];
@@ -54,8 +55,9 @@ function listFlags(command: MicroOvnCommand) {
 }
 
 function findFirstPositional(argv: readonly string[], path: CommandPath): string | undefined {
-  for (const index of findPositionalIndexes(argv, listFlags(path.at(-1) ?? path[0]))) return argv[index];
-  return undefined;
+  const command = path.at(-1) ?? path[0];
+  const [index] = findPositionalIndexes(argv, listFlags(command));
+  return index === undefined ? undefined : argv[index];
 }
 
 function reportUnknown(word: string, root: MicroOvnCommand, environment: CommandEnvironment): number {
@@ -68,17 +70,28 @@ function reportUnknown(word: string, root: MicroOvnCommand, environment: Command
   return 1;
 }
 
+/**
+ * Runs `help [command]`, which prints the help of the command that `argv` names. As in cobra, an unknown topic also
+ * exits with 0.
+ */
 function printHelpTopic(root: MicroOvnCommand, argv: readonly string[], environment: CommandEnvironment): number {
   const { positional } = parseFlags(argv, GLOBAL_FLAGS);
   const { path, rest } = findCommand([root], positional);
-  if (path.length === 1 && rest.length > 0) {
-    environment.err(`Unknown help topic [${rest.map((word) => `\`${word}\``).join(' ')}]\n${formatCobraUsage([root])}`);
+  const isUnknownTopic = path.length === 1 && rest.length > 0;
+  if (isUnknownTopic) {
+    const quotedTopic = rest.map((word) => `\`${word}\``).join(' ');
+    environment.err(`Unknown help topic [${quotedTopic}]\n${formatCobraUsage([root])}`);
   } else environment.out(formatCobraHelp(path));
   return 0;
 }
 
+/**
+ * Parses the flags of the last command in `path` and checks its arguments. Then prints its help, version or usage, or
+ * runs it.
+ */
 async function execute(path: CommandPath, argv: readonly string[], environment: CommandEnvironment): Promise<void> {
   const command = path.at(-1) ?? path[0];
+  // A `raw` command accepts any arguments, even `--help`, so none are parsed.
   const { positional, flags } = parseFlags(command.raw ? [] : argv, listFlags(command));
   if (flags.bool('help') || command.run === undefined) return environment.out(formatCobraHelp(path));
   const problem = command.args?.(positional, formatCommandPath(path)) ?? null;

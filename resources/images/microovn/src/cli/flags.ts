@@ -57,7 +57,7 @@ const FALSE_VALUES = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
  */
 export function parseFlags(argv: readonly string[], declared: readonly Flag[]): ParsedFlags {
   const positional: string[] = [];
-  const given = new Map<string, string[]>();
+  const valuesByName = new Map<string, string[]>();
   const remaining = [...argv];
   const assign = (flag: Flag, value: string) => {
     const problem = findValueProblem(flag, value);
@@ -65,7 +65,7 @@ export function parseFlags(argv: readonly string[], declared: readonly Flag[]): 
       const flagName = flag.shorthand === undefined ? `--${flag.name}` : `-${flag.shorthand}, --${flag.name}`;
       throw new CommandError(`invalid argument ${goQuote(value)} for ${goQuote(flagName)} flag: ${problem}`);
     }
-    given.set(flag.name, [...(given.get(flag.name) ?? []), value]);
+    valuesByName.set(flag.name, [...(valuesByName.get(flag.name) ?? []), value]);
   };
   for (let argument = remaining.shift(); argument !== undefined; argument = remaining.shift()) {
     if (argument === '--') {
@@ -76,12 +76,17 @@ export function parseFlags(argv: readonly string[], declared: readonly Flag[]): 
     else if (argument.startsWith('--')) parseLong(argument, declared, remaining, assign);
     else parseShort(argument, declared, remaining, assign);
   }
-  return { positional, flags: new FlagValues(declared, given) };
+  return { positional, flags: new FlagValues(declared, valuesByName) };
 }
 
 type Assign = (flag: Flag, value: string) => void;
 
+/**
+ * Parses `--name=value`, `--name value`, or `--name` for a bool. A separate value is removed from `remaining`, the
+ * arguments not yet parsed.
+ */
 function parseLong(argument: string, declared: readonly Flag[], remaining: string[], assign: Assign): void {
+  // `value` is undefined if there is no `=`.
   const [, name = '', value] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(argument) ?? [];
   if (name === '' || name.startsWith('-')) throw new CommandError(`bad flag syntax: ${argument}`);
   const flag = declared.find((candidate) => candidate.name === name);
@@ -93,6 +98,10 @@ function parseLong(argument: string, declared: readonly Flag[], remaining: strin
   assign(flag, nextArgument);
 }
 
+/**
+ * Parses an argument such as `-df` letter by letter. Bool flags can follow each other. The first flag with a value ends
+ * the argument: the value is the rest of it (`-n=5`, `-n5`), or is removed from `remaining` (`-n 5`).
+ */
 function parseShort(argument: string, declared: readonly Flag[], remaining: string[], assign: Assign): void {
   for (let letters = argument.slice(1); letters !== '';) {
     const letter = String.fromCodePoint(letters.codePointAt(0) ?? 0);
@@ -115,6 +124,7 @@ function parseShort(argument: string, declared: readonly Flag[], remaining: stri
   }
 }
 
+/** Returns Go's error message if a value is not valid for the flag's kind, and otherwise `null`. */
 function findValueProblem(flag: Flag, value: string): string | null {
   const syntaxError = (parser: string) => `strconv.${parser}: parsing ${goQuote(value)}: invalid syntax`;
   switch (flag.kind) {
@@ -123,6 +133,7 @@ function findValueProblem(flag: Flag, value: string): string | null {
     case 'integer':
       return /^[-+]?\d+$/.test(value) ? null : syntaxError('ParseInt');
     case 'decimal':
+      // E.g. `3`, `-1.5`, `.5` or `1e3`.
       return /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(value) ? null : syntaxError('ParseFloat');
     case 'text':
     case 'list':
@@ -140,9 +151,11 @@ export function* findPositionalIndexes(argv: readonly string[], declared: readon
     const argument = argv[index] ?? '';
     if (argument === '--') return;
     // A flag that is not a bool takes the next argument as its value, which is skipped.
-    if (argument.startsWith('--') && !argument.includes('=')) {
+    const isLongFlagWithoutValue = argument.startsWith('--') && !argument.includes('=');
+    const isSingleShortFlag = argument.startsWith('-') && argument.length === 2;
+    if (isLongFlagWithoutValue) {
       if (!isBool((flag) => flag.name === argument.slice(2))) index++;
-    } else if (argument.startsWith('-') && argument.length === 2) {
+    } else if (isSingleShortFlag) {
       if (!isBool((flag) => flag.shorthand === argument.slice(1))) index++;
     } else if (argument !== '' && !argument.startsWith('-')) yield index;
   }

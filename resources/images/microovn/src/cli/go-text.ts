@@ -19,8 +19,9 @@ export function goQuote(text: string): string {
   for (const character of text) {
     const escape = ESCAPES.get(character);
     const codePoint = character.codePointAt(0) ?? 0;
+    const isAsciiControl = codePoint < 0x20 || codePoint === 0x7f;
     if (escape !== undefined) quoted += escape;
-    else if (codePoint < 0x20 || codePoint === 0x7f) quoted += `\\x${codePoint.toString(16).padStart(2, '0')}`;
+    else if (isAsciiControl) quoted += `\\x${codePoint.toString(16).padStart(2, '0')}`;
     // Unprintable Unicode: control and format characters, and every separator except the space.
     else if (/\p{C}|\p{Zl}|\p{Zp}|(?! )\p{Zs}/u.test(character))
       quoted +=
@@ -34,7 +35,10 @@ export function goQuote(text: string): string {
 
 /** Formats a single character like Go's `%q`: `'x'`. */
 export function goQuoteRune(character: string): string {
-  return character === "'" ? "'\\''" : `'${goQuote(character).slice(1, -1).replace('\\"', '"')}'`;
+  if (character === "'") return "'\\''";
+  // Between single quotes, a double quote needs no escape.
+  const escaped = goQuote(character).slice(1, -1).replace('\\"', '"');
+  return `'${escaped}'`;
 }
 
 /** Formats a time (milliseconds since 1970) like Go, e.g. `2036-06-22 13:37:19 +0000 UTC`; `null` is Go's zero time. */

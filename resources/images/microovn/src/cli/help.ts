@@ -41,10 +41,11 @@ export function formatCobraUsage(path: CommandPath): string {
     lines.push(...commands.map(({ name, short }) => `  ${name.padEnd(width)} ${short}`));
   }
   const commandFlags = command.flags ?? [];
-  if (path.length === 1) lines.push('', 'Flags:', ...flagLines(GLOBAL_FLAGS));
+  const isRootCommand = path.length === 1;
+  if (isRootCommand) lines.push('', 'Flags:', ...formatFlagLines(GLOBAL_FLAGS));
   else {
-    if (commandFlags.length > 0) lines.push('', 'Flags:', ...flagLines(commandFlags));
-    lines.push('', 'Global Flags:', ...flagLines(GLOBAL_FLAGS));
+    if (commandFlags.length > 0) lines.push('', 'Flags:', ...formatFlagLines(commandFlags));
+    lines.push('', 'Global Flags:', ...formatFlagLines(GLOBAL_FLAGS));
   }
   if (commands.length > 0) {
     lines.push('', `Use "${formatCommandPath(path)} [command] --help" for more information about a command.`);
@@ -52,14 +53,18 @@ export function formatCobraUsage(path: CommandPath): string {
   return `${lines.join('\n')}\n`;
 }
 
-function flagLines(flags: readonly Flag[]): string[] {
+/** Formats flags as two aligned columns, e.g. `  -f, --format FORMAT   Output FORMAT (default table)`. */
+function formatFlagLines(flags: readonly Flag[]): string[] {
   const valueLabelsByKind = { bool: '', text: ' string', list: ' string', integer: ' int', decimal: ' float' };
   const rows = flags.map((flag) => {
+    // A word in back quotes in the description names the flag's value. Without one, the flag's kind is shown.
     const [, valueName] = /`([^`]+)`/.exec(flag.usage) ?? [];
     const shorthandText = flag.shorthand === undefined ? '    ' : `-${flag.shorthand}, `;
-    const defaultText = ['', '0', undefined].includes(flag.defaultValue) ? '' : ` (default ${flag.defaultValue ?? ''})`;
+    const hasEmptyDefault = ['', '0', undefined].includes(flag.defaultValue);
+    const defaultText = hasEmptyDefault ? '' : ` (default ${flag.defaultValue ?? ''})`;
+    const valueLabel = valueName === undefined ? valueLabelsByKind[flag.kind] : ` ${valueName}`;
     return {
-      left: `  ${shorthandText}--${flag.name}${valueName === undefined ? valueLabelsByKind[flag.kind] : ` ${valueName}`}`,
+      left: `  ${shorthandText}--${flag.name}${valueLabel}`,
       right: flag.usage.replaceAll('`', '') + defaultText,
     };
   });

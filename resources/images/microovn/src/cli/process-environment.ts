@@ -26,30 +26,30 @@ export function createProcessEnvironment(): CommandEnvironment & { close(): void
 /** Creates a reader that opens stdin only when it is needed, because an open stdin keeps the process running. */
 function lineReader() {
   let chunks: AsyncIterator<unknown> | null = null;
-  let pending = '';
+  let unreadText = '';
   /** Appends the next chunk to `pending`. Returns false at the end of the input. */
   const readChunk = async () => {
     chunks ??= process.stdin.setEncoding('utf8')[Symbol.asyncIterator]();
     const { done, value } = await chunks.next();
-    if (!done) pending += String(value);
+    if (!done) unreadText += String(value);
     return !done;
   };
   const take = (length: number) => {
-    const taken = pending.slice(0, length);
-    pending = pending.slice(length);
+    const taken = unreadText.slice(0, length);
+    unreadText = unreadText.slice(length);
     return taken;
   };
   return {
     readLine: async () => {
-      while (!pending.includes('\n')) {
+      while (!unreadText.includes('\n')) {
         const hasMore = await readChunk();
-        if (!hasMore) return pending === '' ? null : take(pending.length);
+        if (!hasMore) return unreadText === '' ? null : take(unreadText.length);
       }
-      return take(pending.indexOf('\n') + 1).replace(/\r?\n$/, '');
+      return take(unreadText.indexOf('\n') + 1).replace(/\r?\n$/, '');
     },
     readAll: async () => {
       while (await readChunk());
-      return take(pending.length);
+      return take(unreadText.length);
     },
     close: () => {
       if (chunks !== null) process.stdin.destroy();
@@ -66,9 +66,10 @@ function hostAddress(): string | null {
     index: interfaceIndex(name),
     addresses: addresses.map(({ address }) => address),
   }));
-  const management = process.env['QUORATE_MGMT']?.replace(/\/.*$/, '');
+  // Remove the prefix length, such as `/24`.
+  const managementAddress = process.env['QUORATE_MGMT']?.replace(/\/.*$/, '');
   const allAddresses = interfaces.flatMap(({ addresses }) => addresses);
-  return allAddresses.find((address) => address === management) ?? findFirstGlobalAddress(interfaces);
+  return allAddresses.find((address) => address === managementAddress) ?? findFirstGlobalAddress(interfaces);
 }
 
 function interfaceIndex(name: string): number {

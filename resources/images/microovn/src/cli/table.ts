@@ -10,10 +10,17 @@ export interface TextTable {
  */
 export function formatFramedTable(table: TextTable): string {
   const widths = columnWidths(table);
-  const rule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
+  const horizontalRule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |\n`;
-  const rows = table.rows.map((row) => line(row.map((cell, column) => alignLeft(cell, widths[column] ?? 0))) + rule);
-  return rule + line(table.header.map((cell, column) => centre(cell, widths[column] ?? 0))) + rule + rows.join('');
+  const rows = table.rows.map(
+    (row) => line(row.map((cell, column) => alignLeft(cell, widths[column] ?? 0))) + horizontalRule,
+  );
+  return (
+    horizontalRule +
+    line(table.header.map((cell, column) => centre(cell, widths[column] ?? 0))) +
+    horizontalRule +
+    rows.join('')
+  );
 }
 
 /** Formats a table without lines, with two spaces before, between and after the columns. */
@@ -36,19 +43,19 @@ export function formatCsvTable(table: TextTable): string {
 
 function columnWidths(table: TextTable): number[] {
   return table.header.map((title, column) =>
-    Math.max(width(title), ...table.rows.map((row) => width(row[column] ?? ''))),
+    Math.max(countCharacters(title), ...table.rows.map((row) => countCharacters(row[column] ?? ''))),
   );
 }
 
-function width(text: string): number {
+function countCharacters(text: string): number {
   return [...text].length;
 }
 
-function alignLeft(text: string, columns: number): string {
-  return text + ' '.repeat(columns - width(text));
+function alignLeft(text: string, columnWidth: number): string {
+  return text + ' '.repeat(columnWidth - countCharacters(text));
 }
 
-function centre(text: string, columns: number): string {
-  const gap = columns - width(text);
+function centre(text: string, columnWidth: number): string {
+  const gap = columnWidth - countCharacters(text);
   return ' '.repeat(Math.floor(gap / 2)) + text + ' '.repeat(Math.ceil(gap / 2));
 }

@@ -22,6 +22,7 @@ function formatValue(value: YamlValue, indent: number): string {
   if (entries.length === 0) return '{}';
   return entries
     .map(([key, item]) => {
+      // A list is not indented below its key.
       const nested = formatValue(item, isList(item) ? indent : indent + 2);
       return `\n${pad}${key}:${nested.startsWith('\n') ? '' : ' '}${nested}`;
     })
@@ -43,8 +44,10 @@ function formatString(text: string, indent: number): string {
 
 function needsQuotes(text: string): boolean {
   const isOneLineWithSafeStart = /^[\w/.(][^\n]*$/.test(text);
+  // A colon that would end a key, a `#` that would start a comment, or white space at either end.
   const hasYamlSyntax = /: |:$| #|^\s|\s$/.test(text);
   const looksLikeKeyword = /^(true|false|yes|no|on|off|y|n|null|~)$/i.test(text);
+  // E.g. `42`, `1_000.5`, `1e3`, `.5`, `0xff` or `0o17`.
   const looksLikeNumber = /^[-+]?(\d[\d_]*\.?[\d_]*(e[-+]?\d+)?|\.\d+|0x[\da-f]+|0o?[0-7]+)$/i.test(text);
   return !isOneLineWithSafeStart || hasYamlSyntax || looksLikeKeyword || looksLikeNumber;
 }

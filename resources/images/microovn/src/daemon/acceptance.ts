@@ -11,10 +11,12 @@ import { secretHash } from './token.ts';
 import { listCertificateDnsNames } from './x509.ts';
 
 /**
- * Admits a node to the MicroOVN cluster if it presents the secret of a join token. The token is consumed and the member
- * added in one transaction, so that a token works only once, and at most three members get `central` even if several
- * join at the same time.
- * @param certificate the certificate that the node presented, which identifies it from then on
+ * Admits a node to the MicroOVN cluster if it presents the secret of a join token, and returns what the node needs to
+ * start its services.
+ * The token is consumed and the member added in one transaction. So a token works only once, and at most three members
+ * get `central`, even if several nodes join at the same time.
+ * @param member this node, which is already a member
+ * @param certificate the certificate that the joining node presented, which identifies that node from then on
  * @throws DaemonApiError with MicroOVN's message, e.g. `CoreTokenRecord not found`, `Token expired`
  */
 export async function acceptJoin(
@@ -28,21 +30,23 @@ export async function acceptJoin(
     throw new DaemonApiError(400, `Cluster member name "${request.name}" is not a valid FQDN: ${problem}`);
   let services: readonly MicroOvnService[] = [];
   try {
-    await member.database.change((snapshot) => {
-      const token = snapshot.tokens.find((other) => other.secretHash === hash);
+    // The callback checks the database's current contents, and returns the operations of the transaction.
+    await member.database.change((contents) => {
+      const token = contents.tokens.find((other) => other.secretHash === hash);
       if (token === undefined) throw new DaemonApiError(404, 'CoreTokenRecord not found');
       const canExpire = token.expires !== 0;
       if (canExpire && token.expires < Date.now()) throw new DaemonApiError(403, 'Token expired');
       if (request.name !== token.name || !listCertificateDnsNames(certificate).includes(token.name))
         throw new DaemonApiError(403, 'Joining server certificate SAN does not contain join token name');
-      if (snapshot.members.some((other) => other.name === request.name))
+      if (contents.members.some((other) => other.name === request.name))
         throw new DaemonApiError(409, 'This "core_cluster_members" entry already exists');
-      if (snapshot.members.some((other) => other.address === request.address))
+      if (contents.members.some((other) => other.address === request.address))
         throw new DaemonApiError(409, `Remote with address "${request.address}" exists`);
-      services = request.services ?? chooseDefaultServices(snapshot);
+      services = request.services ?? chooseDefaultServices(contents);
       const { name, address, encapIp } = request;
+      // The services are only `planned` until the joining node has started them.
       const row = { name, address, encapIp, certificate: certificate.toString(), planned: services };
-      return [...consumeJoinToken(token.name, hash), insertMember(row, snapshot)];
+      return [...consumeJoinToken(token.name, hash), insertMember(row, contents)];
     });
   } catch (error) {
     if (error instanceof TransactionError && error.kind === 'unique')
@@ -50,16 +54,16 @@ export async function acceptJoin(
     throw error;
   }
   // Wait until this node sees the new row, so that the response lists the new member too.
-  const snapshot = await member.database.waitFor(
+  const contents = await member.database.waitFor(
     (current) => (current.members.some(({ name }) => name === request.name) ? current : null),
     10_000,
     'context deadline exceeded',
   );
   return {
     cluster: member.identity.cluster,
-    authority: getClusterAuthority(snapshot),
-    members: snapshot.members,
+    authority: getClusterAuthority(contents),
+    members: contents.members,
     services,
-    centrals: listCentralAddresses(snapshot),
+    centrals: listCentralAddresses(contents),
   };
 }

@@ -33,6 +33,10 @@ interface RaftServer {
 /**
  * Controls this node's `ovsdb-server` for MicroOVN's own cluster database (the runit service `cluster`). Its methods
  * must not be called concurrently.
+ * The server runs as a Raft voter or as a non-voting relay. The file `paths.databaseMode` records which, and is missing
+ * if there is no server.
+ * A member has two addresses here: its daemon address, `ip:6686`, which identifies it, and its Raft address,
+ * `ssl:ip:6645`. To *kick* a server is OVSDB's term for removing it from the Raft cluster.
  */
 export class ClusterServer {
   constructor(private readonly paths: MicroOvnPaths) {}
@@ -109,9 +113,9 @@ export class ClusterServer {
   }
 
   /**
-   * Removes every server with that Raft address, e.g. `ssl:172.28.31.12:6645`. It removes them by ID, because a rebuilt
-   * server shares its address with its old entry, and OVSDB then finds neither by address (ovsdb/raft.c
-   * raft_lookup_server_best_match).
+   * Removes every server that has this Raft address, e.g. `ssl:172.28.31.12:6645`.
+   * The servers are kicked by id. A rebuilt server shares its address with its old entry, and OVSDB then finds neither
+   * by address (see `raft_lookup_server_best_match` in ovsdb/raft.c).
    */
   kickServer(address: string): Promise<void> {
     return this.#kickAll((server) => server.address === address);
@@ -141,7 +145,7 @@ export class ClusterServer {
       try {
         await unixctl(this.paths.databaseControl, 'cluster/kick', [DATABASE_NAME, id]);
       } catch (error) {
-        // The heartbeat may have kicked it in the meantime.
+        // The leader's periodic heartbeat round may have kicked the same server in the meantime.
         if (!(error instanceof Error && error.message.includes('unknown server'))) throw error;
       }
     }

@@ -28,8 +28,10 @@ import { encodeJoinToken, createTokenSecret, secretHash } from './token.ts';
 import { findCaProblem, fingerprint } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
-const STATUS_TIMEOUT_MS = 3000;
-const PEER_TIMEOUT_MS = 30_000;
+/** How long another member may take to accept a connection, or to respond to a simple query. */
+const QUICK_CALL_TIMEOUT_MS = 3000;
+/** How long another member may take to enable or disable a service. */
+const SERVICE_CHANGE_TIMEOUT_MS = 30_000;
 
 /**
  * The part of the `Daemon` that the handlers use. `requireMember` throws if this node is not a member, or was removed
@@ -43,51 +45,58 @@ interface ControlledDaemon {
   resetAndExit(): void;
 }
 
-/** Creates the handlers for the daemon's control socket, which serve the `microovn` command on this node. */
+/**
+ * Creates the handlers for the daemon's control socket, which serve the `microovn` command on this node. There is one
+ * handler for each endpoint, and the messages of errors are MicroOVN's.
+ * Most handlers use the cluster database of the local member. `database.ready()` returns its current contents, and
+ * throws if it is unavailable. `database.change()` runs a transaction. Work that concerns another member is forwarded
+ * to that member's daemon with `callMember`.
+ */
 export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
-  const member = () => daemon.requireMember();
+  const requireLocalMember = () => daemon.requireMember();
   return {
     'POST /core/control': async ({ body }) => {
       await daemon.bootstrapOrJoin(body);
       return null;
     },
     'GET /core/1.0/ready': () => Promise.resolve(daemon.getReadiness()),
-    'GET /core/1.0/cluster': () => listMembers(member()),
+    'GET /core/1.0/cluster': () => listMembers(requireLocalMember()),
     'DELETE /core/1.0/cluster/:name': async ({ params, query }) => {
       const localMember = daemon.requireMemberEvenIfRemoved();
+      // True if the removed member is this node.
       const hasLeft = await removeMember(localMember, params.name, query.force === 'true');
       if (hasLeft) daemon.resetAndExit();
       return null;
     },
-    'POST /core/1.0/tokens': async ({ body }) => ({ token: await issueToken(member(), body) }),
+    'POST /core/1.0/tokens': async ({ body }) => ({ token: await issueToken(requireLocalMember(), body) }),
     'GET /1.0/services': async () => {
-      const { members } = await member().database.ready();
+      const { members } = await requireLocalMember().database.ready();
       return members.map(({ name, address, services }) => ({ name, address, services }));
     },
     'PUT /1.0/service/:name': ({ params, query }) =>
-      changeServiceOnTarget(member(), query.target, 'PUT', `/1.0/service/${params.name}`, (localMember) =>
+      changeServiceOnTarget(requireLocalMember(), query.target, 'PUT', `/1.0/service/${params.name}`, (localMember) =>
         localMember.enable(params.name),
       ),
     'DELETE /1.0/service/:name': ({ params, query }) => {
       const allowsLastCentral = query.allowDisableLastCentral === 'true';
       const path = `/1.0/service/${params.name}${allowsLastCentral ? '?allowDisableLastCentral=true' : ''}`;
-      return changeServiceOnTarget(member(), query.target, 'DELETE', path, (localMember) =>
+      return changeServiceOnTarget(requireLocalMember(), query.target, 'DELETE', path, (localMember) =>
         localMember.disable(params.name, allowsLastCentral),
       );
     },
     'GET /1.0/certificates': async () => {
-      const localMember = member();
+      const localMember = requireLocalMember();
       const { config } = await localMember.database.ready();
       return localMember.pki.list(await localMember.certificateNames(), config.get(configKey.caAutoRenew) === 'yes');
     },
-    'PUT /1.0/certificates/:name': ({ params }) => reissue(member(), params.name),
-    'PUT /1.0/ca': ({ body }) => setAuthority(member(), body),
+    'PUT /1.0/certificates/:name': ({ params }) => reissue(requireLocalMember(), params.name),
+    'PUT /1.0/ca': ({ body }) => setAuthority(requireLocalMember(), body),
     'GET /1.0/config': async ({ query }) => {
-      const { config } = await member().database.ready();
+      const { config } = await requireLocalMember().database.ready();
       return { value: config.get(validateConfigKey(query.key)) ?? null };
     },
     'PUT /1.0/config': async ({ body }) => {
-      const localMember = member();
+      const localMember = requireLocalMember();
       const key = validateConfigKey(body.key);
       const problem = findCentralAddressesProblem(body.value, (text) => isIP(text) !== 0);
       if (problem !== null) throw new DaemonApiError(400, `configuration for key '${key}' not valid: ${problem}`);
@@ -95,50 +104,54 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
       return null;
     },
     'DELETE /1.0/config': async ({ query }) => {
-      const localMember = member();
+      const localMember = requireLocalMember();
       const key = validateConfigKey(query.key);
       await localMember.database.change(() => [deleteConfig(key)]);
       return null;
     },
     'GET /1.0/ovsdb/schema/:database/active': async ({ params }) => {
-      const localMember = member();
+      const localMember = requireLocalMember();
       const centrals = listCentralAddresses(await localMember.database.ready());
       return { version: await localMember.services.activeSchema(params.database, centrals) };
     },
     'GET /1.0/ovsdb/schema/:database/expected/all': async ({ params }) => {
-      const localMember = member();
+      const localMember = requireLocalMember();
       const { members } = await localMember.database.ready();
-      return Promise.all(members.map((other) => getExpectedSchema(localMember, other, params.database)));
+      return Promise.all(members.map((memberRow) => getExpectedSchema(localMember, memberRow, params.database)));
     },
   };
 }
 
 async function listMembers(localMember: NodeMember): Promise<readonly ClusterMember[]> {
-  let snapshot: ClusterContents;
+  let contents: ClusterContents;
   try {
-    snapshot = await localMember.database.ready();
+    contents = await localMember.database.ready();
   } catch (error) {
     throw new DaemonApiError(500, `Failed to get cluster members: ${describeThrownValue(error)}`);
   }
   return Promise.all(
-    snapshot.members.map(async (other) => ({
-      name: other.name,
-      address: other.address,
-      certificate: other.certificate,
-      role: other.role,
-      schemaInternalVersion: other.schemaInternal,
-      schemaExternalVersion: other.schemaExternal,
-      lastHeartbeat: other.lastHeartbeat,
-      status: await getMemberStatus(localMember, other),
-      extensions: other.extensions,
+    contents.members.map(async (memberRow) => ({
+      name: memberRow.name,
+      address: memberRow.address,
+      certificate: memberRow.certificate,
+      role: memberRow.role,
+      schemaInternalVersion: memberRow.schemaInternal,
+      schemaExternalVersion: memberRow.schemaExternal,
+      lastHeartbeat: memberRow.lastHeartbeat,
+      status: await getMemberStatus(localMember, memberRow),
+      extensions: memberRow.extensions,
     })),
   );
 }
 
-async function getMemberStatus(localMember: NodeMember, other: ClusterMemberRow): Promise<MemberStatus> {
-  return (await localMember.isResponsive(other, STATUS_TIMEOUT_MS)) ? 'ONLINE' : 'UNREACHABLE';
+async function getMemberStatus(localMember: NodeMember, memberRow: ClusterMemberRow): Promise<MemberStatus> {
+  return (await localMember.isResponsive(memberRow, QUICK_CALL_TIMEOUT_MS)) ? 'ONLINE' : 'UNREACHABLE';
 }
 
+/**
+ * Issues a join token for a name. The database stores only a hash of the token's secret. The token also tells the
+ * joining node where the members are, and how to recognise the cluster's certificate.
+ */
 async function issueToken(
   localMember: NodeMember,
   body: { name: string; expireAfterSeconds: number },
@@ -178,16 +191,20 @@ async function changeServiceOnTarget(
 ): Promise<ServiceChange> {
   const { members } = await localMember.database.ready();
   if (target === undefined || target === localMember.identity.name) return changeLocally(localMember);
-  const other = members.find(({ name }) => name === target);
-  if (other === undefined)
+  const memberRow = members.find(({ name }) => name === target);
+  if (memberRow === undefined)
     throw new DaemonApiError(
       404,
       `Failed to get cluster member for request target name "${target}": CoreClusterMember not found`,
     );
-  const call = { method, path, connectTimeoutMs: STATUS_TIMEOUT_MS, responseTimeoutMs: PEER_TIMEOUT_MS };
-  return (await localMember.callMember(other.address, call)) as ServiceChange;
+  const call = { method, path, connectTimeoutMs: QUICK_CALL_TIMEOUT_MS, responseTimeoutMs: SERVICE_CHANGE_TIMEOUT_MS };
+  return (await localMember.callMember(memberRow.address, call)) as ServiceChange;
 }
 
+/**
+ * Reissues one certificate of this member, or those of all its enabled services. A failure is logged, and does not stop
+ * the others.
+ */
 async function reissue(
   localMember: NodeMember,
   requested: (typeof CERTIFICATE_NAMES)[number] | 'all',
@@ -213,15 +230,20 @@ async function reissue(
   return { reissued, failed };
 }
 
-/** Replaces the cluster's CA with the given one or a generated one, and reissues the certificates of all members. */
+/**
+ * Replaces the cluster's CA (certificate authority), and reissues the certificates of all members. A member that fails
+ * is reported in `errors`.
+ * @param givenAuthority the user's own CA, or null to generate one. If it is invalid or already in use, nothing
+ *   changes.
+ */
 async function setAuthority(
   localMember: NodeMember,
   givenAuthority: { certificate: string; key: string } | null,
 ): Promise<CaResult> {
-  const snapshot = await localMember.database.ready();
+  const contents = await localMember.database.ready();
   const caProblem = givenAuthority === null ? null : findCaProblem(givenAuthority);
   const isAlreadyInUse =
-    givenAuthority !== null && caProblem === null && isCurrentCaCertificate(givenAuthority.certificate, snapshot);
+    givenAuthority !== null && caProblem === null && isCurrentCaCertificate(givenAuthority.certificate, contents);
   if (caProblem !== null || isAlreadyInUse) {
     writeDaemonLog(`certificates: the CA was not replaced: ${caProblem ?? 'it is the one in use'}`);
     return { issued: false, hosts: [], errors: [] };
@@ -232,13 +254,12 @@ async function setAuthority(
   await localMember.database.change(() => replaceAuthority(authority, autoRenew));
   const errors: string[] = [];
   const hosts = await Promise.all(
-    snapshot.members.map(async (other) => {
+    contents.members.map(async (memberRow) => {
       try {
-        return [
-          { host: other.name, services: (await reissueOnMember(localMember, other, authority.certificate)).services },
-        ];
+        const { services } = await reissueOnMember(localMember, memberRow, authority.certificate);
+        return [{ host: memberRow.name, services }];
       } catch (error) {
-        errors.push(`${other.name}: ${describeThrownValue(error)}`);
+        errors.push(`${memberRow.name}: ${describeThrownValue(error)}`);
         return [];
       }
     }),
@@ -246,22 +267,24 @@ async function setAuthority(
   return { issued: true, hosts: hosts.flat(), errors };
 }
 
+/** Has a member, which may be this one, reissue all its certificates. `certificate` is that of the new CA. */
 async function reissueOnMember(
   localMember: NodeMember,
-  other: ClusterMemberRow,
+  memberRow: ClusterMemberRow,
   certificate: string,
 ): Promise<PeerReissueResponse> {
-  if (other.name === localMember.identity.name) return reissueAllCertificates(localMember, certificate);
+  if (memberRow.name === localMember.identity.name) return reissueAllCertificates(localMember, certificate);
   const call = { method: 'PUT', path: '/core/internal/certificates', body: { certificate } } as const;
-  return (await localMember.callMember(other.address, {
+  return (await localMember.callMember(memberRow.address, {
     ...call,
-    connectTimeoutMs: STATUS_TIMEOUT_MS,
+    connectTimeoutMs: QUICK_CALL_TIMEOUT_MS,
     responseTimeoutMs: 15_000,
   })) as PeerReissueResponse;
 }
 
-function isCurrentCaCertificate(certificate: string, snapshot: ClusterContents): boolean {
-  return fingerprint(certificate) === fingerprint(snapshot.config.get(configKey.caCertificate) ?? certificate);
+/** Whether a certificate is that of the cluster's CA. Also true if the cluster has no CA. */
+function isCurrentCaCertificate(certificate: string, contents: ClusterContents): boolean {
+  return fingerprint(certificate) === fingerprint(contents.config.get(configKey.caCertificate) ?? certificate);
 }
 
 function validateConfigKey(key: string): string {
@@ -270,25 +293,29 @@ function validateConfigKey(key: string): string {
   return key;
 }
 
+/**
+ * Queries which schema version of an OVN database a member's software expects. A failure is returned as `problem`, not
+ * thrown.
+ */
 async function getExpectedSchema(
   localMember: NodeMember,
-  other: ClusterMemberRow,
+  memberRow: ClusterMemberRow,
   database: 'nb' | 'sb',
 ): Promise<ExpectedSchema> {
-  if (other.name === localMember.identity.name)
-    return { member: other.name, version: readExpectedSchemaVersion(database), problem: null };
+  if (memberRow.name === localMember.identity.name)
+    return { member: memberRow.name, version: readExpectedSchemaVersion(database), problem: null };
   try {
     const path = `/1.0/ovsdb/schema/${database}/expected`;
     const call = {
       method: 'GET',
       path,
-      connectTimeoutMs: STATUS_TIMEOUT_MS,
-      responseTimeoutMs: STATUS_TIMEOUT_MS,
+      connectTimeoutMs: QUICK_CALL_TIMEOUT_MS,
+      responseTimeoutMs: QUICK_CALL_TIMEOUT_MS,
     } as const;
-    const { version } = (await localMember.callMember(other.address, call)) as { version: string };
-    return { member: other.name, version, problem: null };
+    const { version } = (await localMember.callMember(memberRow.address, call)) as { version: string };
+    return { member: memberRow.name, version, problem: null };
   } catch (error) {
     const isMissingApi = error instanceof DaemonApiError && error.status === 404;
-    return { member: other.name, version: null, problem: isMissingApi ? 'missing-api' : 'unreachable' };
+    return { member: memberRow.name, version: null, problem: isMissingApi ? 'missing-api' : 'unreachable' };
   }
 }

@@ -32,6 +32,10 @@ export class Daemon {
     private readonly electionTimer: number,
   ) {}
 
+  /**
+   * Starts the daemon. It first rolls back a bootstrap or join that was interrupted. If the node has a stored identity,
+   * it is a member, and resumes that role.
+   */
   async start(): Promise<void> {
     makeFolders(this.paths);
     keepLogsSmall(this.paths.logs);
@@ -67,6 +71,10 @@ export class Daemon {
     return this.#member;
   }
 
+  /**
+   * Reports the state of the cluster database. Without a connection (`snapshot` is null), it is `starting` for the
+   * daemon's first 10 seconds, and then `offline`.
+   */
   getReadiness(): ReadyResponse {
     const member = this.#member;
     if (member === null) return { database: 'uninitialised', name: null, address: null };
@@ -77,7 +85,8 @@ export class Daemon {
   }
 
   /**
-   * Bootstraps a new cluster, or joins an existing one. If that fails after it has changed the node, the node is reset.
+   * Bootstraps a new cluster, or joins an existing one. A `FormationError` means that this failed after it had changed
+   * the node, so the node is reset.
    */
   async bootstrapOrJoin(request: ControlRequest): Promise<void> {
     if (this.#member !== null || this.#isBusy)
@@ -125,6 +134,10 @@ export class Daemon {
     return { electionTimer: this.electionTimer, onRemoved: () => this.resetAndExit() };
   }
 
+  /**
+   * Serves the REST interface on the control socket, and at `TYPED_COMMAND_PATH` whole `microovn` command lines that
+   * users type.
+   */
   async #serveControlSocket(): Promise<void> {
     rmSync(this.paths.control, { force: true });
     const routes = createControlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;

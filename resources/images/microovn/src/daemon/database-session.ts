@@ -38,8 +38,8 @@ export class DatabaseSession {
 
   /**
    * Opens a session with a server that is connected to a majority.
-   * @param generation the minimum generation (change counter) of the contents. A server that has just joined is
-   *   connected before it is up to date, and acting on stale contents would undo decisions
+   * @param generation the minimum generation (change counter) of the contents. A server that has just joined counts as
+   *   connected before it is up to date, and acting on its stale contents would undo decisions.
    * @throws Error if the server is not connected, or does not respond or catch up in time
    */
   static async open(source: DatabaseSource, generation: number): Promise<DatabaseSession> {
@@ -94,9 +94,13 @@ export class DatabaseSession {
     this.#rpc.close();
   }
 
+  /**
+   * Starts the two monitors, named `server` and `contents`. A monitor responds with the initial contents of its tables,
+   * and then sends each change as an `update2` notification.
+   */
   async #startMonitors(): Promise<void> {
-    // An update can arrive in the same chunk as a monitor's initial contents, before those are stored. Buffer such
-    // updates until then.
+    // An update can arrive in the same chunk as a monitor's initial contents, before those are stored. So each monitor
+    // has a buffer for updates, which is deleted once its initial contents are stored.
     const earlyUpdates = new Map<OvsdbTables, Json[]>([
       [this.#serverTables, []],
       [this.#contentTables, []],
@@ -117,10 +121,12 @@ export class DatabaseSession {
       for (const updates of earlyUpdates.get(tables) ?? []) tables.apply(updates);
       earlyUpdates.delete(tables);
     };
+    // Tell the server to keep the connection open when a database is added, removed or converted.
     await this.#rpc.call('set_db_change_aware', [true], 2000);
     const columns = ['name', 'model', 'connected', 'leader'];
     await startMonitor(this.#serverTables, ['_Server', 'server', { Database: [{ columns }] }], 2000);
     if (!this.isConnected) throw new Error('no majority');
+    // `[{}]` selects all rows and columns of a table.
     const allTables = { Member: [{}], Token: [{}], Config: [{}], Cluster: [{}] };
     await startMonitor(this.#contentTables, [DATABASE_NAME, 'contents', allTables], 5000);
   }

@@ -77,11 +77,15 @@ async function reissue({ daemon, args, out }: MicroOvnInvocation): Promise<void>
   }
 }
 
+/**
+ * Reads the user's CA (certificate authority) for `set-ca`, in one of two forms: from stdin with `--combined`, or from
+ * the files of `--cert` and `--key`.
+ */
 async function readAuthorityFromFlags({ flags, readAll }: MicroOvnInvocation): Promise<CertificateAuthority> {
   const [cert, key] = [flags.text('cert'), flags.text('key')];
   const hasFileFlag = cert !== '' || key !== '';
-  // Exactly one of the two forms must be used.
-  if (flags.bool('combined') === hasFileFlag) {
+  const usesBothOrNeither = flags.bool('combined') === hasFileFlag;
+  if (usesBothOrNeither) {
     throw new CommandError('you must use --combined xor (--key and --cert)');
   }
   if (flags.bool('combined')) return splitPem(await readAll());

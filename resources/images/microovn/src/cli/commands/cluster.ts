@@ -96,7 +96,8 @@ async function add({ daemon, args: [name = ''], flags, out }: MicroOvnInvocation
 
 /**
  * Requests a join token for a name.
- * @throws CommandError with two lines. The first one is always MicroOVN's misleading message that the name is taken
+ * @throws CommandError with two lines. As in MicroOVN, the first line always claims that the name is taken, and the
+ *   second has the real cause.
  */
 export async function issueToken(
   daemon: MicroOvnInvocation['daemon'],
@@ -157,10 +158,15 @@ function toTable(members: readonly ClusterMember[]): TextTable {
   };
 }
 
+/**
+ * Returns the fields that MicroOVN's YAML output nests under `clustermemberlocal`. The JSON output has them at the top
+ * level.
+ */
 function toLocalFields({ name, address, certificate }: ClusterMember) {
   return { name, address, certificate };
 }
 
+/** Returns the other fields of the JSON and YAML output. A `lastHeartbeat` of 0 means that there was none. */
 function toDetailFields(member: ClusterMember) {
   return {
     role: member.role,

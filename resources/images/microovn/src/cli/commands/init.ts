@@ -56,11 +56,17 @@ async function initialise({ daemon, ...environment }: MicroOvnInvocation, prompt
   return true;
 }
 
+/**
+ * Asks which services to start: a list such as `central,switch`, or `auto` alone. For `auto` the result is empty, so
+ * that the daemon decides.
+ */
 async function askServices(prompter: Prompter): Promise<Pick<ControlOptions, 'services'>> {
   const question =
     'Please select comma-separated list services you would like to enable on this node ' +
     '(central/chassis/switch) or let MicroOVN automatically decide (auto)';
-  const names = (await prompter.text(question, 'auto', () => null)).split(',');
+  const acceptAnything = () => null;
+  const names = (await prompter.text(question, 'auto', acceptAnything)).split(',');
+  // `auto` becomes undefined in this list.
   const services = names.map((word) => {
     const service = SERVICES.find((known) => known === word);
     if (service === undefined && word !== 'auto') throw new CommandError(`invalid service selected: ${word}`);
@@ -89,6 +95,7 @@ async function askAuthority(prompter: Prompter): Promise<{ ca?: CertificateAutho
   return { ca: await readAuthority(certificate, key) };
 }
 
+/** Offers to add further servers, and prints a join token for each name that the user enters. */
 async function addServers({ daemon, out }: MicroOvnInvocation, prompter: Prompter): Promise<void> {
   if (!(await prompter.yesOrNo('Would you like to add additional servers to the cluster?', false))) return;
   for (;;) {

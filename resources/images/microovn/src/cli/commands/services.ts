@@ -57,12 +57,17 @@ export const disableCommand: MicroOvnCommand = {
     ),
 };
 
+/** Sends the request that enables or disables a service. `target` names the member, and is empty for this one. */
 type ServiceCall = (
   daemon: MicroOvnInvocation['daemon'],
   service: MicroOvnService,
   target: { target?: string },
 ) => Promise<ServiceChange>;
 
+/**
+ * The common part of `enable` and `disable`: sends the request through `call`, and prints the result and any warnings.
+ * Errors get MicroOVN's form, `failed to enable service 'switch': '<cause>'`.
+ */
 async function changeService(
   invocation: MicroOvnInvocation,
   verb: 'enable' | 'disable',

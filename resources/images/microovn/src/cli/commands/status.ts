@@ -21,6 +21,7 @@ export const microOvnStatusCommand: MicroOvnCommand = {
       throw prefixCommandError(thrown, 'failed listing services: ');
     }
     out(`MicroOVN deployment summary:\n${membersText(members)}OVN Database summary:\n`);
+    // The requests run in parallel, and their texts are printed in this order.
     const summaries = [
       describeDatabase(daemon, 'nb'),
       describeDatabase(daemon, 'sb'),
@@ -30,6 +31,10 @@ export const microOvnStatusCommand: MicroOvnCommand = {
   },
 };
 
+/**
+ * Compares the schema version that a database runs (`active`) with the version that each member's software expects. If
+ * a request fails, its error is printed above the summary.
+ */
 async function describeDatabase(daemon: MicroOvnInvocation['daemon'], database: OvnDatabase): Promise<string> {
   let problem = '';
   const recordProblem = (thrown: unknown) => {
