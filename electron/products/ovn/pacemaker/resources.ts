@@ -143,6 +143,7 @@ function agentParameters(ip: string, settings: PacemakerSettings): readonly stri
     `master_ip=${ip}`,
     ...(settings.balanced ? ['listen_on_master_ip_only=no'] : []),
     `ovn_ctl=${ovnCtl}`,
+    // The agent's defaults are the ports 6641 and 6642, TCP, and a probe interval of 5000 ms.
     ...(nbPort === 6641 ? [] : [`nb_master_port=${nbPort}`]),
     ...(nbProtocol === 'tcp' ? [] : [`nb_master_protocol=${nbProtocol}`, ...agentCertificates('nb')]),
     ...(sbPort === 6642 ? [] : [`sb_master_port=${sbPort}`]),

@@ -37,9 +37,9 @@ export function findPromotingConstraints(text: string, node: string, active: str
   const gains = relevantConstraints.map((constraint) => {
     const { score = 0, on: appliesTo } = constraint.location ?? {};
     // A rule that is not understood may hold for either node.
-    const gain =
-      appliesTo === undefined ? Math.abs(score) : score * (Number(appliesTo(node)) - Number(appliesTo(active)));
-    return { constraint, gain };
+    if (appliesTo === undefined) return { constraint, gain: Math.abs(score) };
+    const scoreFor = (name: string) => (appliesTo(name) ? score : 0);
+    return { constraint, gain: scoreFor(node) - scoreFor(active) };
   });
   const totalGain = gains.reduce((total, { gain }) => total + gain, 0);
   return totalGain < activeScoreLead ? [] : gains.filter(({ gain }) => gain > 0).map(({ constraint }) => constraint);

@@ -37,7 +37,9 @@ interface TunnelTest {
    * the next test compares against these.
    */
   counters: Counters | null;
+  /** Whether a test is running. */
   busy: boolean;
+  /** Whether a test has finished, with or without a result. */
   tried: boolean;
 }
 
@@ -94,7 +96,9 @@ export class TunnelProbe {
     this.#tests = new Map(
       tunnels.map((tunnel) => [tunnel.key, previousTests.get(tunnel.key) ?? { ...initialState, tunnel }]),
     );
-    if (tunnels.length !== previousTests.size || tunnels.some(({ key }) => !previousTests.has(key))) this.#schedule();
+    const haveTunnelsChanged =
+      tunnels.length !== previousTests.size || tunnels.some(({ key }) => !previousTests.has(key));
+    if (haveTunnelsChanged) this.#schedule();
   }
 
   /** Whether packets cross in both directions; null while unknown. */
@@ -137,7 +141,8 @@ export class TunnelProbe {
     const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
     const untested = startedAt < this.#nextBatchAt ? [] : idle.filter(({ dueAt }) => dueAt === null);
     const firstTests = untested.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, firstTestBatch.maxSize);
-    if (firstTests.length > 0 && this.#tests.size > firstTestBatch.maxSize)
+    const needsSeveralBatches = this.#tests.size > firstTestBatch.maxSize;
+    if (firstTests.length > 0 && needsSeveralBatches)
       this.#nextBatchAt = startedAt + firstTests.length * firstTestBatch.msPerTest;
     // Tests that are almost due join this round, since a round costs the same with more tunnels.
     const earlyAllowanceMs = (test: TunnelTest) =>
@@ -173,6 +178,7 @@ export class TunnelProbe {
     test.dueAt = this.#scheduleNextTest(test, now);
     const hasJustGoneDown = previousResult !== false && test.crosses === false;
     if (hasJustGoneDown) for (const { node } of test.tunnel.ends) this.#retestNodeTunnels(node, now);
+    // The end of a wait for a result is news too, even if `crosses` stays the same.
     const wasUndecided = previousLosses > 0 || previousResult === null;
     return test.crosses !== previousResult || (crossed !== false && wasUndecided);
   }
@@ -217,7 +223,12 @@ async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly 
   const requestFromEach = async <T>(
     bridges: readonly ProbeBridge[],
     request: (bridge: ProbeBridge, ports: number[]) => Promise<T>,
-  ) => new Map(await Promise.all(bridges.map(async (one) => [one, await request(one, ports.get(one) ?? [])] as const)));
+  ) =>
+    new Map(
+      await Promise.all(
+        bridges.map(async (bridge) => [bridge, await request(bridge, ports.get(bridge) ?? [])] as const),
+      ),
+    );
 
   const before = await requestFromEach([...ports.keys()], (bridge, bridgePorts) =>
     bridge.readReceivedCounts(bridgePorts),

@@ -153,9 +153,9 @@ function findFault(
   if (typeof state === 'string') return { is: state };
   if (state.role === 'paused') return { is: 'paused' };
   if (!canConnect) return null;
-  const misdirectedId = databaseIds.find(
-    (id) => reaches[id]?.includes(getQuorum(databases[id]).leader ?? '') === false,
-  );
+  const isKnownToLackLeader = (id: 'nb' | 'sb') =>
+    reaches[id]?.includes(getQuorum(databases[id]).leader ?? '') === false;
+  const misdirectedId = databaseIds.find(isKnownToLackLeader);
   if (misdirectedId !== undefined) return { is: 'misdirected', from: misdirectedId };
   const disconnectedId = databaseIds.find((id) => !state.connected[id]);
   if (disconnectedId !== undefined) return { is: 'disconnected', from: disconnectedId };
@@ -207,9 +207,9 @@ function describeFault(fault: NorthdFault, databases: NorthdInputs['databases'])
  */
 function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
   const descriptions = [...new Set(faulty.map(({ description }) => description))];
-  const formatNodes = (kind: string) =>
-    formatList(faulty.filter(({ description }) => description === kind).map(({ node }) => node));
-  return descriptions.map((kind) => `ovn-northd on ${formatNodes(kind)} ${kind}`).join('; ');
+  const formatNodes = (faultText: string) =>
+    formatList(faulty.filter(({ description }) => description === faultText).map(({ node }) => node));
+  return descriptions.map((faultText) => `ovn-northd on ${formatNodes(faultText)} ${faultText}`).join('; ');
 }
 
 /**
@@ -222,6 +222,7 @@ function predictSingleRemoteFailures(
 ): readonly FailoverPrediction[] {
   if (!hasVotes(databases.nb)) return [];
   return getQuorum(databases.nb).voting.flatMap((lost) => {
+    // A northd whose remotes are unknown is assumed to reach another server.
     const survivesLoss = ({ node, reaches }: NorthdFacts) =>
       node !== lost && databaseIds.every((id) => reaches[id]?.some((server) => server !== lost) !== false);
     return working.some(survivesLoss) ? [] : [{ without: [lost], fails: `ovn-northd only has the address of ${lost}` }];
@@ -242,8 +243,9 @@ function predictLockTakeovers(
     );
   // The nodes whose loss makes the Southbound grant the lock anew.
   const losses = new Set([listNodesInRole('active'), getQuorum(databases.sb).leader ?? []].flat());
+  const isCutOffFromNorthbound = (fault: NorthdFault) => 'from' in fault && fault.from === 'nb';
   return faulty
-    .filter(({ node, fault }) => 'from' in fault && fault.from === 'nb' && listNodesInRole('standby').includes(node))
+    .filter(({ node, fault }) => isCutOffFromNorthbound(fault) && listNodesInRole('standby').includes(node))
     .flatMap(({ node }) => {
       const fails = `ovn-northd on ${node} could become the active one, but does not reach ${databases.nb.short}`;
       return [...losses].filter((lost) => lost !== node).map((lost) => ({ without: [lost], fails }));

@@ -266,6 +266,7 @@ export class RaftDatabaseWatch {
         lastAnswerAt: source?.lastAnswerAt ?? null,
         row: source?.row ?? null,
         status: source?.status ?? null,
+        // The database file shows whether the node should have a server. Until it is read, the list of members may.
         isExpected: source?.files.hasDatabase ?? (isListedAsCentral ? true : null),
         impaired:
           source?.files.settled === true && node.state === 'running'

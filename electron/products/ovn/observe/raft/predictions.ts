@@ -29,8 +29,9 @@ export const predictBrokenRaftLinks = (database: DatabaseView): DatabaseView =>
  * also required, because servers that have just joined have not tried to connect yet.
  */
 function areDisconnected(a: Replica, b: Replica): boolean {
-  const reaches = (from: Replica, other: Replica) => from.peers?.includes(other.serverId ?? '') !== false;
+  // A server that does not report its peers is assumed to reach all of them.
+  const reaches = (from: Replica, to: Replica) => from.peers?.includes(to.serverId ?? '') !== false;
   // `cluster/status` prints a broken outgoing connection as `(->03a5)`.
-  const hasFailed = (one: Replica, other: Replica) => one.connections.includes(`(->${other.serverId})`);
+  const hasFailed = (from: Replica, to: Replica) => from.connections.includes(`(->${to.serverId})`);
   return !reaches(a, b) && !reaches(b, a) && (hasFailed(a, b) || hasFailed(b, a));
 }

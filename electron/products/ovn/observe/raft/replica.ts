@@ -50,6 +50,7 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
     if (id === 'self') return node;
     return servers.find((server) => server.id === id)?.node ?? null;
   };
+  // Without a replica, the fields that come from the row are null.
   const hasReplica = row !== null && !facts.left;
   const address = status?.address ?? null;
   const isCut = address !== null && facts.detached.includes(parseRaftHost(address));
@@ -100,6 +101,7 @@ function getRole({ row, status, answers, left, memberRole }: RaftReplicaFacts): 
   if (row.model === 'relay') return 'stand-by';
   if (row.model !== 'clustered') return row.model;
   if (row.leads) return 'leader';
+  // The row says that the server does not lead, so a status that still says `leader` is out of date.
   return status?.role === 'leader' ? null : (status?.role ?? null);
 }
 

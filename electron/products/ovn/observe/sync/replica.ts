@@ -43,6 +43,7 @@ export function buildSyncReplica(facts: {
     votes: status === null ? null : false,
     leader: isActive === true ? node.name : replicatedNode,
     ...(node.detached.length > 0 ? { cut: true as const } : {}),
+    // Only a backup with a source has `sync`, the details of its replication.
     ...(from === null || isActive === true || status === null
       ? {}
       : {

@@ -192,13 +192,13 @@ export class SyncSource {
       const response = await session.call('ovsdb-server/sync-status', [], timeoutMs);
       const status = parseOvsdbSyncStatus(typeof response === 'string' ? response : '');
       const connected = await this.#isConnectedTo(status.from);
-      const before = [this.#status, this.#connected];
+      const previousResult = [this.#status, this.#connected];
       const isFirstOfSession = !this.#isStatusCurrent;
       this.#isStatusCurrent = true;
       this.#status = status;
       this.#connected = connected;
       this.#statusAt = now();
-      const hasChanged = isFirstOfSession || JSON.stringify(before) !== JSON.stringify([status, connected]);
+      const hasChanged = isFirstOfSession || JSON.stringify(previousResult) !== JSON.stringify([status, connected]);
       onChange(hasChanged ? 'role' : 'same');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;

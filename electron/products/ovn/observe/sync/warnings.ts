@@ -177,7 +177,8 @@ function backupDownWarnings(
 ): readonly Warning[] {
   const { id, short, promotedBy } = database;
   const isStopped = kind === 'stopped';
-  if (promotedBy !== undefined || answers || asking === true || !(isStopped || kind === 'unknown')) return [];
+  const isDown = !answers && asking !== true && (isStopped || kind === 'unknown');
+  if (promotedBy !== undefined || !isDown) return [];
   if (!hasPersisted(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.silent)) return [];
   const restart = advise(lab, 'If it hangs', { do: 'restart', nodes: [node] });
   const advice = isStopped

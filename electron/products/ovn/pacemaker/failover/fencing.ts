@@ -42,9 +42,10 @@ export async function findFencingFailure(
         words: ['stonith_admin', ...args, statusTimeoutOption],
       });
     const capableDevices = (await runStonithAdmin('--list', target)).stdout.split('\n').map((line) => line.trim());
-    for (const device of listFenceDevices(cib).filter(
-      (one) => capableDevices.includes(one) && !workingDevices.has(one),
-    )) {
+    const devicesToQuery = listFenceDevices(cib).filter(
+      (device) => capableDevices.includes(device) && !workingDevices.has(device),
+    );
+    for (const device of devicesToQuery) {
       const { exitCode, stdout, stderr } = await runStonithAdmin('--query', device);
       const lastOutputLine = `${stdout}\n${stderr}`.trim().split('\n').at(-1) ?? '';
       if (exitCode === 0) workingDevices.add(device);

@@ -35,8 +35,8 @@ export interface PacemakerClusterState {
 
 /**
  * Maintains a forecast of what Pacemaker would do after node failures, for the current state of a cluster. A state is
- * identified by its digest, a hash of the cluster's configuration and status. When the digest changes, this waits for
- * the cluster to be quiet, and then makes an attempt: one complete set of simulations.
+ * identified by its digest, a hash of what `crm_mon` reports. When the digest changes, this waits for the cluster to be
+ * quiet, and then makes an attempt: one complete set of simulations.
  */
 export class FailoverForecaster implements ObserverPart {
   /**
@@ -64,6 +64,7 @@ export class FailoverForecaster implements ObserverPart {
     return this.#currentState === null || this.#simulatedDigest !== null;
   }
 
+  /** Whether the current state has not been simulated yet. */
   get waiting(): boolean {
     return this.#currentState !== null && this.#currentState.mon.digest !== this.#simulatedDigest;
   }
@@ -105,13 +106,17 @@ export class FailoverForecaster implements ObserverPart {
     this.#isSimulating = true;
     this.#changedAt = null;
     try {
-      [this.forecast, this.failure] = [await this.#simulate(state), null];
+      this.forecast = await this.#simulate(state);
+      this.failure = null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // The failure is only recorded if the state is unchanged. Otherwise the node may be gone, which the next attempt
       // will show.
-      if (this.#currentState?.mon.digest === state.mon.digest && this.lab.nodes.getState(state.node) === 'running')
-        [this.forecast, this.failure] = [null, { node: state.node, text: error.message }];
+      const isStateUnchanged = this.#currentState?.mon.digest === state.mon.digest;
+      if (isStateUnchanged && this.lab.nodes.getState(state.node) === 'running') {
+        this.forecast = null;
+        this.failure = { node: state.node, text: error.message };
+      }
       return this.#finishAttempt(state, forecastTimingMs.retry);
     }
     this.#finishAttempt(state, this.forecast.dependsOnTime ? forecastTimingMs.dated : null);

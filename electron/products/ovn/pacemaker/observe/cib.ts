@@ -161,7 +161,7 @@ function parseLocation(node: string, text: string, rule: Element | null): NonNul
   if (expression === undefined || secondExpression !== undefined || xmlAttribute(expression, 'attribute') !== '#uname')
     return { score };
   const [operation, value] = [xmlAttribute(expression, 'operation'), xmlAttribute(expression, 'value')];
-  return ['eq', 'ne'].includes(operation)
-    ? { score, on: (one) => (one === value) === (operation === 'eq') }
-    : { score };
+  if (operation === 'eq') return { score, on: (name) => name === value };
+  if (operation === 'ne') return { score, on: (name) => name !== value };
+  return { score };
 }

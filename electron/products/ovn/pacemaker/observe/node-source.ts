@@ -175,16 +175,15 @@ export class PacemakerNodeSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    return Math.max(
-      0,
-      (this.#mayHaveChanged ? this.#getEarliestPollTime() : this.#getRegularPollTime()) - performance.now(),
-    );
+    const nextPollAt = this.#mayHaveChanged ? this.#getEarliestPollTime() : this.#getRegularPollTime();
+    return Math.max(0, nextPollAt - performance.now());
   }
 
   /** Returns when the next poll is due if nothing changes. */
   #getRegularPollTime(): number {
     if (!this.answers || !this.#isWatching || this.#lateSince !== null) return this.#polledAt + timingMs.unwatched;
-    return Math.min(this.#polledAt + timingMs.watched, Math.max(this.#polledAt, this.#watchedAt) + timingMs.quiet);
+    const lastSignOfLifeAt = Math.max(this.#polledAt, this.#watchedAt);
+    return Math.min(this.#polledAt + timingMs.watched, lastSignOfLifeAt + timingMs.quiet);
   }
 
   /** Returns the earliest time of the next poll after a change. */
@@ -203,9 +202,11 @@ export class PacemakerNodeSource extends PolledSource {
   /** Stores a response that differs from the last one, and reports if the membership has changed. */
   #acceptResponse(response: string, clusterView: NodeClusterView | null): void {
     if (response === this.#response || clusterView === null) return;
-    const before = this.#clusterView;
-    [this.#clusterView, this.#response] = [clusterView, response];
-    if (before !== null && getMembershipKey(before) !== getMembershipKey(clusterView)) this.options.onMembers();
+    const previousView = this.#clusterView;
+    this.#clusterView = clusterView;
+    this.#response = response;
+    if (previousView !== null && getMembershipKey(previousView) !== getMembershipKey(clusterView))
+      this.options.onMembers();
   }
 
   /** Whether the reasons for the last response are known, or did not arrive in time. */

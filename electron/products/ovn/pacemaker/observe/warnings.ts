@@ -97,9 +97,9 @@ function missingAddressWarnings(
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   if (chooseBestReport(reports) === null) return [];
+  const hasActiveServer = databases.some((database) => getQuorum(database).leaders.length > 0);
   return addresses
-    .filter((entity) => listEntityHolders(entity).length === 0)
-    .filter(() => databases.some((database) => getQuorum(database).leaders.length > 0))
+    .filter((entity) => hasActiveServer && listEntityHolders(entity).length === 0)
     .filter(({ name }) => hasPersisted(`address ${name}`, debounceMs.address))
     .map(({ name, on }) => ({
       code: 'address/nowhere',
