@@ -23,13 +23,18 @@ import {
 import { getOpenatticHostName, openatticNodeKind, listRegisteredHosts } from './hosts.ts';
 
 /**
- * Plans the deployment of an openATTIC lab in the four steps of its guide "Installing a multi-node system". For an
- * incomplete lab, it only plans the steps that are still needed.
+ * Plans the deployment of an openATTIC lab, whose nodes (hosts) share one PostgreSQL database. After creating the
+ * nodes, it follows the four steps of openATTIC's guide "Installing a multi-node system":
+ * 1. Install the first host, which gets the database.
+ * 2. Give the other hosts the settings of that database.
+ * 3. Let the database accept the other hosts.
+ * 4. Install the other hosts, which registers them in the database.
+ * For an incomplete lab, it only plans the steps that are still needed.
  */
 export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
   const { request, subnets, image, found, view } = lab;
   const nodes = listNodesToDeploy(request, found);
-  const [first = ''] = nodes;
+  const [firstNode = ''] = nodes;
   const nodeKind = openatticNodeKind(image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'openattic', nodeKind),
@@ -37,14 +42,14 @@ export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
       request,
       nodes.map((node) => getPostgresNodeAddresses(lab, node)),
       nodeKind,
-      first,
+      firstNode,
     ),
   ];
   if (!shouldSetUpServers(request)) return infrastructureSteps;
   const registeredHosts = listRegisteredHosts(view);
   const isNewLab = registeredHosts.length === 0;
   const unregistered = nodes.filter((node) => !registeredHosts.includes(node));
-  const primary = isNewLab ? first : requirePrimaryNode(requirePostgresDatabase(lab));
+  const primary = isNewLab ? firstNode : requirePrimaryNode(requirePostgresDatabase(lab));
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
@@ -103,12 +108,13 @@ export function openatticHealthStep(nodes: readonly string[]): StepOf<'wait'> {
     id: 'health',
     title: 'Wait until every host uses the database',
     timeout: 60_000,
-    unmet: (view) => missingHosts(view, nodes),
+    unmet: (view) => describeMissingHost(view, nodes),
     script: nodes.map((node) => on(node, 'oaconfig', 'status')),
   };
 }
 
-function missingHosts({ members }: LabView, nodes: readonly string[]): string | null {
+/** Describes the first of these hosts that is not registered or not online, or returns null if all are. */
+function describeMissingHost({ members }: LabView, nodes: readonly string[]): string | null {
   for (const node of nodes) {
     const member = members.find(({ name }) => name === node);
     if (member === undefined) return `${node} is not registered yet`;

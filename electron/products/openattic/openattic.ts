@@ -113,6 +113,7 @@ export const openattic = defineRecipe({
   ],
   troubles: openatticTroubles,
   copies: () => postgresReplicaComparer,
+  // After a failover in a trial, the second argument points every host to the new primary.
   canary: {
     ...createPostgresClientSpec(openatticDatabaseName, (_drill, nodes, primary) =>
       nodes.map((node) => pointHostToDatabase(node, primary)),

@@ -33,6 +33,7 @@ export function planOpenatticHostRemoval(lab: LabContext & RemovalRequest): read
   const serverRemovalSteps = removeServer(lab);
   if (!listRegisteredHosts(view).includes(node)) return serverRemovalSteps;
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
+  // `removeServer` has already refused the primary, so this cannot happen.
   if (primary === node) throw new LabError('internal', 'The host with the database would remove itself.');
   return [
     ...guardNodeLocalEntities(lab, ['volume'], getRemovalConsent(lab), 'Copy what you need, and delete them.'),

@@ -36,16 +36,20 @@ export function chassisOptionsStep(
       vsctl(peer, '--format=json', '--columns=external_ids', 'list', 'open_vswitch'),
     );
     const parsed = v.safeParse(externalIdsSchema, tryParseJson(stdout));
-    return new Map(parsed.success ? parsed.output.data[0][0][1] : []);
+    if (!parsed.success) return new Map<string, string>();
+    const [[[, keyValuePairs]]] = parsed.output.data;
+    return new Map(keyValuePairs);
   };
   return procedureStep(`options:${node}`, `Give ${node} the options of the other chassis`, async (operator) => {
     const optionsByPeer = await Promise.all(peers.map((peer) => readOptions(operator, peer.node)));
     // A peer without `ovn-remote` has not responded, or is not a chassis.
-    const [first, ...others] = optionsByPeer.filter((options) => options.has('ovn-remote'));
-    if (first === undefined) return 'No other chassis has responded.';
-    const sharedOptions = [...first].filter(
+    const [firstPeerOptions, ...otherPeerOptions] = optionsByPeer.filter((options) => options.has('ovn-remote'));
+    if (firstPeerOptions === undefined) return 'No other chassis has responded.';
+    const sharedOptions = [...firstPeerOptions].filter(
       ([key, value]) =>
-        key.startsWith('ovn-') && !nodeSpecificKeys.test(key) && others.every((other) => other.get(key) === value),
+        key.startsWith('ovn-') &&
+        !nodeSpecificKeys.test(key) &&
+        otherPeerOptions.every((other) => other.get(key) === value),
     );
     if (sharedOptions.length === 0) return 'They have none in common.';
     await operator.run(

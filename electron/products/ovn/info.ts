@@ -43,10 +43,15 @@ export const ovnSources: OvnSources = {
   },
 };
 
+/** Returns a daemon's program and runit service, the folder with its sockets (`run`), and its log file. */
 function buildDaemonPaths(folder: string, program: string, service = program) {
   return { program, service, run: `/var/run/${folder}`, log: `/var/log/${folder}/${program}.log` };
 }
 
+/**
+ * Returns the paths and the runit service of a database server. `socket` is for clients, and `ctl` for `ovs-appctl`.
+ * The file `unstarted` exists while runit must not start the service.
+ */
 function buildDatabasePaths(id: 'nb' | 'sb') {
   return {
     socket: `/var/run/ovn/ovn${id}_db.sock`,

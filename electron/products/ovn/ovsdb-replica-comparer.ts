@@ -23,7 +23,11 @@ export interface OvsdbDatabaseRef {
 
 /**
  * Finds the writes that one replica (the source) of an active-backup OVSDB has and another (the survivor) lacks, so
- * that guards can warn before data is lost. It compares row by row, because OVSDB has no log positions.
+ * that guards can warn before data is lost. It compares row by row, because OVSDB has no log positions. There are two
+ * cases:
+ * - The survivor is a backup of the source, i.e. the source is the only active server that it can reach. Missing rows
+ *   may still be on their way, see {@link describeUnreplicatedWrites}.
+ * - Otherwise the replicas may have diverged, see {@link describeDivergentWrites}.
  */
 export const ovsdbReplicaComparer: ReplicaComparer = {
   findMissingWrites: (operator, { database, source, survivor }) => {
@@ -58,15 +62,16 @@ const transactionSchema = v.record(v.string(), v.unknown());
 const tableSchema = v.record(v.string(), v.record(v.string(), v.unknown()));
 
 /**
- * Parses the output of `ovsdb-client backup` into rows by UUID. The output has a header and a line of JSON for the
- * schema, then a header and a line of JSON for all rows, without ephemeral columns (ovsdb(5), OVS 3.1 and 3.5).
+ * Parses the output of `ovsdb-client backup` into rows by UUID, each with a digest: a text that is equal for equal
+ * rows. The output has a header and a line of JSON for the schema, then a header and a line of JSON for all rows,
+ * without ephemeral columns (ovsdb(5), OVS 3.1 and 3.5). Keys that start with `_` are metadata, such as `_date`.
  * @throws LabError 'source/unreadable'
  */
 export function parseOvsdbBackup(text: string): OvsdbRowDigests {
-  const [, data] = text.split('\n').filter((line) => line.startsWith('{'));
+  const [, rowsJson] = text.split('\n').filter((line) => line.startsWith('{'));
   const rows = new Map<string, OvsdbRowDigest>();
   try {
-    for (const [name, content] of Object.entries(v.parse(transactionSchema, JSON.parse(data ?? '')))) {
+    for (const [name, content] of Object.entries(v.parse(transactionSchema, JSON.parse(rowsJson ?? '')))) {
       if (name.startsWith('_')) continue;
       for (const [uuid, row] of Object.entries(v.parse(tableSchema, content))) {
         const columns = Object.entries(row).filter(([column]) => !column.startsWith('_'));
@@ -107,19 +112,21 @@ export async function describeUnreplicatedWrites(
 ): Promise<string | null> {
   // The active server is read before and after the backup. A row is pending if the two readings agree, and the backup
   // differs.
-  const before = await readOvsdbRows(operator, active, database, socket);
+  const activeRowsBefore = await readOvsdbRows(operator, active, database, socket);
   const backupRows = await readOvsdbRows(operator, backup, database);
-  if (Object.values(diffOvsdbRows(before, backupRows)).flat().length === 0) return null;
-  const after = await readOvsdbRows(operator, active, database, socket);
-  const differsFromActive = (rows: OvsdbRowDigests, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
-  let pendingRows = [...new Map([...backupRows, ...after])].filter(
-    ([uuid]) => !differsFromActive(before, uuid) && differsFromActive(backupRows, uuid),
+  const differingRows = Object.values(diffOvsdbRows(activeRowsBefore, backupRows)).flat();
+  if (differingRows.length === 0) return null;
+  const activeRowsAfter = await readOvsdbRows(operator, active, database, socket);
+  const differsFromActive = (rows: OvsdbRowDigests, uuid: string) =>
+    rows.get(uuid)?.digest !== activeRowsAfter.get(uuid)?.digest;
+  let pendingRows = [...new Map([...backupRows, ...activeRowsAfter])].filter(
+    ([uuid]) => !differsFromActive(activeRowsBefore, uuid) && differsFromActive(backupRows, uuid),
   );
   const deadline = Date.now() + timeout;
   // Wait for the pending rows one by one. The backup is reread before each wait, because the initial `backupRows` can
   // contain a row that was created and deleted between the two readings of the active server.
-  for (let [first] = pendingRows; first !== undefined; [first] = pendingRows) {
-    const [uuid, { table }] = first;
+  for (let [nextPendingRow] = pendingRows; nextPendingRow !== undefined; [nextPendingRow] = pendingRows) {
+    const [uuid, { table }] = nextPendingRow;
     const remainingMs = deadline - Date.now();
     const waitForChange = remainingMs > 0 ? await watchRow(operator, backup, database, { table, uuid }) : null;
     const currentBackupRows = await readOvsdbRows(operator, backup, database);
@@ -136,8 +143,10 @@ export async function describeUnreplicatedWrites(
 
 /**
  * Describes the writes that `node` has and `other` lacks, for two replicas of which neither replicates from the other.
- * Returns null if there are none. OVSDB has no log positions, so changed and deleted rows only count if the file on
- * `node` was written later, or if the order is unknown.
+ * Returns null if there are none.
+ * A row that only `node` has (`missing`) always counts. A row that differs (`changed`), or that only `other` has
+ * (`surplus`), is ambiguous, because either replica may have written it last. Such rows count if the file on `node` was
+ * written later, or if the order is unknown.
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function describeDivergentWrites(
@@ -155,8 +164,8 @@ export async function describeDivergentWrites(
     ambiguousRows.length === 0
       ? [0, 0]
       : [await readLastWriteTime(operator, database, node), await readLastWriteTime(operator, database, other)];
-  const isNewer = nodeWrittenAt === null || otherWrittenAt === null || nodeWrittenAt > otherWrittenAt;
-  const rows = [...missing, ...(isNewer ? ambiguousRows : [])];
+  const mayNodeBeNewer = nodeWrittenAt === null || otherWrittenAt === null || nodeWrittenAt > otherWrittenAt;
+  const rows = [...missing, ...(mayNodeBeNewer ? ambiguousRows : [])];
   return rows.length === 0
     ? null
     : `${database.short} on ${other} lacks writes of ${node} to ${describeOvsdbRows(rows)}`;
@@ -180,11 +189,12 @@ const userRecordPattern = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary
 
 /**
  * Returns when the last transaction was written to the node's database file, in milliseconds since the epoch.
- * Transactions of test clients are ignored, because a replica on which one keeps writing would always seem newer.
- * Returns null if there is none, or if a compaction has rewritten the file since (ovsdb(5): its record has such a
- * comment).
+ * Transactions of test clients are ignored, because a replica on which such a client keeps writing would always seem
+ * newer. Returns null if there is no user's transaction, or if the last one is a compaction, which rewrites the whole
+ * file (ovsdb(5)).
  */
 async function readLastWriteTime(operator: Operator, { id }: OvsdbDatabaseRef, node: string): Promise<number | null> {
+  // Takes the last line with a user's write, drops it if it is a compaction, and prints the number after `"_date":`.
   const script = `grep -P "$1" "$0" | tail -n 1 | grep -v '"_comment":"compact' | grep -oP '"_date":\\K\\d+' || true`;
   const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, userRecordPattern));
   return printed === '' ? null : Number(printed);

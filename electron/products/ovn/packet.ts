@@ -15,23 +15,24 @@ const packetTimeoutSeconds = 30;
 const fullSizeArgs = ['-s', '1472'] as const;
 
 /**
- * Plans the last step of a deploy, which sends a packet through a tunnel of each node. Returns no step for a single
- * node, which has no tunnel. A new lab with demo workloads is tested with pings. Any other lab is tested with the probe
- * packets that the observer sends through the tunnels.
- * @param demo whether the nodes have workload ports
+ * Plans the last step of a deploy, which sends a packet through a tunnel of each node. There are three cases:
+ * - A single node has no tunnel, and gets no step.
+ * - A new lab with demo workloads is tested with pings between the workloads.
+ * - Any other lab is tested with the probe packets that the observer sends through the tunnels.
+ * @param hasDemo whether the nodes have workload ports
  * @param health the step that waited for the lab to be healthy. If its condition is unmet again, that is reported as
  *   the reason for a missing packet.
  */
 export function packetSteps(
   lab: OvnLab,
   nodes: readonly OvnNodeAddresses[],
-  demo: boolean,
+  hasDemo: boolean,
   health: StepOf<'wait'>,
 ): readonly Step[] {
   const [first, ...others] = nodes;
   if (first === undefined || others.length === 0) return [];
   const isNewLab = lab.view === null;
-  if (demo && isNewLab) return [pingStep(lab.request.name, first, others)];
+  if (hasDemo && isNewLab) return [pingStep(lab.request.name, first, others)];
   const script = others.flatMap((other) => probeCommands(first, other));
   const step = probeStep('Send a packet through the tunnels', nodes, script);
   return [{ ...step, unmet: (view) => health.unmet(view) ?? step.unmet(view) }];
@@ -47,12 +48,16 @@ const timeoutPattern = /100% packet loss|Alarm clock/;
 export function healthAndPacketSteps(
   lab: OvnLab,
   nodes: readonly OvnNodeAddresses[],
-  demo: boolean,
+  hasDemo: boolean,
   health: StepOf<'wait'>,
 ): readonly Step[] {
-  const again = (_command: NodeCommand, output: string) => (timeoutPattern.test(output) ? health.script : null);
-  const packets = packetSteps(lab, nodes, demo, health);
-  return runConcurrently([health, ...packets.map((step) => (step.kind === 'commands' ? { ...step, again } : step))]);
+  // A step's `again` returns the commands to run before a failed command is retried, or null for no retry.
+  const retryAfterTimeout = (_command: NodeCommand, output: string) =>
+    timeoutPattern.test(output) ? health.script : null;
+  const retryingSteps = packetSteps(lab, nodes, hasDemo, health).map((step) =>
+    step.kind === 'commands' ? { ...step, again: retryAfterTimeout } : step,
+  );
+  return runConcurrently([health, ...retryingSteps]);
 }
 
 /**
@@ -63,6 +68,10 @@ export function joinedPacketStep(labNode: OvnNodeAddresses, peer: OvnNodeAddress
   return probeStep(`Send a packet through a tunnel of ${labNode.node}`, [labNode], probeCommands(peer, labNode));
 }
 
+/**
+ * A step that pings the demo workload of each other node from that of `from`. The workload of node N is called `vmN`
+ * and has the address 10.0.0.N.
+ */
 function pingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeAddresses[]): Step {
   const port = getDemoPortName(from.node);
   const timeoutSeconds = Math.max(packetTimeoutSeconds, others.length * 3);
@@ -90,6 +99,7 @@ function pingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeA
   ];
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
     timeout: (2 * timeoutSeconds + 10) * 1000,
+    // The last argument of the failed command shows whether it was the wait for the port, or a ping and to which node.
     explain: (_output, { node, words }) => {
       if (words.at(-1) === ovnInstalledCondition)
         return { message: `ovn-controller on ${node} did not install the flows of ${getDemoPortName(node)}.` };
@@ -139,6 +149,7 @@ function describeMissingPacket(view: LabView, node: string): string | null {
  * end waits until it has counted it.
  */
 function probeCommands(from: OvnNodeAddresses, to: OvnNodeAddresses): readonly NodeCommand[] {
+  // Runs `command` on `labNode` once its tunnel to `peer` exists, with the tunnel's OpenFlow port number in `$port`.
   const withTunnelPort = (labNode: OvnNodeAddresses, peer: OvnNodeAddresses, command: string) => {
     const find = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
     const wait = `until port=$(${find} | grep .); do sleep 0.1; done`;

@@ -91,6 +91,7 @@ export class ClusterQuery<N, T> {
     this.#stopTimer();
     const { timing, now, query } = this.options;
     const node = this.#nextNode();
+    // There is no node to query. Polling resumes with the next call of `pollNow`.
     if (node === undefined) {
       this.#recordOutcome({ responds: false });
       return;
@@ -111,12 +112,14 @@ export class ClusterQuery<N, T> {
       this.#recordOutcome({ responds: true, hasValueChanged: hasChanged });
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#failedNodes = [...this.#failedNodes.filter((one) => one !== node), node];
+      const otherFailedNodes = this.#failedNodes.filter((failedNode) => failedNode !== node);
+      this.#failedNodes = [...otherFailedNodes, node];
       this.#error = error.message;
       nextDelayMs = timing.retryDelayMs;
-      // Do not report a first failure if another poll is already requested, because a better node may have been found
-      // in the meantime.
-      if (!this.#isPollRequested || hadFailures) this.#recordOutcome({ responds: false });
+      // A failure is normally reported at once. The exception is a first failure while another poll is already
+      // requested, because that poll may find a better node.
+      const shouldDeferReport = this.#isPollRequested && !hadFailures;
+      if (!shouldDeferReport) this.#recordOutcome({ responds: false });
     } finally {
       this.#isPolling = false;
     }

@@ -18,7 +18,10 @@ export interface ClusterSourceOptions {
   readonly now: () => Millis;
   /** Returns the members whose API responds, the best one first. */
   readonly members: () => readonly DaemonSource[];
-  /** Returns the members whose dqlite server has a stable leader, and that have opened the global database. */
+  /**
+   * Returns the members that have opened the global database, and whose dqlite server is steady: it has reported the
+   * same leader twice in a row.
+   */
   readonly steadyMembers: () => readonly DaemonSource[];
   readonly onChange: () => void;
 }
@@ -26,7 +29,9 @@ export interface ClusterSourceOptions {
 /** The contents of the global database, with the statuses of the instances. */
 export interface GlobalDatabaseContents {
   readonly rows: GlobalRows;
-  /** The statuses of the instances, see `readStatuses`; empty if the members did not respond in time. */
+  /**
+   * The statuses of the instances, e.g. `{ 'default c1': 'Running' }`. Empty if the members did not respond in time.
+   */
   readonly statuses: Readonly<Record<string, string>>;
 }
 
@@ -41,12 +46,13 @@ function preferMembersWithLeader(members: readonly DaemonSource[]): readonly Dae
 
 /**
  * Polls the cluster-wide state of LXD or Incus through one member: the member list, and the contents of the global
- * database. A lifecycle event triggers an immediate poll.
+ * database (the database that dqlite replicates). A lifecycle event, by which a daemon announces a change such as
+ * `cluster-member-added`, triggers an early poll.
  */
 export class ClusterSource {
   readonly members: ClusterQuery<DaemonSource, readonly ClusterMember[]>;
   readonly contents: ClusterQuery<DaemonSource, GlobalDatabaseContents>;
-  #stopTimer: (() => void) | null = null;
+  #cancelScheduledPoll: (() => void) | null = null;
   #shouldPollMembers = false;
 
   constructor({ sources, now, members, steadyMembers, onChange }: ClusterSourceOptions) {
@@ -60,7 +66,7 @@ export class ClusterSource {
       query: async (node, timeoutMs) =>
         readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeoutMs })),
     });
-    // The global database is only queried on members whose dqlite server is stable. While LXD reconfigures that server,
+    // The global database is only queried on members whose dqlite server is steady. While LXD reconfigures that server,
     // during a bootstrap or a join, an SQL query can deadlock the daemon on `Gateway.lock` (lxd/cluster/gateway.go of
     // LXD 5.0).
     this.contents = new ClusterQuery({
@@ -102,8 +108,8 @@ export class ClusterSource {
     this.#shouldPollMembers ||= action === null || action.startsWith('cluster-');
     // Debounce, because events come in bursts and every member relays each one: the join of a seventh member would
     // cause seven polls.
-    this.#stopTimer ??= nodeTimers.after(eventDebounceMs, () => {
-      this.#stopTimer = null;
+    this.#cancelScheduledPoll ??= nodeTimers.after(eventDebounceMs, () => {
+      this.#cancelScheduledPoll = null;
       if (this.#shouldPollMembers) this.members.pollNow();
       this.#shouldPollMembers = false;
       this.contents.pollNow();
@@ -111,7 +117,7 @@ export class ClusterSource {
   }
 
   close(): void {
-    this.#stopTimer?.();
+    this.#cancelScheduledPoll?.();
     this.members.close();
     this.contents.close();
   }

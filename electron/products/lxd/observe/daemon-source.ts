@@ -71,11 +71,14 @@ export interface DaemonSourceOptions extends SourceOptions {
 }
 
 /**
- * Polls the LXD or Incus daemon of one node for everything that it reports without quorum: whether it responds, the
- * Raft servers in its local database, and the status, term and vote of its dqlite server. It polls at intervals, and
- * immediately when a connection closes. If the daemon does not respond, its local database is read once from the file.
- * Of the inherited members, `answers` says whether the daemon responds, `asking` whether the initial poll is still
- * pending, and `open` that the source is neither paused nor closed.
+ * Polls the LXD or Incus daemon of one node for everything that it reports without quorum.
+ * A daemon has two databases. The local database is an SQLite file on this node, which lists the Raft servers. The
+ * global database is replicated by the daemon's dqlite server, whose term and vote are in its Raft metadata files.
+ * Each poll queries the local database, checks whether the daemon is ready, and reads the Raft metadata. If the daemon
+ * does not respond, the local database is read once from its file. Afterwards, the connections to the dqlite server and
+ * to the event stream are opened or closed as needed. When either connection is lost, the daemon is polled immediately.
+ * Inherited members: `answers` is true if the daemon responds, `asking` while the initial poll is pending, and `open`
+ * while the source is neither paused nor closed.
  */
 export class DaemonSource extends PolledSource {
   /**
@@ -85,7 +88,7 @@ export class DaemonSource extends PolledSource {
   version: string | null = null;
   readonly #dqlite: DqliteSource;
   readonly #events: LifecycleEvents;
-  #absent = false;
+  #hasNoListener = false;
   #versionAttempts = 0;
   /** Whether the local database has been read from its file since the daemon stopped responding. */
   #hasReadFile = false;
@@ -97,7 +100,7 @@ export class DaemonSource extends PolledSource {
    */
   #waitsForUpgrade = false;
   /** The contents of the local database, or null until they are read. */
-  #local: LocalDatabaseFacts | null = null;
+  #localDatabase: LocalDatabaseFacts | null = null;
   #metadata: RaftMetadata | null = null;
   /** The status of the dqlite server. It is only updated once the matching Raft metadata has been read. */
   #dqliteStatus: DqliteStatus | null = null;
@@ -124,7 +127,7 @@ export class DaemonSource extends PolledSource {
 
   /** Whether nothing listens on the daemon's socket. */
   get absent(): boolean {
-    return this.#absent;
+    return this.#hasNoListener;
   }
 
   /**
@@ -162,17 +165,17 @@ export class DaemonSource extends PolledSource {
    * unknown.
    */
   get address(): string | null {
-    return this.#local?.address ?? null;
+    return this.#localDatabase?.address ?? null;
   }
 
   /** The setting `core.https_address`, or null if it is unknown or not set. */
   get clientAddress(): string | null {
-    return this.#local?.clientAddress ?? null;
+    return this.#localDatabase?.clientAddress ?? null;
   }
 
   /** The fingerprints of the member certificates that the daemon trusts, or null while unknown. */
   get trusts(): readonly string[] | null {
-    return this.answers ? (this.#local?.trusts ?? null) : null;
+    return this.answers ? (this.#localDatabase?.trusts ?? null) : null;
   }
 
   /**
@@ -183,7 +186,7 @@ export class DaemonSource extends PolledSource {
   get raft(): readonly RaftNode[] | null {
     const servers = this.#dqlite.status?.servers;
     if (servers?.some(({ address }) => this.#isOwnAddress(address)) === true) return servers;
-    return this.#local?.raft ?? null;
+    return this.#localDatabase?.raft ?? null;
   }
 
   /** The current status of the node's dqlite server, or null while it does not respond. */
@@ -208,6 +211,7 @@ export class DaemonSource extends PolledSource {
     return this.options.node;
   }
 
+  /** True once the initial poll is over and, if the daemon responds, the first result of its dqlite server is known. */
   override get settled(): boolean {
     const isDqliteSettled = this.#dqlite.settled && (this.#dqlite.status === null || this.#dqliteStatus !== null);
     return !this.asking && (!this.answers || isDqliteSettled);
@@ -221,27 +225,29 @@ export class DaemonSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     const { sockets, sources, now } = this.options;
-    // Reading a file first waits for the node itself, before the daemon's timeout starts.
+    // The initial poll reads files first, to wait until the node itself responds. That wait then does not count against
+    // the daemon's timeout.
     if (this.asking) await this.#readMetadata(timingMs.nodeResponse);
     try {
-      const laterTimeoutMs = this.self === null ? timingMs.standaloneResponse : timingMs.response;
+      const isStandalone = this.self === null;
+      const laterTimeoutMs = isStandalone ? timingMs.standaloneResponse : timingMs.response;
       const timeoutMs = this.asking ? timingMs.firstResponse : laterTimeoutMs;
       const response = await requestDaemon(sockets, sources.socket, {
         path: '/internal/sql',
         body: localDatabaseQuery,
         timeoutMs,
       });
-      this.#local = readLocalFacts(response);
+      this.#localDatabase = readLocalFacts(response);
       const isReady = this.#isReady || (await this.#queryReady());
       if (isReady) this.version ??= await this.#queryVersion();
-      // Set this only after the last request, so that no view sees a daemon that serves requests while `servedAt` is
-      // null.
+      // `#isReady` is set only after the version request. Otherwise a view built during that request would see `serves`
+      // as true while `servedAt` is still null.
       this.#isReady ||= isReady;
-      if (!this.#isReady && this.self !== null)
-        this.#waitsForUpgrade ||= isWaitingForUpgrade(
-          (await readLastLogLines(sockets, this.node, sources.log)) ?? [],
-          now(),
-        );
+      const isUnreadyMember = !this.#isReady && this.self !== null;
+      if (isUnreadyMember && !this.#waitsForUpgrade) {
+        const logLines = (await readLastLogLines(sockets, this.node, sources.log)) ?? [];
+        this.#waitsForUpgrade = isWaitingForUpgrade(logLines, now());
+      }
       this.#markResponsive();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -265,7 +271,7 @@ export class DaemonSource extends PolledSource {
   #markResponsive(): void {
     this.recordResponse();
     if (this.#isReady) this.#servedAt = this.lastAnswerAt;
-    this.#absent = false;
+    this.#hasNoListener = false;
     this.#hasReadFile = false;
   }
 
@@ -294,18 +300,21 @@ export class DaemonSource extends PolledSource {
     return v.is(serverInfoSchema, server) ? server.environment.server_version : null;
   }
 
+  /** Records that the daemon is stopped or hangs, and reads its local database from the file, once per outage. */
   async #markUnresponsive(error: LabError): Promise<void> {
     this.recordNoResponse();
     const absent = error.reason === 'no-listener';
     // Read the file again when the daemon changes between stopped and hanging, because it may have been edited before a
     // start.
-    if (absent !== this.#absent) this.#hasReadFile = false;
-    this.#absent = absent;
+    if (absent !== this.#hasNoListener) this.#hasReadFile = false;
+    this.#hasNoListener = absent;
     this.#isReady = false;
     if (absent) this.#waitsForUpgrade = false;
     this.#report();
     const { engine, nodeId, sources, since, now } = this.options;
-    if (this.#hasReadFile || !this.open || now() - (since ?? 0) < startupGraceMs) return;
+    if (this.#hasReadFile || !this.open) return;
+    const hasNodeJustStarted = now() - (since ?? 0) < startupGraceMs;
+    if (hasNodeJustStarted) return;
     this.#hasReadFile = true;
     // The local database contains the Raft servers that the daemon knew. It is an SQLite file, so reading it takes a
     // command.
@@ -313,12 +322,13 @@ export class DaemonSource extends PolledSource {
       const { exitCode, stdout } = await engine.exec(nodeId, localDatabaseCommand(sources.localDatabase), {
         timeout: timingMs.command,
       });
-      if (exitCode === 0) this.#local = parseLocalDatabaseOutput(stdout);
+      if (exitCode === 0) this.#localDatabase = parseLocalDatabaseOutput(stdout);
     } catch (execError) {
       if (!(execError instanceof LabError)) throw execError;
     }
   }
 
+  /** Reads the term and the vote from the two metadata files of the dqlite server. */
   async #readMetadata(timeoutMs: number = timingMs.file): Promise<void> {
     const { sockets, sources } = this.options;
     // If the files cannot be read, keep the last known values.
@@ -331,7 +341,7 @@ export class DaemonSource extends PolledSource {
   /** Starts or stops the dqlite connection and the event stream, according to the daemon's state. */
   #updateSubscriptions(): void {
     const ownServer = this.answers
-      ? (this.#local?.raft.find(({ address }) => this.#isOwnAddress(address)) ?? null)
+      ? (this.#localDatabase?.raft.find(({ address }) => this.#isOwnAddress(address)) ?? null)
       : null;
     if (ownServer === null) this.#dqliteStatus = null;
     this.#dqlite.follow(ownServer === null ? null : this.#toIpAddress(ownServer.address));
@@ -352,6 +362,7 @@ export class DaemonSource extends PolledSource {
    */
   #toIpAddress(address: string): string {
     const [nodeIp] = this.options.addresses;
+    // Matches e.g. `172.28.31.12:8443`, but not `node1:8443`.
     const isNumeric = /^[0-9.]+:\d+$/.test(address);
     return isNumeric || nodeIp === undefined ? address : `${nodeIp}${address.slice(address.lastIndexOf(':'))}`;
   }
@@ -367,11 +378,12 @@ export class DaemonSource extends PolledSource {
     this.#report();
   }
 
+  /** Calls `onChange` if anything that this source exposes has changed since the last report. */
   #report(): void {
     if (this.closed) return;
     const { answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled, raft, dqlite, metadata } = this;
     const state = [answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled];
-    if (this.hasResultChanged(state, this.#local, raft, dqlite, metadata)) this.options.onChange();
+    if (this.hasResultChanged(state, this.#localDatabase, raft, dqlite, metadata)) this.options.onChange();
   }
 }
 

@@ -15,6 +15,9 @@ import { getCellText, type SqlResultRow } from './sql-results.ts';
  */
 const missingRowGraceMs = 5000;
 
+/** The value of the column `state` in the table `nodes` while a member's join is not complete. */
+const pendingJoinState = 1;
+
 /** What the daemon of a node reports about its dqlite server. */
 export type DaemonFacts = Pick<
   DaemonSource,
@@ -63,6 +66,7 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
   const running = servers.flatMap(({ node, daemon }) =>
     node.state === 'running' && daemon?.answers === true ? [{ node, daemon }] : [],
   );
+  // The leaders whose nodes are not cut, the one that lists the most servers first.
   const [labLeader, ...otherLeaders] = running
     .filter(({ node, daemon }) => isDqliteLeader(daemon) && listDetachedAddresses(node).length === 0)
     .map(({ daemon }) => daemon)
@@ -87,18 +91,20 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
 
 /** Returns the Raft servers according to the leader, or null if there is no leader. */
 export function findLeaderServerList(servers: readonly LxdServer[]): readonly RaftNode[] | null {
-  const foreign = listForeignLxdNodes(servers);
+  const foreignNodes = listForeignLxdNodes(servers);
   // Of two servers that claim to lead, prefer the one whose node is not cut.
   const leading = servers
-    .filter(({ node }) => node.state === 'running' && !foreign.includes(node.node))
+    .filter(({ node }) => node.state === 'running' && !foreignNodes.includes(node.node))
     .toSorted((a, b) => listDetachedAddresses(a.node).length - listDetachedAddresses(b.node).length)
     .find(({ daemon }) => daemon !== null && isDqliteLeader(daemon));
   return leading?.daemon?.raft ?? null;
 }
 
 /**
- * Builds the view of the dqlite database from what each server reports, corrected by the leader's list of servers and
- * by the table of members, which are more current.
+ * Builds the view of the dqlite database, with one replica for each node. There are three sources:
+ * - what each dqlite server reports about itself, which can be outdated;
+ * - the leader's list of Raft servers, which takes precedence;
+ * - the table `nodes` of the global database, which has one row for each member.
  */
 export function buildDqliteDatabaseView({
   servers,
@@ -108,6 +114,8 @@ export function buildDqliteDatabaseView({
 }: DqliteDatabaseFacts): DatabaseView {
   const leaderServerList = findLeaderServerList(servers);
   const hasMemberRow = (address: string) => rows?.some((row) => getCellText(row, 'address') === address) === true;
+  // A former member is a Raft server that has had no member row for a while. It is a 'leftover' if the leader still
+  // lists it, and 'removed' if only the server itself does. The result is null for a member, and while unknown.
   const classifyFormerMember = (
     name: string,
     ownEntry: RaftNode | null,
@@ -120,7 +128,7 @@ export function buildDqliteDatabaseView({
   };
   const isRowOfNode = (row: SqlResultRow, name: string) =>
     getCellText(row, 'name') === name || findLxdNodeByAddress(servers, getCellText(row, 'address')) === name;
-  const foreign = listForeignLxdNodes(servers);
+  const foreignNodes = listForeignLxdNodes(servers);
   const view: DatabaseView = {
     ...about,
     replicas: servers.map(({ node, api, daemon }) => {
@@ -128,7 +136,7 @@ export function buildDqliteDatabaseView({
       // Prefer the leader's entry, because a server that was demoted while it was down may not know it yet.
       const leaderEntry =
         leaderServerList?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
-      const isForeign = foreign.includes(node.node);
+      const isForeign = foreignNodes.includes(node.node);
       const former = isForeign ? null : classifyFormerMember(node.node, ownEntry, leaderEntry);
       return buildDqliteReplica({
         node: node.node,
@@ -147,11 +155,10 @@ export function buildDqliteDatabaseView({
         dqlite: daemon?.dqlite ?? null,
         metadata: daemon?.metadata ?? null,
         ...(former === null ? {} : { former }),
-        // The state 1 marks a join that is not complete.
-        pending: rows?.some((row) => row['state'] === 1 && isRowOfNode(row, node.node)) === true,
+        pending: rows?.some((row) => row['state'] === pendingJoinState && isRowOfNode(row, node.node)) === true,
         nodeAt: (address) => findLxdNodeByAddress(servers, address),
       });
     }),
   };
-  return markForeignReplicas(view, foreign);
+  return markForeignReplicas(view, foreignNodes);
 }

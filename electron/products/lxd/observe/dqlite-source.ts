@@ -49,8 +49,10 @@ export interface DqliteSourceOptions {
 }
 
 /**
- * Polls the dqlite server of a node for its leader and its Raft configuration, which works without quorum. Members
- * connect to each other with `POST /internal/database`, `Upgrade: dqlite` and their server certificate
+ * Polls the dqlite server of a node for its leader and its Raft configuration, which works without quorum. `follow`
+ * opens a connection, and each response about the leader schedules the next request. After any failure, the status
+ * becomes null and the source reconnects.
+ * Members connect to each other with `POST /internal/database`, `Upgrade: dqlite` and their server certificate
  * (lxd/cluster/gateway.go of LXD 5.0). This class does the same from within the node, to the node's own address. There
  * is no simpler method: dqlite's unix socket only accepts connections from its own process (src/server.c of dqlite),
  * and LXD's `GET /internal/database` waits for a leader.
@@ -59,7 +61,7 @@ export class DqliteSource {
   #status: DqliteStatus | null = null;
   #address: string | null = null;
   #socket: Duplex | null = null;
-  #hasTried = false;
+  #hasReported = false;
   #isLate = false;
   #serversRequestedAt: Millis = 0;
   /**
@@ -85,7 +87,7 @@ export class DqliteSource {
 
   /** True once the server has responded or failed to respond, or if there is none to poll. */
   get settled(): boolean {
-    return this.#hasTried || this.#address === null;
+    return this.#hasReported || this.#address === null;
   }
 
   /**
@@ -95,17 +97,20 @@ export class DqliteSource {
   follow(address: string | null): void {
     if (address === this.#address) return;
     this.#address = address;
-    this.#hasTried = false;
+    this.#hasReported = false;
     this.#isLate = false;
     this.#disconnect();
     if (address !== null) void this.#open(address);
   }
 
+  /**
+   * Connects over TLS with the node's server or cluster certificate, upgrades to dqlite's protocol, and starts to poll.
+   */
   async #open(address: string, credential: 'server' | 'cluster' = 'server'): Promise<void> {
     const { sockets, sources } = this.options;
     const attempt = ++this.#attempt;
     const read = (path: string) => buffer(sockets.stream(`file:${path}`));
-    this.#awaitResponse();
+    this.#startResponseTimeout();
     try {
       const paths =
         credential === 'server' ? [sources.certificate, sources.key] : [sources.clusterCertificate, sources.clusterKey];
@@ -124,7 +129,7 @@ export class DqliteSource {
       socket.on('data', (bytes: Buffer) => {
         if (this.#socket !== socket) return;
         if (httpHeader === null) {
-          this.#read(reader, bytes);
+          this.#handleData(reader, bytes);
           return;
         }
         httpHeader += bytes.toString('latin1');
@@ -153,6 +158,7 @@ export class DqliteSource {
     }
   }
 
+  /** Requests the leader, and before it the list of servers if that is due. */
   #sendRequests(): void {
     const { now } = this.options;
     const areServersDue = now() - this.#serversRequestedAt >= timingMs.servers;
@@ -160,13 +166,16 @@ export class DqliteSource {
     this.#socket?.write(
       areServersDue ? Buffer.concat([dqliteServersRequest, dqliteLeaderRequest]) : dqliteLeaderRequest,
     );
-    this.#awaitResponse();
+    this.#startResponseTimeout();
   }
 
-  #awaitResponse(): void {
+  /**
+   * Starts the timeout for a response. A missing first response causes a reconnect; a later one only counts as late.
+   */
+  #startResponseTimeout(): void {
     this.#stopTimer();
     const { timeoutFactor } = this.options.sockets;
-    if (!this.#hasTried) {
+    if (!this.#hasReported) {
       this.#stopTimer = nodeTimers.after(timingMs.first * timeoutFactor, () => this.#reconnectLater());
       return;
     }
@@ -187,7 +196,11 @@ export class DqliteSource {
     if (wasResponding) this.options.onTrouble();
   }
 
-  #read(reader: DqliteReader, bytes: Uint8Array): void {
+  /**
+   * Handles received bytes. A response about the leader completes a poll: it is reported, and the next poll is
+   * scheduled.
+   */
+  #handleData(reader: DqliteReader, bytes: Uint8Array): void {
     let responses: readonly DqliteResponse[];
     try {
       responses = reader.read(bytes);
@@ -216,8 +229,8 @@ export class DqliteSource {
   }
 
   #report(status: DqliteStatus | null): void {
-    const hasChanged = !this.#hasTried || JSON.stringify(status) !== JSON.stringify(this.#status);
-    this.#hasTried = true;
+    const hasChanged = !this.#hasReported || JSON.stringify(status) !== JSON.stringify(this.#status);
+    this.#hasReported = true;
     this.#status = status;
     if (hasChanged) this.options.onChange();
   }
@@ -229,6 +242,9 @@ export class DqliteSource {
     this.#reconnectLater();
   }
 
+  /**
+   * Drops the connection, reports the server as unresponsive, and schedules a new attempt unless polling has stopped.
+   */
   #reconnectLater(): void {
     const wasResponding = this.#status !== null;
     this.#disconnect();

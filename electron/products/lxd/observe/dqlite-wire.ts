@@ -37,11 +37,13 @@ export class DqliteReader {
   read(bytes: Uint8Array): readonly DqliteResponse[] {
     this.#pending = Buffer.concat([this.#pending, bytes]);
     const responses: DqliteResponse[] = [];
-    while (this.#pending.length >= 8) {
+    const headerBytes = 8;
+    const wordBytes = 8;
+    while (this.#pending.length >= headerBytes) {
       // A response has the same header as a request: the number of words in bytes 0 to 3, and the type in byte 4.
-      const length = 8 + this.#pending.readUInt32LE(0) * 8;
+      const length = headerBytes + this.#pending.readUInt32LE(0) * wordBytes;
       if (this.#pending.length < length) break;
-      const response = readBody(this.#pending.readUInt8(4), this.#pending.subarray(8, length));
+      const response = readBody(this.#pending.readUInt8(4), this.#pending.subarray(headerBytes, length));
       if (response !== null) responses.push(response);
       this.#pending = this.#pending.subarray(length);
     }
@@ -49,6 +51,7 @@ export class DqliteReader {
   }
 }
 
+/** Decodes the body of a response, or returns null for a type that Quorate does not use. */
 function readBody(type: number, body: Buffer): DqliteResponse | null {
   let offset = 0;
   const readUint64 = () => {

@@ -24,8 +24,8 @@ export function groupResultsByTable(results: readonly (readonly SqlResultRow[])[
 }
 
 /**
- * Builds the views of the instances, pools, networks, images and volumes in LXD's global database, sorted by kind and
- * name.
+ * Builds the views of the entities in LXD's global database: its instances, pools, networks, images and volumes. They
+ * are sorted by kind and name, and each has the command that shows it to a user.
  * @param statuses the statuses of instances by {@link getProjectKey}, e.g. `Running`, which no table has
  * @param client the client command, e.g. `lxc`
  */
@@ -64,14 +64,12 @@ export function buildLxdEntities(
     })),
     ...groupIntoEntities(rows.images, imageKey, (row) => ({
       kind: 'image',
-      command: formatShowCommand(row, 'image', 'info', getCellText(row, 'fingerprint').slice(0, 12)),
-      name: withProject(
-        row,
-        getCellText(row, 'aliases').split(',').join(', ') || getCellText(row, 'fingerprint').slice(0, 12),
-      ),
+      command: formatShowCommand(row, 'image', 'info', getShortFingerprint(row)),
+      // An image without aliases is named by its fingerprint.
+      name: withProject(row, getCellText(row, 'aliases').split(',').join(', ') || getShortFingerprint(row)),
       state: null,
       facts: [
-        fact('Fingerprint', getCellText(row, 'fingerprint').slice(0, 12)),
+        fact('Fingerprint', getShortFingerprint(row)),
         fact('Size', `${(Number(row['size']) / 1e6).toFixed(2)} MB`),
       ],
     })),
@@ -101,6 +99,7 @@ function getProjectKey(row: SqlResultRow): string {
 const imageKey = (row: SqlResultRow) => `${getCellText(row, 'project')} ${getCellText(row, 'fingerprint')}`;
 const volumeKey = (row: SqlResultRow) => `${getCellText(row, 'pool')} ${getProjectKey(row)}`;
 const getName = (row: SqlResultRow) => getCellText(row, 'name');
+const getShortFingerprint = (row: SqlResultRow) => getCellText(row, 'fingerprint').slice(0, 12);
 const fact = (label: string, value: string) => ({ label, value });
 
 /** Appends the project to a name, unless it is the default project. */
@@ -109,11 +108,16 @@ function withProject(row: SqlResultRow, name: string): string {
   return project === 'default' ? name : `${name} (project ${project})`;
 }
 
+/** Returns LXD's name for a numeric code, or the number as text if the code is unknown. */
 function decode(kind: keyof typeof codeNames, number: SqlResultRow[string] | undefined): string {
   return codeNames[kind][Number(number)] ?? String(number);
 }
 
-/** Combines the rows with the same key into one entity. There is one row for each member that has the entity. */
+/**
+ * Combines the rows with the same key into one entity. There is one row for each member that has the entity, with the
+ * member's name in the column `node` and its state there in `node_state`. These rows become the entity's locations
+ * (`on`).
+ */
 function groupIntoEntities(
   rows: readonly SqlResultRow[],
   key: (row: SqlResultRow) => string,

@@ -56,12 +56,14 @@ export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): re
  */
 export function listNodesWithOtherCertificate({ members }: ClusterEvidence, leader: string | null): readonly string[] {
   const withCertificate = members.filter(({ clusterCertificate }) => clusterCertificate !== null);
+  // A member's weight is the number of members with the same certificate, plus a half if the leader is among them.
   const weights = withCertificate.map(({ clusterCertificate }) => {
     const withSameCertificate = withCertificate.filter((other) => other.clusterCertificate === clusterCertificate);
     const leaderTieBreak = withSameCertificate.some(({ node }) => node === leader) ? 0.5 : 0;
     return withSameCertificate.length + leaderTieBreak;
   });
-  return withCertificate.filter((_, index) => (weights[index] ?? 0) < Math.max(...weights)).map(({ node }) => node);
+  const highestWeight = Math.max(...weights);
+  return withCertificate.filter((_, index) => (weights[index] ?? 0) < highestWeight).map(({ node }) => node);
 }
 
 /** Returns the nodes whose server certificate has expired or is not valid yet. */
@@ -98,8 +100,8 @@ export function listNodesWithAcceptedCertificates(evidence: ClusterEvidence, lea
 }
 
 /**
- * Returns the newest recent error that matches in the logs of these nodes, or of all nodes if none is given. Null if
- * there is none.
+ * Returns the newest recent error that `matches`, or null if there is none.
+ * @param nodes the nodes whose logs are searched; all members if empty
  */
 export function findLoggedError(
   { members }: ClusterEvidence,
@@ -118,11 +120,13 @@ export function findLoggedError(
  * member, a line about the member in the leader's log, and the newest error in the member's own log.
  */
 export function findErrorAboutMember(evidence: ClusterEvidence, node: string, leader: string | null): Quote | null {
-  const report = evidence.reports.find((one) => one.about === node && one.node === leader);
-  const address = evidence.members.find((one) => one.node === node)?.address;
-  const findInLeaderLog = (text: string) =>
-    leader === null || leader === node ? null : findLoggedError(evidence, (line) => line.includes(text), leader);
-  if (report !== undefined) return { node: report.node, text: report.text };
-  const loggedByLeader = address === undefined ? null : findInLeaderLog(address);
+  const heartbeatReport = evidence.reports.find((report) => report.about === node && report.node === leader);
+  if (heartbeatReport !== undefined) return { node: heartbeatReport.node, text: heartbeatReport.text };
+
+  const address = evidence.members.find((member) => member.node === node)?.address;
+  const canSearchLeaderLog = address !== undefined && leader !== null && leader !== node;
+  const loggedByLeader = canSearchLeaderLog
+    ? findLoggedError(evidence, (line) => line.includes(address), leader)
+    : null;
   return loggedByLeader ?? findLoggedError(evidence, () => true, node);
 }

@@ -30,6 +30,7 @@ export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: F
   const domainNames = [...new Set(domainByNode.values())].toSorted();
   if (state !== 'quorum' || domainNames.length < 2) return [];
   const listVoters = (domain: string) => voting.filter((node) => domainByNode.get(node) === domain);
+  // A domain is critical if the cluster would lose its quorum without the voters in that domain.
   const criticalDomain = domainNames.find(
     (domain) => domain !== defaultDomain && !keepsQuorum(quorum, listVoters(domain)),
   );
@@ -44,18 +45,21 @@ export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: F
     },
   ];
 
+  /** Advises moving a vote if another domain can take it, and otherwise adding members or a third domain. */
   function describeFix(): string {
     const nonVoters = database.replicas
       .filter(({ answers, votes }) => answers && votes === false)
       .map(({ node }) => node);
-    // The domains that could take over a vote: they have a non-voter, and one more vote does not make them just as
-    // critical.
+    // The domains that could take over a vote. Such a domain has a non-voter to promote, and would still have fewer
+    // voters than the critical domain has now.
     const receivingDomains = domainNames.filter(
       (domain) =>
         listVoters(domain).length + 1 < criticalVoters.length &&
         nonVoters.some((node) => domainByNode.get(node) === domain),
     );
     const voterToMove = criticalVoters.find((node) => node !== leader) ?? criticalDomain;
+    // `move-role` shuts the voter's daemon down, which hands its vote to another member. The daemon is then started
+    // again.
     const moveHint = `To move a vote out of ${criticalDomain}: ${quoteRemedy(lab, actionRemedy('move-role', voterToMove))}, then ${quoteRemedy(lab, actionRemedy('start-daemon', voterToMove))}.`;
     const thirdDomainHint =
       domainNames.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';

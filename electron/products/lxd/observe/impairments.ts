@@ -50,11 +50,11 @@ const newMemberGraceMs = 2000;
 /**
  * Finds the members of an LXD or Incus cluster that are impaired, e.g. unable to vote, and returns the reason for each
  * by node. For each member, it looks for:
- * 1. a cause in its files and logs, such as a full disk;
+ * 1. a root cause in its files and logs, such as a full disk;
  * 2. a rolling upgrade that blocks it;
  * 3. a symptom, such as a missing heartbeat.
- * A disconnected node is skipped, because it needs no further reason. An unresponsive node is only included if a cause
- * is known.
+ * A node is skipped if it is cut, has no replica (kind `none`), or belongs to another cluster (`foreign`). An
+ * unresponsive node is only included if a root cause is known.
  */
 export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
@@ -67,12 +67,12 @@ export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<strin
     if (replica.cut === true || replica.kind === 'none' || replica.foreign === true) return [];
     const member = findMember(replica.node);
     const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
-    const fault =
+    const rootCause =
       detectLostData(facts, replica, member) ??
       (evidence === undefined ? null : diagnoseMember({ ...facts, leader }, evidence));
     // During a rolling upgrade, a daemon that fails to start because of its version is reported as part of the upgrade.
-    const isOutdatedDaemon = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;
-    if (fault !== null && !isOutdatedDaemon) return [[replica.node, fault] as const];
+    const isOutdatedDaemon = rootCause?.cause === 'blocked' && rootCause.effect === 'now' && facts.upgrade !== null;
+    if (rootCause !== null && !isOutdatedDaemon) return [[replica.node, rootCause] as const];
     if (!replica.answers && !isOutdatedDaemon) return [];
     const statusImpairment =
       isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null;
@@ -81,17 +81,18 @@ export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<strin
     const symptom = statusImpairment ?? linkImpairment;
     // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade,
     // not to the network.
-    const isBehind = (symptom !== null || isOutdatedDaemon) && facts.upgrade?.behind.includes(replica.node) === true;
-    const impairment = detectUpgradeWait(facts, replica.node, isBehind) ?? symptom;
+    const isBehindWithSymptom =
+      (symptom !== null || isOutdatedDaemon) && facts.upgrade?.behind.includes(replica.node) === true;
+    const impairment = detectUpgradeWait(facts, replica.node, isBehindWithSymptom) ?? symptom;
     if (impairment === null) return [];
-    // A member that is only blocked by an upgrade and still follows the leader keeps its vote. An outdated member then
-    // also serves clients (effect `none`), while an upgraded one refuses them (effect `clients`).
+    // A member that is only blocked by an upgrade, and still follows the leader, keeps its vote. If the member is
+    // outdated, it also serves clients (effect `none`). If it is upgraded, it refuses clients (effect `clients`).
     const followsLeader =
       linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
     const isOnlyBlockedByUpgrade =
       followsLeader && !isOutdatedDaemon && impairment.waitsFor !== undefined && statusImpairment?.cause !== 'offline';
     if (!isOnlyBlockedByUpgrade) return [[replica.node, impairment] as const];
-    return [[replica.node, { ...impairment, effect: isBehind ? 'none' : 'clients' }] as const];
+    return [[replica.node, { ...impairment, effect: isBehindWithSymptom ? 'none' : 'clients' }] as const];
   });
   return new Map<string, MemberFault>(faultEntries);
 }
@@ -106,6 +107,7 @@ function detectLostData(
   member?: ClusterMember,
 ): MemberFault | null {
   const { lab, product, members, unclustered, lasts } = facts;
+  // A leftover is a Raft server that is no member any more, so it is not expected in the member list.
   const isNotListedYet = members !== null && member === undefined && role !== 'leftover';
   const isJoining = kind === 'joining' || isNotListedYet;
   if (isJoining || !unclustered.includes(node) || !lasts(`${node} knows no cluster`, newMemberGraceMs)) return null;
@@ -204,11 +206,11 @@ export function parseSecondsSinceHeartbeat(message: string): number | null {
 }
 
 /**
- * Marks the impaired replicas in the database view, so that their votes do not count. The `effect` of a fault says how
- * certain that is:
- * - `now`: the vote never counts.
- * - `clients`, `none`: the vote counts while the API responds on some node.
- * - `later`, or no effect: the voter is only suspected. If the API responds, there must be a majority, so as many
+ * Marks the impaired replicas in the database view, so that their votes do not count. If no member serves requests, or
+ * the quorum is lost or unknown, every fault takes the vote away. Otherwise the `effect` of the fault decides:
+ * - `now`: the vote does not count.
+ * - `clients`, `none`: the vote counts. These two also apply without a quorum, as long as a member serves requests.
+ * - `later`, or no effect: the voter is only suspected. A working API proves that there is a majority, so as many
  *   suspected voters keep their votes as that majority needs.
  * A leader whose fault only takes effect `later` keeps its vote, because it leads until then.
  * @param isAnyMemberServing whether the product's API responds on some node
@@ -218,6 +220,7 @@ export function applyMemberFaults(
   faults: ReadonlyMap<string, MemberFault>,
   isAnyMemberServing: boolean,
 ): DatabaseView {
+  // Returns the view with those faults marked that `shouldImpair` selects.
   const withImpairments = (
     shouldImpair: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
   ): DatabaseView => ({
@@ -241,12 +244,13 @@ export function applyMemberFaults(
   ];
   // Only as many suspected voters are discounted as the majority can spare, the leader last.
   const spareVoteCount = answering - needed;
-  const keptVoters = new Set(leaderLast.slice(spareVoteCount));
+  const votersNeededForMajority = new Set(leaderLast.slice(spareVoteCount));
   return withImpairments((node, cause, effect) => {
     // Without a leader, a suspected voter can only keep its vote if the fault is on its disk: an election needs new
     // connections, but no new file.
     if (leader === null && cause !== 'cannot-write') return true;
-    return !keptVoters.has(node) && !(node === leader && effect === 'later');
+    const isStillLeading = node === leader && effect === 'later';
+    return !votersNeededForMajority.has(node) && !isStillLeading;
   });
 }
 

@@ -13,10 +13,14 @@ export interface LocalDatabaseFacts {
   readonly trusts?: readonly string[];
 }
 
+/** Builds two statements: one for the Raft servers, and one that selects `columns` in the row of the node's address. */
 const buildQuery = (columns: string) =>
   `SELECT id, address, role FROM raft_nodes; SELECT ${columns} FROM config WHERE key = 'cluster.https_address'`;
 
-/** Further values, selected as columns instead of statements, because each statement is a separate transaction. */
+/**
+ * Two more columns for the row of `cluster.https_address`: the client address, and the trusted fingerprints joined by
+ * commas. They are subqueries rather than statements, because each statement is a separate transaction.
+ */
 const extraColumns =
   "(SELECT value FROM config WHERE key = 'core.https_address') AS clients, (SELECT coalesce(group_concat(fingerprint), '') FROM certificates) AS trusts";
 

@@ -27,6 +27,7 @@ export function selectRecentErrors(lines: readonly LogLine[], now: Millis): read
 export const isWaitingForUpgrade = (lines: readonly LogLine[], now: Millis): boolean =>
   selectRecentErrors(lines, now).some(({ text }) => text.includes('Wait for other cluster'));
 
+/** Matches the lines that a daemon prints when its start fails. */
 const failedStart = /Failed to start the daemon|^panic: |Assertion /;
 
 /**
@@ -36,5 +37,6 @@ const failedStart = /Failed to start the daemon|^panic: |Assertion /;
  */
 export function findCrashLoopError(errors: readonly LogLine[], now: Millis): LogLine | null {
   const [last, previous] = errors.filter(({ at, text }) => now - at < 15_000 && failedStart.test(text));
-  return previous === undefined ? null : (last ?? null);
+  const hasFailedTwice = previous !== undefined;
+  return hasFailedTwice ? (last ?? null) : null;
 }

@@ -9,8 +9,9 @@ import { getCellText } from './sql-results.ts';
 import type { LxdSources } from './sources.ts';
 
 /**
- * Collects the evidence for diagnosing LXD members, from the files of the nodes, their daemons and the global database.
- * The observer calls `react` after each change.
+ * Collects the evidence for diagnosing LXD members: their certificates, disks and logs, and the cluster's trust store
+ * and warnings. It owns a `MemberFiles` source for each node, and `current` combines those with the daemons' reports
+ * and the global database.
  */
 export class EvidenceSource implements ObserverPart {
   readonly #files: NodeSources<MemberFiles>;
@@ -35,6 +36,7 @@ export class EvidenceSource implements ObserverPart {
     return this.lab.nodes.running.every((node) => this.#files.of(node)?.isReading !== true);
   }
 
+  /** Called by the observer after each change. Reads the files of the nodes that have just become serving members. */
   react(): void {
     const members = this.lab.nodes.running.filter(
       (node) => this.daemons.of(node)?.serves === true && this.#isMember(node),
@@ -59,8 +61,9 @@ export class EvidenceSource implements ObserverPart {
     return {
       members: this.lab.nodes.running
         .flatMap((node) => this.#buildMemberEvidence(node) ?? [])
-        .filter(({ address }) => joinedAddresses?.includes(address) !== false),
+        .filter(({ address }) => joinedAddresses === undefined || joinedAddresses.includes(address)),
       trustStore: rows?.certificates.map((row) => getCellText(row, 'fingerprint')) ?? null,
+      // The product's own warnings: a reporter has seen clock skew, or a failed heartbeat to a subject node.
       reports: (rows?.warnings ?? []).flatMap((row) => {
         const node = nodeAt(getCellText(row, 'reporter'));
         const text = getCellText(row, 'message');
@@ -90,19 +93,21 @@ export class EvidenceSource implements ObserverPart {
     return ownServer?.address ?? null;
   }
 
+  /** Returns the evidence about one node, or null if it is not a member or its files have not been read. */
   #buildMemberEvidence(node: string): MemberEvidence | null {
     const daemon = this.daemons.of(node);
     const facts = this.#files.of(node)?.facts ?? null;
-    const container = this.lab.nodes.findByName(node);
+    const foundNode = this.lab.nodes.findByName(node);
     const address = this.#findRaftAddress(node);
-    if (daemon === undefined || address === null || facts === null || container === undefined) return null;
+    if (daemon === undefined || address === null || facts === null || foundNode === undefined) return null;
     return {
       ...facts,
       // A cut node is expected to lack its address.
-      ...(listDetachedAddresses(container).length > 0 ? { addressError: null } : {}),
+      ...(listDetachedAddresses(foundNode).length > 0 ? { addressError: null } : {}),
       node,
       address,
       isOwnAddress: this.lab.nodes.listAddresses(node).includes(parseRaftHost(address)),
+      // A daemon that does not find itself (`self`) among the Raft servers has an edited address setting.
       otherSetting: daemon.self === null ? daemon.address : null,
       serves: daemon.serves,
       trusts: daemon.trusts,

@@ -61,6 +61,9 @@ export function diagnoseMember(facts: MemberFaultFacts, member: MemberEvidence):
   );
 }
 
+/**
+ * Detects a disk on which dqlite cannot create files. dqlite keeps writing until its open files are full (`isStopped`).
+ */
 function detectDiskFault({ evidence, folder }: MemberFaultFacts, { node, disk }: MemberEvidence): MemberFault | null {
   if (disk === null) return null;
   const quote = findLoggedError(
@@ -77,6 +80,7 @@ function detectDiskFault({ evidence, folder }: MemberFaultFacts, { node, disk }:
   };
 }
 
+/** Detects a node none of whose network interfaces has the address under which the cluster knows the member. */
 function detectMissingAddress(
   { lab }: MemberFaultFacts,
   { node, address, addressError, isOwnAddress }: MemberEvidence,
@@ -91,6 +95,7 @@ function detectMissingAddress(
   };
 }
 
+/** Detects a member whose setting `cluster.https_address` (`otherSetting`) differs from its address in the cluster. */
 function detectChangedAddress(
   { lab, evidence }: MemberFaultFacts,
   { node, address, otherSetting }: MemberEvidence,
@@ -106,10 +111,14 @@ function detectChangedAddress(
   };
 }
 
+/**
+ * Detects, in this order: a server certificate outside its period of validity, a cluster certificate that differs from
+ * that of the other members, and a server certificate that the cluster does not trust.
+ */
 function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
   const { lab, evidence, leader, lasts } = facts;
-  const buildFault = (message: string, pattern: RegExp) => {
-    const quote = findLoggedError(evidence, (text) => pattern.test(text));
+  const buildFault = (message: string, logPattern: RegExp) => {
+    const quote = findLoggedError(evidence, (text) => logPattern.test(text));
     return { cause: 'blocked', effect: 'later', message, ...(quote === null ? {} : { quote }) } as const;
   };
   const refusedPattern = /Invalid client certificate|403 Forbidden/;
@@ -138,6 +147,9 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
   return { ...buildFault(message, refusedPattern), ...trustAdvice(lab) };
 }
 
+/**
+ * Detects a daemon that keeps failing to start. An outdated version counts as `blocked`, any other error as `damaged`.
+ */
 function detectCrashLoop(facts: MemberFaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {
   const line = serves ? null : findCrashLoopError(errors, facts.evidence.now);
   if (line === null) return null;

@@ -58,7 +58,11 @@ export interface MemberFilesOptions extends SourceOptions {
   readonly address: () => string | null;
 }
 
-/** Polls the certificates and the database directory of an LXD node, and also its log while the lab has a problem. */
+/**
+ * Polls the certificates and the database directory of an LXD node. While the lab is troubled, i.e. has a problem that
+ * needs an explanation, it polls more often, and also reads the daemon's log and tests the node's cluster address. The
+ * inherited `open` is true while the source is neither paused nor closed.
+ */
 export class MemberFiles extends PolledSource {
   #facts: MemberFileFacts | null = null;
   #isTroubled = false;
@@ -102,7 +106,7 @@ export class MemberFiles extends PolledSource {
     const wasTroubledAtStart = this.#isTroubled;
     this.#isStale = false;
     try {
-      const [certificate, cluster, folder, lines, addressError] = await Promise.all([
+      const [certificate, clusterCertificate, folder, lines, addressError] = await Promise.all([
         this.#loadCertificate(sources.certificate),
         this.#loadCertificate(sources.clusterCertificate),
         this.#readDatabaseFolder(),
@@ -111,7 +115,7 @@ export class MemberFiles extends PolledSource {
       ]);
       this.#facts = {
         certificate,
-        clusterCertificate: cluster?.fingerprint ?? null,
+        clusterCertificate: clusterCertificate?.fingerprint ?? null,
         disk: folder === null ? null : findDqliteDiskProblem(folder),
         errors: selectRecentErrors(lines ?? [], now()),
         addressError,
@@ -138,6 +142,7 @@ export class MemberFiles extends PolledSource {
     return readNodeFolder(sockets, sources.globalDatabase, timingMs.file * sockets.timeoutFactor);
   }
 
+  /** Reads a certificate, and parses it if its text has changed. Returns null if the file is missing or invalid. */
   async #loadCertificate(path: string): Promise<CertificateSummary | null> {
     const { sockets } = this.options;
     const text = (await readNodeFile(sockets, `file:${path}`, timingMs.file * sockets.timeoutFactor))?.toString() ?? '';
@@ -150,6 +155,7 @@ export class MemberFiles extends PolledSource {
    * port on which nothing listens, so that the daemon logs nothing: a refusal shows that the address exists.
    */
   async #testAddress(): Promise<string | null> {
+    // Extracts `172.28.31.12` from `172.28.31.12:8443`. A host name is not tested.
     const host = /^[\d.]+(?=:)/.exec(this.options.address() ?? '')?.[0];
     if (host === undefined) return null;
     try {
@@ -174,7 +180,10 @@ export function parseCertificate(text: string): CertificateSummary | null {
   }
 }
 
-/** Returns why dqlite cannot create a segment in this directory, or null if it can. */
+/**
+ * Returns why dqlite cannot create a segment (a file of its Raft log) in this directory, or null if it can. `refusal`
+ * is the system's error if the directory is not writable.
+ */
 export function findDqliteDiskProblem({ names, freeBytes, freeInodes, refusal }: NodeFolder): DiskProblem | null {
   const isStopped = !names.some((name) => name.startsWith('open-'));
   if (refusal !== null)

@@ -65,8 +65,8 @@ class LxdWatch implements ProductWatch {
    */
   readonly #debouncers: { readonly votes: ProblemDebouncer; readonly leftovers: ProblemDebouncer };
   /**
-   * A key of the leader and the responsive members at the last poll of the cluster. When it changes, the cluster is
-   * polled again.
+   * A text that names the leader and the responsive members, with the state of each. Whenever the text changes, the
+   * cluster is polled immediately.
    */
   #lastPollKey = '';
   readonly #leaderless = new LeaderlessTimer();
@@ -129,16 +129,21 @@ class LxdWatch implements ProductWatch {
     this.#stuck.follow([]);
   }
 
+  /**
+   * Tells the sources what to poll, given the current leader and faults, and polls the cluster if its members changed.
+   */
   react(): void {
-    const { reported, impairments } = this.#assess(this.#servers());
+    const { reported, impairments } = this.#assess(this.#listServers());
     const { leader } = getQuorum(reported);
     this.#evidence.setTroubled(impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reported));
     this.#leaderless.record(leader !== null, this.lab.now());
     this.#unreachable.watch(leader === null ? null : (this.#daemons.of(leader)?.sockets ?? null));
-    const followers = this.#listResponsiveMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
+    const steadyMembers = this.#listResponsiveMembers().filter(
+      ({ serves, dqlite }) => serves && dqlite?.steady === true,
+    );
     // While a node hangs, test whether the API of the other members is stuck too.
-    this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? followers : []);
-    // The marks only make the key change when a member starts or stops serving requests or the global database.
+    this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? steadyMembers : []);
+    // Each member's name gets `-` while it serves no requests, and `?` while its global database is not available.
     const memberKeys = this.#listResponsiveMembers().map(
       ({ node, serves, hasGlobalDatabase }) => `${node}${serves ? '' : '-'}${hasGlobalDatabase ? '' : '?'}`,
     );
@@ -150,15 +155,19 @@ class LxdWatch implements ProductWatch {
     }
   }
 
+  /**
+   * Builds the lab's observations. `reported` is the database as its servers report it, and `database` is the same with
+   * the impaired replicas marked. The probes, the members, the entities (instances, pools etc.) and the warnings follow.
+   */
   current(hasPersisted: HasPersisted): Observations {
-    const servers = this.#servers();
+    const servers = this.#listServers();
     const { reported, impairments, upgrade, database } = this.#assess(servers);
     const evidence = this.#collectEvidence(servers);
     const probed = this.#probe(database, evidence, getQuorum(reported).leader);
     const { members, contents } = this.#cluster;
     const rows = contents.value?.rows ?? null;
     const findNode = (address: string) => findLxdNodeByAddress(servers, address);
-    const answers = new Map(servers.map(({ node, api }) => [node.node, api] as const));
+    const apiStatusByNode = new Map(servers.map(({ node, api }) => [node.node, api] as const));
     const servingNodes = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
     const formsCluster = this.lab.request.settings['form'] !== false;
     const leaderServerList = findLeaderServerList(servers);
@@ -184,7 +193,7 @@ class LxdWatch implements ProductWatch {
             ),
           };
     const { failure } = members;
-    const stuck = this.#stuck.nodes.map((one) => ({ node: one.node, text: this.#stuck.getLastError(one) ?? '' }));
+    const stuckErrors = this.#stuck.nodes.map((one) => ({ node: one.node, text: this.#stuck.getLastError(one) ?? '' }));
     const warnings = buildLxdWarnings(
       {
         lab: this.lab.request.name,
@@ -192,13 +201,14 @@ class LxdWatch implements ProductWatch {
         database: reported,
         impairments,
         upgrade,
-        leftovers: this.#leftovers(leaderServerList),
+        leftovers: this.#findLeftovers(leaderServerList),
         rows: this.#getMemberRows(),
         members: members.observed.answers ? (members.value ?? []) : null,
         nodeAt: findNode,
-        stuck: { errors: stuck, hanging: this.#listHangingNodes() },
+        stuck: { errors: stuckErrors, hanging: this.#listHangingNodes() },
         apiError: failure === null ? null : { node: failure.node.node, text: failure.text },
         evidence,
+        // These nodes get a warning if they are not members, which is no problem in a lab that is not formed.
         running: formsCluster ? servingNodes : [],
       },
       hasPersisted,
@@ -217,7 +227,7 @@ class LxdWatch implements ProductWatch {
       versions: new Map(
         servingNodes.map((node) => [node, { [this.sources.service]: this.#daemons.of(node)?.version }]),
       ),
-      answers,
+      answers: apiStatusByNode,
       warnings: [...warnings, ...probed.warnings.filter(({ node }) => !hasApiWarning(node))],
     };
   }
@@ -228,7 +238,7 @@ class LxdWatch implements ProductWatch {
    * left out.
    */
   #listResponsiveMembers(): readonly DaemonSource[] {
-    const foreign = listForeignLxdNodes(this.#servers());
+    const foreign = listForeignLxdNodes(this.#listServers());
     const ranked = this.lab.nodes.all.flatMap((node) => {
       const daemon = this.#findResponsiveDaemon(node);
       if (daemon === null || daemon.self === null || foreign.includes(node.node)) return [];
@@ -259,6 +269,7 @@ class LxdWatch implements ProductWatch {
     return node.state === 'running' && daemon?.answers === true ? daemon : null;
   }
 
+  /** Returns whether the API of a node responds, which requires that its daemon serves requests and does not hang. */
   #getApiStatus(node: FoundNode): Observed {
     const daemon = this.#daemons.of(node.node);
     // The dqlite server is polled more often than the API, so it reveals a hang first. It cannot be polled on a
@@ -271,7 +282,7 @@ class LxdWatch implements ProductWatch {
     });
   }
 
-  #servers(): readonly LxdServer[] {
+  #listServers(): readonly LxdServer[] {
     return this.lab.nodes.all.map((node) => {
       const daemon = this.#daemons.of(node.node) ?? null;
       return { node, api: this.#getApiStatus(node), daemon };
@@ -313,7 +324,8 @@ class LxdWatch implements ProductWatch {
     );
   }
 
-  #leftovers(raft: readonly RaftNode[] | null): readonly RaftNode[] {
+  /** Returns the leftovers: the Raft servers that have had no row in the table of members for some time. */
+  #findLeftovers(raft: readonly RaftNode[] | null): readonly RaftNode[] {
     const rows = this.#getMemberRows();
     const isComplete = raft !== null && rows !== null;
     return this.#debouncers.leftovers.round(this.lab.now(), (hasPersisted) => findLeftovers(raft, rows, hasPersisted), {
@@ -321,6 +333,7 @@ class LxdWatch implements ProductWatch {
     });
   }
 
+  /** Builds the view of the database from all sources, and finds the impaired members and any rolling upgrade. */
   #assess(servers: readonly LxdServer[]): ClusterAssessment {
     const { members } = this.#cluster;
     const since = this.#leaderless.since;

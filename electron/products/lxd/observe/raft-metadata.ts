@@ -13,9 +13,10 @@ export interface RaftMetadata {
  */
 export function readRaftMetadata(files: readonly (Uint8Array | null)[]): RaftMetadata | null {
   const parsed = files.flatMap((bytes) => {
-    if (bytes?.length !== 32) return [];
+    const completeFileBytes = 32;
+    if (bytes?.length !== completeFileBytes) return [];
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    const readField = (index: number) => view.getBigUint64(index * 8, true);
+    const readField = (index: number) => view.getBigUint64(index * 8, /* littleEndian */ true);
     const hasKnownFormat = readField(0) === 1n;
     return hasKnownFormat ? [{ version: readField(1), term: Number(readField(2)), vote: readField(3) }] : [];
   });

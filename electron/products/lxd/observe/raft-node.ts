@@ -20,8 +20,8 @@ export function getDqliteRoleName(role: number): string {
 }
 
 /**
- * Converts the rows of `SELECT * FROM raft_nodes` on the local database (`id|address|role|name`). Returns none if the
- * node is not clustered.
+ * Converts the rows of `SELECT * FROM raft_nodes` on the local database (`id|address|role|name`). Rows whose address is
+ * not `host:port` are left out. The result is empty if the node is not clustered.
  */
 export function readRaftNodes(rows: readonly SqlResultRow[]): readonly RaftNode[] {
   return rows

@@ -52,7 +52,8 @@ export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
   const { node, answers, raft, self, dqlite, metadata, detached, former } = facts;
   const leads = dqlite === null || self === null ? null : dqlite.leader === self.address;
   const isMembershipUnknown = self === null && raft === null;
-  const votes = isMembershipUnknown ? null : self?.role === 'voter' && former !== 'removed';
+  const isVoter = self?.role === 'voter' && former !== 'removed';
+  const votes = isMembershipUnknown ? null : isVoter;
   const servers = (raft ?? []).map((server) => ({ ...server, node: facts.nodeAt(server.address) }));
   const isCut = self !== null && detached.includes(parseRaftHost(self.address));
   return createReplica({
@@ -76,6 +77,10 @@ export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
   });
 }
 
+/**
+ * Returns the kind of a replica. The state of the node decides first, then the membership (`none` means that the node
+ * has no replica in the cluster), and then the Raft role.
+ */
 function classifyReplica(
   { state, answers, raft, self, pending, former }: DqliteReplicaFacts,
   leads: boolean,

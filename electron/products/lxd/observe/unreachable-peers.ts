@@ -62,7 +62,9 @@ export class PeerReachability {
   #unreachable = new Map<string, number>();
 
   /**
-   * Takes the connections of the next poll, and returns the peers that the node cannot reach.
+   * Takes the connections of the next poll, and returns the peers that the node cannot reach. First each connection is
+   * classified as working, failing or undecided. Then each peer follows its connection that changed last. A peer
+   * without any working or failing connection keeps its state.
    * @param linkDelayMs the delay of the lab's slowest link
    */
   update(connections: readonly TcpConnection[], linkDelayMs = 0): ReadonlySet<string> {
@@ -91,7 +93,8 @@ export class PeerReachability {
     this.#connectionStates = connectionStates;
     for (const [peer, { workingSince, failingSince }] of latestChanges) {
       // A tie counts as unreachable, except in the initial poll, where it is unknown which connection is newer.
-      const isTieAfterInitialPoll = failingSince === workingSince && failingSince > 1;
+      const initialPollNumber = 1;
+      const isTieAfterInitialPoll = failingSince === workingSince && failingSince > initialPollNumber;
       if (failingSince > workingSince || isTieAfterInitialPoll) this.#unreachable.set(peer, failingSince);
       else if (workingSince > (this.#unreachable.get(peer) ?? 0)) this.#unreachable.delete(peer);
     }
@@ -108,7 +111,7 @@ export class UnreachablePeers {
   #sockets: NodeSockets | null = null;
   #reachability = new PeerReachability();
   #peers: ReadonlySet<string> = new Set();
-  #stop: () => void = () => {};
+  #cancelPoll: () => void = () => {};
 
   constructor(
     private readonly onChange: () => void,
@@ -123,7 +126,7 @@ export class UnreachablePeers {
   /** Switches to another leader. @param sockets the sockets of the leader's node, or null while there is no leader */
   watch(sockets: NodeSockets | null): void {
     if (sockets === this.#sockets) return;
-    this.#stop();
+    this.#cancelPoll();
     this.#sockets = sockets;
     this.#reachability = new PeerReachability();
     this.#peers = new Set();
@@ -134,10 +137,11 @@ export class UnreachablePeers {
     this.watch(null);
   }
 
+  /** Reads the TCP connections of the leader's node, schedules the next poll, and reports if `peers` has changed. */
   async #poll(sockets: NodeSockets): Promise<void> {
     const stream = sockets.stream('file:/proc/net/tcp');
     const stopTimer = nodeTimers.after(timingMs.timeout, () => stream.destroy());
-    this.#stop = () => {
+    this.#cancelPoll = () => {
       stopTimer();
       stream.destroy();
     };
@@ -147,10 +151,12 @@ export class UnreachablePeers {
     } catch {
       // The node does not respond. Other sources report that, so the error is ignored here.
     }
-    if (sockets !== this.#sockets) return;
-    this.#stop();
+    const hasLeaderChanged = sockets !== this.#sockets;
+    if (hasLeaderChanged) return;
+    this.#cancelPoll();
+    // After a first retransmission, poll sooner, because the second one makes the peer unreachable.
     const hasRetransmission = connections?.some((one) => one.established && one.retransmissions === 1) === true;
-    this.#stop = nodeTimers.after(
+    this.#cancelPoll = nodeTimers.after(
       hasRetransmission ? timingMs.shortInterval : getMsUntilAlignedTick(timingMs.interval),
       () => void this.#poll(sockets),
     );

@@ -58,7 +58,9 @@ export interface LxdWarningFacts {
 }
 
 /**
- * Returns all warnings about an LXD or Incus lab. `lasts` debounces conditions that occur briefly in normal operation.
+ * Returns all warnings about an LXD or Incus lab.
+ * @param hasPersisted says whether the named condition has held for some milliseconds, which hides conditions that
+ *   occur briefly in normal operation
  */
 export function buildLxdWarnings(facts: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   return [
@@ -96,6 +98,10 @@ function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
   ];
 }
 
+/**
+ * Advises waiting if a member is unresponsive or cut, because the API then recovers by itself. Otherwise explains the
+ * error.
+ */
 function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarningFacts, leader: string): Advice {
   const quote = findLoggedError(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
   const hasVanishedMember = database.replicas.some(
@@ -232,6 +238,7 @@ function removedWarnings({ lab, sources, database }: LxdWarningFacts): readonly 
   }));
 }
 
+/** Warns of a lost quorum. The fix says how to bring back each missing voter, and how to recover without them. */
 function quorumWarning({ lab, database, sources, impairments: faults, evidence }: LxdWarningFacts): readonly Warning[] {
   const quorum = getQuorum(database);
   if (quorum.state !== 'lost') return [];
@@ -265,11 +272,13 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
  * repairs have their own warnings.
  */
 function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: LxdWarningFacts['impairments']): string {
+  // `members` are the nodes of all voters, and `voting` those whose votes count now.
   return database.replicas
     .filter(({ node }) => quorum.members.includes(node) && !quorum.voting.includes(node))
     .map(({ node, kind, answers }) => {
       if (faults.has(node)) return `See the warning about ${node}`;
-      if (kind === 'unknown' && !answers) return `Start the daemon of ${node}`;
+      const isDaemonDown = kind === 'unknown' && !answers;
+      if (isDaemonDown) return `Start the daemon of ${node}`;
       return describeMissingVoterRepairs(database, { ...quorum, members: [node] });
     })
     .filter((text) => text !== '')
@@ -282,9 +291,12 @@ function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: Lx
  * Returns null if an impaired voter still responds, because that voter may have newer writes.
  */
 function chooseSurvivor({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
-  const responding = replicas.filter(({ node, answers }) => answers && members.includes(node));
-  if (responding.some(({ node }) => !voting.includes(node))) return null;
+  const respondingVoters = replicas.filter(({ node, answers }) => answers && members.includes(node));
+  const hasImpairedVoter = respondingVoters.some(({ node }) => !voting.includes(node));
+  if (hasImpairedVoter) return null;
   const candidates =
-    responding.length > 0 ? responding : replicas.filter(({ kind, answers }) => answers && kind === 'standby');
+    respondingVoters.length > 0
+      ? respondingVoters
+      : replicas.filter(({ kind, answers }) => answers && kind === 'standby');
   return candidates.toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))[0]?.node ?? null;
 }

@@ -36,39 +36,43 @@ export interface DqliteComparison {
 }
 
 /**
- * Finds the acknowledged writes that the survivor of a quorum recovery lacks:
- * 1. The Raft logs show the last entry that may have been acknowledged.
- * 2. The tables are rebuilt as of that entry, and as of the last entry that the survivor shares.
+ * Finds the acknowledged writes that a quorum recovery would lose. Such a recovery keeps the replica of one node, the
+ * survivor, and discards all others.
+ * 1. The most up-to-date Raft log is the reference. It shows the last entry that may have been acknowledged.
+ * 2. The tables are rebuilt as of that entry, and as of the last entry that the survivor shares with the reference.
  * 3. Both states are compared, because the missing entries may only be heartbeats, which are no loss.
+ * 4. If the voters whose replicas were not read form a majority, they are reported as uncertain.
  * @throws RangeError if a replica has an unknown format
  */
 export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteComparison {
   const { survivor, others, unreadable, findNode } = replicaSet;
-  const getLastTerm = ({ log: referenceLog }: DqliteReplica) => findEntryTerm(referenceLog, referenceLog.last) ?? 0;
+  const getLastTerm = (replica: DqliteReplica) => findEntryTerm(replica.log, replica.log.last) ?? 0;
   // The reference is the most up-to-date log by Raft's rule: the highest last term, then the highest index.
   const [mostUpToDate = survivor] = [survivor, ...others].toSorted(
     (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.last - a.log.last,
   );
-  const log = mostUpToDate.log;
-  const acknowledgedIndex = findLastAcknowledgedIndex(log, replicaSet);
-  const tables = readSqliteTables(replayRaftLog(log, acknowledgedIndex));
+  const referenceLog = mostUpToDate.log;
+  const acknowledgedIndex = findLastAcknowledgedIndex(referenceLog, replicaSet);
+  const tables = readSqliteTables(replayRaftLog(referenceLog, acknowledgedIndex));
   let commonIndex = Math.min(acknowledgedIndex, survivor.log.last);
-  while (commonIndex > 0 && !haveSameLogPrefix(survivor.log, log, commonIndex)) commonIndex--;
+  while (commonIndex > 0 && !haveSameLogPrefix(survivor.log, referenceLog, commonIndex)) commonIndex--;
   const missingWrites =
     commonIndex === acknowledgedIndex
       ? null
       : describeDifference(tables, readSqliteTables(replayRaftLog(survivor.log, commonIndex)));
-  const voters = listVotersAtIndex(log, log.last);
+  const voters = listVotersAtIndex(referenceLog, referenceLog.last);
   const isRead = (address: string) => [survivor, ...others].some(({ node }) => node === findNode(address));
-  const unread = voters.filter((address) => !isRead(address));
-  const areUnreadVotersMajority = unread.length * 2 > voters.length;
+  const unreadVoterAddresses = voters.filter((address) => !isRead(address));
+  const areUnreadVotersMajority = unreadVoterAddresses.length * 2 > voters.length;
   return {
     ahead:
       missingWrites === null
         ? []
-        : others.filter((one) => haveSameLogPrefix(one.log, log, acknowledgedIndex)).map(({ node }) => node),
+        : others.filter((one) => haveSameLogPrefix(one.log, referenceLog, acknowledgedIndex)).map(({ node }) => node),
     missingWrites,
-    uncertain: areUnreadVotersMajority ? unreadable.filter((node) => unread.map(findNode).includes(node)) : [],
+    uncertain: areUnreadVotersMajority
+      ? unreadable.filter((node) => unreadVoterAddresses.map(findNode).includes(node))
+      : [],
     tables,
   };
 }
@@ -105,7 +109,8 @@ function describeDifference(newer: SqliteTables, older: SqliteTables): string | 
     .toSorted()
     .flatMap((table) => {
       const [newRows, oldRows] = [newer.get(table), older.get(table)];
-      const changedRows = [...new Set([...(newRows?.keys() ?? []), ...(oldRows?.keys() ?? [])])]
+      const rowIds = new Set([...(newRows?.keys() ?? []), ...(oldRows?.keys() ?? [])]);
+      const changedRows = [...rowIds]
         .filter((id) => serialise(newRows?.get(id)) !== serialise(oldRows?.get(id)))
         .map((id) => newRows?.get(id) ?? oldRows?.get(id) ?? {});
       const names = changedRows.flatMap((row) => row['name'] ?? row['key'] ?? []);
@@ -124,12 +129,12 @@ export function describeMemberLocalData(tables: SqliteTables, isMember: (row: Sq
   const [memberId] = [...(tables.get('nodes') ?? [])].find(([, row]) => isMember(row)) ?? [];
   const listMemberRows = (table: string) =>
     [...(tables.get(table)?.values() ?? [])].filter((row) => row['node_id'] === String(memberId));
-  const kinds = {
+  const rowsByKind = {
     instance: listMemberRows('instances'),
     // Type 2 is a custom volume.
     volume: listMemberRows('storage_volumes').filter(({ type }) => type === '2'),
   };
-  const parts = Object.entries(kinds)
+  const parts = Object.entries(rowsByKind)
     .filter(([, rows]) => rows.length > 0)
     .map(
       ([kind, rows]) =>
@@ -141,5 +146,7 @@ export function describeMemberLocalData(tables: SqliteTables, isMember: (row: Sq
 /** Formats up to five distinct names in parentheses. */
 function formatSampleNames(allNames: readonly string[]): string {
   const names = [...new Set(allNames)];
-  return names.length === 0 ? '' : ` (${[...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ')})`;
+  if (names.length === 0) return '';
+  const shownNames = names.length > 5 ? [...names.slice(0, 5), '…'] : names;
+  return ` (${shownNames.join(', ')})`;
 }

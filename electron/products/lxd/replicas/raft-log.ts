@@ -25,9 +25,11 @@ export interface RaftLog {
 }
 
 /**
- * Parses the files in a dqlite server's data directory (src/uv_segment.c and uv_snapshot.c of raft 0.15 and 0.22):
- * closed segments `FIRST-LAST`, open segments `open-N` that continue them, and `snapshot-TERM-INDEX-TIME` with its
- * `.meta`.
+ * Reads the Raft log from the files in a dqlite server's data directory (src/uv_segment.c and uv_snapshot.c of raft
+ * 0.15 and 0.22). A segment is a file with consecutive log entries. The files are read in this order:
+ * 1. the newest snapshot, `snapshot-TERM-INDEX-TIME`, with its `.meta` file;
+ * 2. the closed segments, `FIRST-LAST`, which are named after the indexes of their entries;
+ * 3. the open segments, `open-N`, which continue the log after the closed ones.
  * @throws RangeError if a file has an unknown format
  */
 export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
@@ -39,19 +41,22 @@ export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
     });
   const [newestSnapshot] = listFilesMatching(/^snapshot-(\d+)-(\d+)-\d+$/)
     .filter(({ name }) => files.has(`${name}.meta`))
-    .toSorted((a, b) => b.second - a.second);
+    .map(({ name, first: term, second: index, data }) => ({ name, term, index, data }))
+    .toSorted((a, b) => b.index - a.index);
   const snapshot = newestSnapshot && {
-    term: newestSnapshot.first,
-    index: newestSnapshot.second,
+    term: newestSnapshot.term,
+    index: newestSnapshot.index,
     servers: toBuffer(files.get(`${newestSnapshot.name}.meta`) ?? new Uint8Array()).subarray(snapshotMetaHeaderBytes),
     data: newestSnapshot.data,
   };
+
   const entries = new Map<number, RaftLogEntry>();
   let last = snapshot?.index ?? 0;
   const closedSegments = listFilesMatching(/^(\d+)-(\d+)$/).toSorted((a, b) => a.first - b.first);
   for (const { name, first: firstIndex, second: lastIndex, data } of closedSegments) {
     const segmentEntries = readSegment(data).slice(0, lastIndex - firstIndex + 1);
-    if (firstIndex + segmentEntries.length <= lastIndex) throw new RangeError(`${name} lacks entries`);
+    const isTruncated = firstIndex + segmentEntries.length <= lastIndex;
+    if (isTruncated) throw new RangeError(`${name} lacks entries`);
     segmentEntries.forEach((entry, position) => entries.set(firstIndex + position, entry));
     last = lastIndex;
   }
@@ -117,6 +122,7 @@ function readVoters(data: Buffer): readonly string[] {
  * - the data of each entry, padded to a multiple of 8 bytes.
  */
 function readSegment(data: Buffer): readonly RaftLogEntry[] {
+  // The known format is 1. A segment that has not been written yet has 0.
   const format = data.length < 8 ? 0n : data.readBigUInt64LE(0);
   if (format > 1n) throw new RangeError(`a segment of format ${format}`);
   const entries: RaftLogEntry[] = [];

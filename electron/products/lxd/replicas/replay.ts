@@ -4,6 +4,7 @@ import type { RaftLog } from './raft-log.ts';
 /** The pages of an SQLite database, by their number. */
 export type SqlitePages = ReadonlyMap<number, Buffer>;
 
+/** The type of a log entry that holds a dqlite command. The second byte of such an entry is the type of the command. */
 const commandEntryType = 1;
 const framesCommandType = 2;
 /** The sizes of the header of SQLite's write-ahead log, and of the header before each page in it. */
@@ -23,17 +24,19 @@ export function replayRaftLog({ snapshot, entries }: RaftLog, index: number): Sq
     if (entry === undefined) throw new RangeError(`entry ${entryIndex} is missing`);
     const { type, data } = entry;
     // Only dqlite commands that carry frames of the write-ahead log (WAL) change pages.
-    if (type !== commandEntryType || data.readUInt8(1) !== framesCommandType) continue;
+    const isFramesCommand = type === commandEntryType && data.readUInt8(1) === framesCommandType;
+    if (!isFramesCommand) continue;
     // Skip the command's header (8 bytes), the name of the database, and the transaction metadata (16 bytes).
     const framesOffset = skipString(data, 8) + 16;
-    // A header of 8 bytes is followed by all page numbers (8 bytes each), and then by all pages.
+    // The frames have a header of 8 bytes, which begins with the number of pages (4 bytes) and the size of a page (2).
+    // All page numbers follow (8 bytes each), and then the contents of all pages.
     const pageCount = data.readUInt32LE(framesOffset);
     const pageBytes = data.readUInt16LE(framesOffset + 4);
     const numbersOffset = framesOffset + 8;
     const contentsOffset = numbersOffset + 8 * pageCount;
-    for (let n = 0; n < pageCount; n++) {
-      const pageNumber = Number(data.readBigUInt64LE(numbersOffset + 8 * n));
-      const start = contentsOffset + n * pageBytes;
+    for (let pageIndex = 0; pageIndex < pageCount; pageIndex++) {
+      const pageNumber = Number(data.readBigUInt64LE(numbersOffset + 8 * pageIndex));
+      const start = contentsOffset + pageIndex * pageBytes;
       pages.set(pageNumber, data.subarray(start, start + pageBytes));
     }
   }
@@ -41,12 +44,13 @@ export function replayRaftLog({ snapshot, entries }: RaftLog, index: number): Sq
 }
 
 /**
- * Extracts the pages from a dqlite snapshot. It holds the format version and the number of databases, then the
- * database's name, the sizes of its main file and its write-ahead log, and the contents of both.
+ * Extracts the pages from a dqlite snapshot. Its layout is: the format version and the number of databases (8 bytes
+ * each), the database's name, the sizes of its main file and of its write-ahead log (8 bytes each), and the contents of
+ * both files.
  */
 function readSnapshotPages(data: Buffer): Map<number, Buffer> {
-  if (data.readBigUInt64LE(0) !== 1n || data.readBigUInt64LE(8) !== 1n)
-    throw new RangeError('an unknown snapshot format');
+  const isOneDatabaseInFormat1 = data.readBigUInt64LE(0) === 1n && data.readBigUInt64LE(8) === 1n;
+  if (!isOneDatabaseInFormat1) throw new RangeError('an unknown snapshot format');
   const sizesOffset = skipString(data, 16);
   const mainOffset = sizesOffset + 16;
   const walOffset = mainOffset + Number(data.readBigUInt64LE(sizesOffset));
@@ -55,12 +59,12 @@ function readSnapshotPages(data: Buffer): Map<number, Buffer> {
   const pageBytes = data.readUInt16BE(mainOffset + 16);
   if (pageBytes < 512) throw new RangeError(`pages of ${pageBytes} bytes`);
   const pages = new Map<number, Buffer>();
-  for (let at = mainOffset; at < walOffset; at += pageBytes)
-    pages.set(pages.size + 1, data.subarray(at, at + pageBytes));
+  for (let offset = mainOffset; offset < walOffset; offset += pageBytes)
+    pages.set(pages.size + 1, data.subarray(offset, offset + pageBytes));
   // The pages in the write-ahead log are newer. The header of each frame begins with the page number.
-  for (let at = walOffset + walHeaderBytes; at < end; at += walFrameHeaderBytes + pageBytes) {
-    const start = at + walFrameHeaderBytes;
-    pages.set(data.readUInt32BE(at), data.subarray(start, start + pageBytes));
+  for (let offset = walOffset + walHeaderBytes; offset < end; offset += walFrameHeaderBytes + pageBytes) {
+    const start = offset + walFrameHeaderBytes;
+    pages.set(data.readUInt32BE(offset), data.subarray(start, start + pageBytes));
   }
   return pages;
 }

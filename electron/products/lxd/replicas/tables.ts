@@ -36,25 +36,27 @@ function parseColumnNames(sql: string): readonly string[] {
 }
 
 /**
- * Reads all rows of the table whose B-tree starts at the page `root`. Each page has a header, followed by the offsets
- * of its cells. A cell of a leaf holds one row, and a cell of an interior page holds the number of a child page.
+ * Reads all rows of the table whose B-tree starts at the page `root`. Each page has a header, with the page type at
+ * byte 0 and the number of cells at byte 3. The offsets of the cells follow (2 bytes each). A cell of a leaf holds one
+ * row: the size of its payload, its row ID and the payload. A cell of an interior page holds the number of a child
+ * page.
  */
 function readRows(pages: SqlitePages, root: number, columns: readonly string[]): ReadonlyMap<number, SqliteRow> {
   const rows = new Map<number, SqliteRow>();
   // The pages to visit. A set visits each page once, so the loop ends even if a damaged tree has a cycle.
   const pageNumbers = new Set([root]);
-  for (const number of pageNumbers) {
-    const page = getPage(pages, number);
+  for (const pageNumber of pageNumbers) {
+    const page = getPage(pages, pageNumber);
     // Page 1 begins with the 100-byte header of the file.
-    const headerOffset = number === 1 ? 100 : 0;
+    const headerOffset = pageNumber === 1 ? 100 : 0;
     const pageType = page.readUInt8(headerOffset);
     const isLeaf = pageType === 13;
     const isInterior = pageType === 5;
-    if (!isLeaf && !isInterior) throw new RangeError(`page ${number} is not part of a table`);
+    if (!isLeaf && !isInterior) throw new RangeError(`page ${pageNumber} is not part of a table`);
     const cellCount = page.readUInt16BE(headerOffset + 3);
     const headerBytes = isLeaf ? 8 : 12;
-    for (let n = 0; n < cellCount; n++) {
-      const cellOffset = page.readUInt16BE(headerOffset + headerBytes + 2 * n);
+    for (let cellIndex = 0; cellIndex < cellCount; cellIndex++) {
+      const cellOffset = page.readUInt16BE(headerOffset + headerBytes + 2 * cellIndex);
       if (isInterior) pageNumbers.add(page.readUInt32BE(cellOffset));
       else {
         const [payloadBytes, rowIdOffset] = readVarint(page, cellOffset);
@@ -119,6 +121,7 @@ function readRecord(record: Buffer): readonly (string | null)[] {
   return values;
 }
 
+/** Converts the bytes of a value to text, according to its serial type (see {@link serialTypeBytes}). */
 function decodeValue(type: number, bytes: Buffer): string | null {
   if (type === 0) return null;
   if (type < 6) return String(bytes.readIntBE(0, bytes.length));

@@ -2,7 +2,8 @@ import type { LxdDialect } from '../dialect.ts';
 
 /**
  * Returns the shell scripts with which troubles break and repair the LXD or Incus member on which they run. They
- * reproduce faults that happen to real operators.
+ * reproduce faults that happen to real operators. The argument has the commands and paths in which the two products
+ * differ. `sv` controls the daemon's service under runit, which restarts a daemon that was killed.
  */
 export function buildLxdFaultScripts({ client, admin, service, folder, localDatabase }: LxdDialect) {
   const globalFolder = `${folder}/database/global`;
@@ -33,7 +34,11 @@ export function buildLxdFaultScripts({ client, admin, service, folder, localData
     /** Like `fullDisk`, but fills the disk only after the daemon has allocated its open segments. */
     fillingDisk: `${moveDatabaseTo('/dev/shm')} && ${start} && ${ready} && timeout 30 sh -c 'until [ -e ${globalFolder}/open-3 ]; do sleep 0.3; done' && ${fillDisk}`,
     freeDisk: 'rm /dev/shm/fill',
-    /** This script and the next three mount file systems or undo that, so they need a lab with `instances=true`. */
+    /**
+     * `noInodes`, `freeInodes`, `readOnly` and `writable` mount file systems or undo that, so they need a lab with
+     * `instances=true`. `noInodes` moves the database to a file system with 64 inodes, and creates files until that
+     * fails.
+     */
     noInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveDatabaseTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${tryToStart}`,
     freeInodes: 'rm /mnt/fill-*',
     readOnly: `${stop} && mount -o bind,ro ${globalFolder}/ ${globalFolder}/ && ${tryToStart}`,
@@ -45,11 +50,15 @@ export function buildLxdFaultScripts({ client, admin, service, folder, localData
     untrusted: `{ timeout 20 ${client} config trust remove ${fingerprint} || :; }`,
     // Errors are ignored: once a member is distrusted, a removal is stored but cannot be announced to the others.
     allUntrusted: `for one in $(${client} config trust list -f json | jq -r '.[].fingerprint'); do timeout 20 ${client} config trust remove $one || :; done`,
+    // These three replace a certificate and kill the daemon, which loads the new certificate when it restarts.
     otherServerCertificate: `${newKeyPair('server')} && ${crash}`,
     expiredServerCertificate: `cd ${folder} && openssl x509 -in server.crt -signkey server.key -days 0 -out expired.crt && mv expired.crt server.crt && ${crash}`,
     otherClusterCertificate: `${newKeyPair('cluster')} && ${crash}`,
+    // These two change the last byte of the node's address (`$QUORATE_MGMT`) to 99: on its interface, or in its
+    // setting.
     otherAddress: 'ip address del $QUORATE_MGMT/24 dev eth0 && ip address add ${QUORATE_MGMT%.*}.99/24 dev eth0',
     otherAddressSetting: `sqlite3 -cmd '.timeout 5000' ${localDatabase} "UPDATE config SET value = '\${QUORATE_MGMT%.*}.99:8443' WHERE key = 'cluster.https_address'" && ${crash}`,
+    /** Moves the clients to a port of their own and blocks it, so that the members still reach each other on 8443. */
     clientPortBlocked: `${client} config set core.https_address :9443 && iptables -A INPUT -p tcp --dport 9443 -j REJECT`,
     clusterPortBlocked: 'iptables -A INPUT -i eth0 -p tcp --dport 8443 -j DROP',
     /**

@@ -4,9 +4,13 @@ import type { LxdDialect } from '../dialect.ts';
 
 /**
  * Returns the troubles with partitions and slow links in an LXD or Incus cluster. Each has three nodes, called by their
- * roles before the fault: `leader`, `follower` and `other` (the second follower). `stage` causes the fault, and
- * `headline` is a part of the expected headline, which must not change for `stableMs`. `sequel` lists further steps
- * with their expected outcomes.
+ * roles before the fault: `leader`, `follower` and `other` (the second follower).
+ * - `stage` causes the fault.
+ * - `headline` is a part of the expected headline, which must not change for `stableMs`. `claims` are further checks of
+ *   the view.
+ * - `sequel` lists what is tried afterwards: a remedy or action that must be `refused` with this text, a `kill` that
+ *   the cluster `survives` or not, or writes that must succeed (`writeOn`).
+ * - `slowdown` is the factor by which the fault slows writes down.
  */
 export const lxdLinkTroubles = ({ client }: LxdDialect): readonly Trouble[] => [
   exactTrouble({

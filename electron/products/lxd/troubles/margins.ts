@@ -18,14 +18,16 @@ import { buildLxdFaultScripts } from './fault-scripts.ts';
 export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
   const killDaemon = `pkill -KILL -x ${dialect.daemon}`;
-  const outdate = (members: string): FaultStep => ({ on: 'leader', run: scripts.outdated(members) });
-  const withoutFollower = dependsOnNodes('leader', 'other');
+  // Makes the members that match the SQL condition look outdated. Any other member then waits for them when it
+  // restarts.
+  const outdate = (sqlCondition: string): FaultStep => ({ on: 'leader', run: scripts.outdated(sqlCondition) });
+  const needsLeaderAndOther = dependsOnNodes('leader', 'other');
   return [
     marginTrouble({
       name: 'peers-unreachable',
       title: 'A follower has no route to the others',
       stage: [dropRoutes],
-      margin: withoutFollower,
+      margin: needsLeaderAndOther,
       warning: 'replica/unreachable',
     }),
     marginTrouble({
@@ -51,7 +53,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
       name: 'follower-disconnected',
       title: "A follower's node is disconnected",
       stage: [{ on: 'follower', act: 'cut' }],
-      margin: withoutFollower,
+      margin: needsLeaderAndOther,
     }),
     marginTrouble({
       name: 'all-disks-full',
@@ -65,7 +67,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
       name: 'follower-untrusted',
       title: 'A follower is no longer trusted, and has restarted',
       stage: [{ on: 'follower', run: `${scripts.untrusted} && ${scripts.crash}` }],
-      margin: withoutFollower,
+      margin: needsLeaderAndOther,
       warning: 'replica/blocked',
     }),
     marginTrouble({

@@ -16,7 +16,8 @@ import { advisesWithoutButton } from '../../../core/recipes/troubles/claims.ts';
  * Returns all troubles of the LXD and Incus recipes: the faults that `quorate recipe test` injects. In a trouble:
  * - `stage` causes the fault, and `mend` repairs it by hand;
  * - `says` is the warning that Quorate must show, and `claims` are further checks of the view;
- * - `expect` says whether clients can still write, and which or how many nodes the lab can lose;
+ * - `expect` is the number of nodes that the lab can still lose, the role of those that it can lose, or `no-writes`;
+ * - `leavesNoTrace` means that the repair restores the lab completely, so that the next case can reuse the lab;
  * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
  */
 export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
@@ -69,6 +70,7 @@ const onFollower = (
   ...(repairScript === undefined ? {} : { mend: [{ on: 'follower', run: repairScript }] }),
 });
 
+/** Returns the troubles with a member's disk, its Raft log and its membership. */
 function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
   const diskFullWarning = { code: 'replica/cannot-write', texts: ['its disk is full', 'Free at least'] } as const;
@@ -130,6 +132,7 @@ function mountTroubles(dialect: LxdDialect): readonly Trouble[] {
   ].map((trouble) => ({ ...trouble, settings: { instances: true } }));
 }
 
+/** Returns the troubles with replaced, expired and untrusted certificates. */
 function certificateTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
   const certificateTrouble = (name: string, title: string, run: string, text: string) =>
@@ -174,11 +177,11 @@ function certificateTroubles(dialect: LxdDialect): readonly Trouble[] {
 /** Returns the troubles with blocked ports, missing routes and changed addresses. */
 function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
-  const route = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
+  const blackholeRouteCommand = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
   return [
     {
-      // Restart the daemon. It had one listener for clients and members, and after the change of the client port it
-      // only listens for members again from its next start.
+      // The script ends with a crash, to restart the daemon. Until the client port changes, clients and members share
+      // one listener. Afterwards, the daemon only listens for members again from its next start.
       ...onFollower(
         'client-port-blocked',
         "A follower's port for clients is blocked",
@@ -205,9 +208,9 @@ function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
       ...onFollower(
         'followers-apart',
         'The followers cannot reach each other',
-        route('add'),
+        blackholeRouteCommand('add'),
         { code: 'member/no-link' },
-        route('del'),
+        blackholeRouteCommand('del'),
       ),
       expect: 'followers',
       leavesNoTrace: true,

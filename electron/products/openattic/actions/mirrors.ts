@@ -16,6 +16,7 @@ const resourceFile = (mirror: string) => `/etc/drbd.d/${mirror}.res`;
 /** Returns the name of the logical volume that backs a mirror on one host. */
 const getBackingVolume = (mirror: string, node: string) => `${mirror}-${node}`;
 
+/** Returns the lab's storage objects of one kind: `pool`, `volume` or `mirror`. An object's `on` lists its nodes. */
 const listEntities = (view: LabView | null, kind: string): readonly EntityView[] =>
   view?.entities?.entities.filter((one) => one.kind === kind) ?? [];
 
@@ -24,7 +25,8 @@ const hasDrbd = ({ view }: ActionRequest, node: string) =>
 
 /**
  * The action that mirrors a new volume between two hosts with DRBD, the kernel's replicated block device. Each side of
- * the mirror is a backing volume in a pool on one host.
+ * the mirror is a backing volume in a storage pool on one host. The plan creates both volumes, starts DRBD on both
+ * hosts, makes the first side the primary, and waits until the second side has all data.
  */
 export const createMirrorAction: RecipeAction = {
   info: {
@@ -58,21 +60,25 @@ export const createMirrorAction: RecipeAction = {
   },
   plan: (actionRequest) => {
     const mirror = readObjectName(actionRequest);
-    const [first, second] = [resolveSide(actionRequest, 'pool'), resolveSide(actionRequest, 'peer')];
-    if (first.node === second.node)
-      throw new LabError('input/invalid', `Both pools are on ${first.node}.`, {
+    const [primarySide, secondarySide] = [resolveSide(actionRequest, 'pool'), resolveSide(actionRequest, 'peer')];
+    if (primarySide.node === secondarySide.node)
+      throw new LabError('input/invalid', `Both pools are on ${primarySide.node}.`, {
         field: 'settings.peer',
         fix: 'Choose a pool on another host.',
       });
-    const sides = [first, second];
+    const sides = [primarySide, secondarySide];
     const names = [mirror, ...sides.map(({ node }) => getBackingVolume(mirror, node))];
-    const taken = ['mirror', 'volume']
+    const conflictingEntity = ['mirror', 'volume']
       .flatMap((kind) => listEntities(actionRequest.view, kind))
       .find((one) => names.includes(one.name));
-    if (taken !== undefined)
-      throw new LabError('input/taken', `There is already a ${taken.kind} named ${taken.name}.`, {
-        field: 'settings.name',
-      });
+    if (conflictingEntity !== undefined)
+      throw new LabError(
+        'input/taken',
+        `There is already a ${conflictingEntity.kind} named ${conflictingEntity.name}.`,
+        {
+          field: 'settings.name',
+        },
+      );
     const minor = findFreeMinor(actionRequest.view);
     const resourceConfig = [
       `resource ${mirror} {`,
@@ -115,21 +121,21 @@ export const createMirrorAction: RecipeAction = {
         ]),
         { undo: sides.flatMap(({ node }) => takeDown(mirror, node)) },
       ),
-      commandsStep('primary', `Make ${first.node} the primary`, [
-        [on(first.node, 'drbdadm', 'primary', '--force', mirror)],
+      commandsStep('primary', `Make ${primarySide.node} the primary`, [
+        [on(primarySide.node, 'drbdadm', 'primary', '--force', mirror)],
       ]),
       {
         kind: 'wait',
         id: 'sync',
-        title: `Wait until ${second.node} has all data`,
-        node: second.node,
+        title: `Wait until ${secondarySide.node} has all data`,
+        node: secondarySide.node,
         timeout: 300_000,
         unmet: (view) => {
           const entity = listEntities(view, 'mirror').find((one) => one.name === mirror);
           const isInSync = entity?.state === 'Connected' && entity.on.every(({ state }) => state?.endsWith('UpToDate'));
           return isInSync ? null : `${mirror}: ${entity?.state ?? 'no status yet'}`;
         },
-        script: [on(second.node, 'drbdsetup', 'wait-sync', String(minor))],
+        script: [on(secondarySide.node, 'drbdsetup', 'wait-sync', String(minor))],
       },
     ];
   },
@@ -165,6 +171,7 @@ export const deleteMirrorAction: RecipeAction = {
   },
 };
 
+/** Builds the commands that stop DRBD for a mirror on one host, and delete its configuration. */
 const takeDown = (mirror: string, node: string) => [
   on(node, 'drbdadm', 'down', mirror),
   on(node, 'rm', resourceFile(mirror)),
@@ -190,9 +197,12 @@ function resolveSide(actionRequest: ActionRequest, key: string): { readonly pool
   throw new LabError('input/invalid', `${node} does not respond, or its kernel has no DRBD.`, { field });
 }
 
+/**
+ * Returns the lowest N for which no mirror has the device `/dev/drbdN`. A mirror lists its device among its `facts`.
+ */
 function findFreeMinor(view: LabView | null): number {
-  const used = listEntities(view, 'mirror').flatMap(({ facts }) => facts.map(({ value }) => value));
+  const factValues = listEntities(view, 'mirror').flatMap(({ facts }) => facts.map(({ value }) => value));
   let minor = firstMinor;
-  while (used.includes(`/dev/drbd${minor}`)) minor++;
+  while (factValues.includes(`/dev/drbd${minor}`)) minor++;
   return minor;
 }

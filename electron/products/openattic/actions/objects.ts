@@ -4,6 +4,7 @@ import { getOpenatticHostName } from '../hosts.ts';
 import { storageMenuGroup, sizeParameter, objectNameParameter, readObjectName } from './parameters.ts';
 import { resolveNodeSetting } from '../../../core/recipes/resolve-node-setting.ts';
 
+/** Each pool and volume belongs to one host, its owner. `oaconfig` forwards a command to that host. */
 const forwardingHelp = 'The command is given on this node, and carried out by the owner.';
 
 /** The action that creates a storage pool on any openATTIC host, from any node. */

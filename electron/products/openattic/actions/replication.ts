@@ -40,6 +40,7 @@ export const addStandbyAction = nodeAction({
   plan: (actionRequest) => {
     const node = requireRunningActionNode(actionRequest);
     const database = requirePostgresDatabase(actionRequest);
+    // The kind `none` marks a node without a replica.
     if (findReplica(database, node)?.kind !== 'none')
       throw new LabError('input/invalid', `${node} already has a copy of the database.`, {
         field: 'node',
@@ -86,7 +87,10 @@ const prepareStep = (primary: string): Step =>
 
 const pointingHelp = 'Then every host is configured to use the new primary.';
 
-/** The PostgreSQL recipe's `promote` action, extended to point every host to the new primary afterwards. */
+/**
+ * The PostgreSQL recipe's `promote` action, extended to point every host to the new primary afterwards. To point a host
+ * is to write the primary's name into its `database.ini`.
+ */
 export const promoteAndPointAction: RecipeAction = {
   info: {
     ...promoteAction.info,
@@ -130,7 +134,10 @@ export const usePrimaryAction: RecipeAction = {
   plan: (actionRequest) => pointSteps(actionRequest, requirePrimaryNode(requirePostgresDatabase(actionRequest))),
 };
 
-/** Points the running hosts to `primary`, except those that are partitioned from it, and waits until they use it. */
+/**
+ * Points the running hosts to `primary`, except those on the other side of a partition. It then waits until they use
+ * the primary, but not for a host whose own link to the primary is cut.
+ */
 function pointSteps(actionRequest: ActionRequest, primary: string): readonly Step[] {
   const running = actionRequest.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const partitioned = listNodesBeyondCut(actionRequest.view, primary);

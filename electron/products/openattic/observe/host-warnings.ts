@@ -30,7 +30,8 @@ export function buildHostWarnings(facts: HostFacts, hasPersisted: HasPersisted):
   return facts.hosts.flatMap((host): readonly Warning[] => {
     const { node, answers, status } = host;
     if (!answers) {
-      if (!hasPersisted(`agent ${node}`, status === null ? debounceMs.atFirst : debounceMs.usual)) return [];
+      const hasNeverResponded = status === null;
+      if (!hasPersisted(`agent ${node}`, hasNeverResponded ? debounceMs.atFirst : debounceMs.usual)) return [];
       const advice = advise(facts.lab, 'Restart its node', { do: 'restart', nodes: [node] });
       return [{ code: 'host/silent', message: `The agent on ${node} does not respond.`, ...advice, node }];
     }
@@ -40,8 +41,13 @@ export function buildHostWarnings(facts: HostFacts, hasPersisted: HasPersisted):
   });
 }
 
+/**
+ * Advises `use-primary` if the host is configured for another node than the primary. Otherwise passes on the agent's
+ * hint.
+ */
 function adviseOnLostDatabase({ lab, primary, findNode }: HostFacts, { node, status }: AgentFacts): Advice {
-  // An agent that cannot reach its database only names the database host in its error, which is libpq's message.
+  // The status of such an agent only names the database host in its error, which is libpq's message, e.g.
+  // `connection to server at "localhost" (::1), port 5432 failed`.
   const databaseHost = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
   const databaseNode = databaseHost === 'localhost' ? node : findNode(databaseHost);
   if (primary !== null && databaseNode !== null && databaseNode !== primary)

@@ -45,6 +45,7 @@ export function buildHostMembers(
   return (inventoryAgent.status?.inventory?.hosts ?? []).flatMap(({ name, address, version }) => {
     const node = nodeAt(address);
     if (node === null) return [];
+    // The list comes from one agent, but the status of each host comes from the host's own agent.
     const agentStatus = agents.find((one) => one.node === node && one.answers)?.status;
     const databaseStatus = agentStatus?.error === null ? 'online' : 'no database';
     const status = agentStatus == null ? 'no response' : databaseStatus;
@@ -54,8 +55,8 @@ export function buildHostMembers(
 }
 
 /**
- * Returns the nodes that may be hosts too. Without the shared list, that is unknown for every node whose agent has
- * never responded.
+ * Returns the nodes that may be hosts without being listed as members: those whose agent has never responded. The
+ * result is empty if the shared list of hosts is known, or if no agent reports that it was set up.
  */
 export function listPossibleHosts(agents: readonly AgentFacts[]): readonly string[] {
   if (chooseInventorySource(agents) !== undefined || agents.every(({ status }) => status?.isSetUp !== true)) return [];
@@ -69,7 +70,7 @@ export function buildStorageEntities(
 ): EntitiesView {
   const inventoryAgent = chooseInventorySource(agents);
   const inventory = inventoryAgent?.status?.inventory;
-  const entity = (
+  const buildEntity = (
     kind: string,
     object: { readonly name: string; readonly host: string; readonly megs: number; readonly type: string },
     extraFacts: readonly EntityFact[] = [],
@@ -85,6 +86,7 @@ export function buildStorageEntities(
       facts: [
         { label: 'Owner', value: object.host },
         { label: 'Size', value: `${object.megs} MB` },
+        // What stands in for the object in a lab.
         { label: 'Really', value: `a ${object.type}` },
         ...extraFacts,
       ],
@@ -93,9 +95,11 @@ export function buildStorageEntities(
   return {
     ...describeSource(inventoryAgent),
     entities: [
-      ...(inventory?.disks ?? []).map((disk) => entity('disk', disk)),
-      ...(inventory?.pools ?? []).map((pool) => entity('pool', pool)),
-      ...(inventory?.volumes ?? []).map((volume) => entity('volume', volume, [{ label: 'Pool', value: volume.pool }])),
+      ...(inventory?.disks ?? []).map((disk) => buildEntity('disk', disk)),
+      ...(inventory?.pools ?? []).map((pool) => buildEntity('pool', pool)),
+      ...(inventory?.volumes ?? []).map((volume) =>
+        buildEntity('volume', volume, [{ label: 'Pool', value: volume.pool }]),
+      ),
     ],
   };
 }

@@ -2,7 +2,10 @@ import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import type { AgentFacts } from './inventory.ts';
 
-/** Lists each host's side of each DRBD resource. */
+/**
+ * Lists the sides of all mirrors. A mirror is a DRBD resource, which replicates a volume between two hosts, and a side
+ * is its state on one of them.
+ */
 const listSides = (agents: readonly AgentFacts[]) =>
   agents.flatMap(({ node, answers, status }) =>
     (status?.mirrors ?? []).map((mirror) => ({ ...mirror, node, answers })),
@@ -14,17 +17,18 @@ const listSides = (agents: readonly AgentFacts[]) =>
  */
 export function buildMirrorEntities(agents: readonly AgentFacts[]): readonly EntityView[] {
   const sides = listSides(agents);
-  return [...new Map(sides.map(({ name, minor }) => [name, minor]))].map(([name, minor]) => {
+  const deviceNumberByMirror = new Map(sides.map(({ name, minor }) => [name, minor]));
+  return [...deviceNumberByMirror].map(([name, minor]) => {
     const mirrorSides = sides.filter((side) => side.name === name);
-    const states = mirrorSides.filter(({ answers }) => answers).map(({ connection }) => connection);
+    const connectionStates = mirrorSides.filter(({ answers }) => answers).map(({ connection }) => connection);
     // Show `Connected` only if both hosts respond, because DRBD needs some seconds to notice that its peer is gone.
-    const connectedState = states.length === 2 ? 'Connected' : null;
+    const connectedState = connectionStates.length === 2 ? 'Connected' : null;
     return {
       kind: 'mirror',
       name,
       command: 'cat /proc/drbd',
       pending: false,
-      state: states.find((state) => state !== 'Connected') ?? connectedState,
+      state: connectionStates.find((state) => state !== 'Connected') ?? connectedState,
       on: mirrorSides.map(({ node, answers, role, disk }) => ({
         node,
         state: answers && role !== null ? `${role}, ${disk}` : null,

@@ -9,8 +9,9 @@ import { listPossibleHosts, buildStorageEntities, buildHostMembers, type AgentFa
 import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
 
 /**
- * Starts observing an openATTIC lab: polls the management agent of each host, and merges the results with those of a
- * nested PostgreSQL watch on the shared database.
+ * Starts observing an openATTIC lab, whose nodes (hosts) share one PostgreSQL database. It polls the management agent
+ * of each host, which reports the list of hosts, the storage objects and the DRBD mirrors. The database is observed by
+ * a nested PostgreSQL watch, and `current` merges both results.
  */
 export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): ProductWatch {
   const getAgents = pollNodes(lab, agentPoll);
@@ -18,6 +19,7 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Prod
     watchPostgres(inner, subject, {
       name: openatticDatabaseName,
       passwordFile: databaseIni,
+      // Extracts `secret` from the line `password = secret`.
       findPassword: (text) => /^[ \t]*password[ \t]*=[ \t]*(.*?)[ \t]*$/m.exec(text)?.[1] ?? null,
       printPassword: `sed -n 's/^password *= *//p' ${databaseIni}`,
       canRunOn: (node) => getAgents().some(({ name, report }) => name === node && report?.isSetUp === true),
@@ -27,18 +29,18 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Prod
   return {
     current: (hasPersisted) => {
       const databaseObservations = observePostgres();
-      const facts = getAgents().map(({ name, answers, report, lastAnswerAt }): AgentFacts => ({
+      const agents = getAgents().map(({ name, answers, report, lastAnswerAt }): AgentFacts => ({
         node: name,
         answers,
         status: report,
         lastAnswerAt,
       }));
-      const members = buildHostMembers(facts, (address) => lab.nodes.findByAddress(address));
+      const members = buildHostMembers(agents, (address) => lab.nodes.findByAddress(address));
       const findNodeByHostName = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
-      const objects = buildStorageEntities(facts, findNodeByHostName);
+      const storage = buildStorageEntities(agents, findNodeByHostName);
       const hasBeenPolled = (node: string) =>
         getAgents().some((one) => one.name === node && one.state === 'running' && !one.asking);
-      const hosts = facts.filter(({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node));
+      const hosts = agents.filter(({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node));
       const [primary = null] = databaseObservations.databases.map((one) => getQuorum(one).leader);
       const warningsAboutHosts = buildHostWarnings(
         { lab: lab.request.name, hosts, primary, findNode: findNodeByHostName },
@@ -52,11 +54,11 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Prod
       return {
         ...databaseObservations,
         members,
-        possibleMembers: listPossibleHosts(facts),
+        possibleMembers: listPossibleHosts(agents),
         clients: members.map(({ name }) => name),
-        entities: { ...objects, entities: [...objects.entities, ...buildMirrorEntities(facts)] },
-        services: new Map(facts.map((agent) => [agent.node, listServices(agent)])),
-        warnings: [...warningsAboutHosts, ...databaseObservations.warnings, ...buildMirrorWarnings(facts)],
+        entities: { ...storage, entities: [...storage.entities, ...buildMirrorEntities(agents)] },
+        services: new Map(agents.map((agent) => [agent.node, listServices(agent)])),
+        warnings: [...warningsAboutHosts, ...databaseObservations.warnings, ...buildMirrorWarnings(agents)],
       };
     },
   };

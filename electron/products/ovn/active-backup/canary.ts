@@ -47,8 +47,10 @@ const readDigest = async (operator: Operator, node: string): Promise<string> =>
 
 /**
  * Tells drills how to write to, kill and fail over the Northbound of the active-backup recipe. The test client knows
- * all servers, and backups refuse its writes. Nothing fails over automatically, so a drill promotes a backup with the
- * commands that an administrator would run.
+ * all servers, and backups refuse its writes. Nothing fails over automatically, so a drill runs the commands that an
+ * administrator would run: `promote` makes a backup (the successor) active, and `rejoin` later makes the lost node its
+ * backup. The source of a backup is the server from which it replicates.
+ * `byHand` names the actions with which an experiment does the same.
  */
 export const activeBackupCanary: CanarySpec = {
   database: 'nb',
@@ -58,8 +60,8 @@ export const activeBackupCanary: CanarySpec = {
   startServer: startWithSavedOptions,
   byHand: {
     promote: 'promote',
-    // If the node is still active, the database is split, and the survivor's rows win. A backup only changes its
-    // source.
+    // A node that is still active (`leads`) has split the database. `mend` repairs that, and the survivor's rows win. A
+    // backup only has to change its source.
     follow: (node, survivor, leads) =>
       leads ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replaceCopies: ['mend', 'demote'],
@@ -88,9 +90,12 @@ interface Promotion {
  * none, or if no backup is in sync. If only the Northbound server was killed, the Southbound stays on its node.
  */
 function planPromotion({ view, target, fault }: DrillRequest): Promotion | null {
+  const isOnlyServerKilled = fault === 'process';
+  const wasTargetOnlyActiveNode = (database: OvnDatabase) => listActiveNodes(view, database).join() === target;
   const promotedDatabases = activeBackupDatabases.filter(
-    (database) => listActiveNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
+    (database) => wasTargetOnlyActiveNode(database) && (!isOnlyServerKilled || database.id === 'nb'),
   );
+  // The successor must be a complete backup of every promoted database.
   const [candidates = [], ...candidatesOfOtherDatabases] = promotedDatabases.map((database) =>
     listCompleteBackups(view, database),
   );
@@ -100,9 +105,10 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
 
 /**
  * Describes the lab after the promotion.
- * `successorServer`: the successor's addresses.
- * `northd`: the servers to which northd on the successor connects, or null if northd does not move.
- * `buildSaveRoles`: builds the command that saves a node's roles, given the node's source, or null for the active node.
+ * - `successorServer`: the successor's addresses.
+ * - `northd`: the servers to which northd on the successor connects, or null if northd does not move.
+ * - `buildSaveRoles`: builds the command that saves a node's roles for its next start, given the node's source, or null
+ *   for the active node.
  */
 function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
   const successorServer = getActiveBackupNode(drill, successor);
@@ -119,6 +125,10 @@ function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedD
   return { successorServer, northd, buildSaveRoles };
 }
 
+/**
+ * Returns the commands that promote the successor, let the other backups replicate from it, move northd to it, and save
+ * the new roles. The fault `process` kills only the Northbound server, and leaves its node running.
+ */
 function buildPromotionCommands(
   drill: DrillRequest,
   { successor, promotedDatabases }: Promotion,
@@ -130,14 +140,13 @@ function buildPromotionCommands(
   });
   // Skip nodes that are unreachable, since commands cannot run on them.
   const others = nodes.filter((node) => node !== successor && node !== lostNode && isNodeReachable(view, node));
+  const stopOldNorthd = fault === 'process' ? [stopNorthd(lostNode)] : [];
   return [
     ...promotedDatabases.map((database) => buildPromoteCommand(successor, database)),
     ...others.flatMap((node) =>
       promotedDatabases.flatMap((database) => buildRepointCommands(view, node, database, successorServer)),
     ),
-    ...(northd === null
-      ? []
-      : [...(fault === 'process' ? [stopNorthd(lostNode)] : []), startNorthd(successor, northd.nb, northd.sb)]),
+    ...(northd === null ? [] : [...stopOldNorthd, startNorthd(successor, northd.nb, northd.sb)]),
     buildSaveRoles(successor, null),
     ...others.map((node) => buildSaveRoles(node, successorServer)),
     // If only the server process was killed, its node still runs, so the role for the server's next start can be saved
@@ -147,8 +156,8 @@ function buildPromotionCommands(
 }
 
 /**
- * Returns the commands that make the lost node a backup of the promoted databases, followed by those that an
- * interrupted promotion left out.
+ * Returns the commands that make the lost node a backup of the promoted databases. If the promotion was interrupted,
+ * they are followed by the commands that it left out on the successor.
  * @param executed the commands that the drill has already run
  */
 function buildRejoinCommands(
@@ -159,27 +168,30 @@ function buildRejoinCommands(
   const { target: lostNode, fault } = drill;
   const done = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
-  const promoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
+  const alreadyPromoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
   const { successorServer, northd, buildSaveRoles } = describeStateAfterPromotion(drill, {
     successor,
-    promotedDatabases: promoted,
+    promotedDatabases: alreadyPromoted,
   });
   // If the lost node's options were already changed, its server has started as a backup, and nothing remains to be
   // done.
-  if (promoted.length === 0 || (fault === 'process' && isDone(buildSaveRoles(lostNode, successorServer)))) return [];
-  const onSuccessor = [
+  if (alreadyPromoted.length === 0 || (fault === 'process' && isDone(buildSaveRoles(lostNode, successorServer))))
+    return [];
+  const northdPidFiles = northd === null ? [] : [northdPid];
+  const successorCommands = [
     ...(northd === null ? [] : [startNorthd(successor, northd.nb, northd.sb)]),
     buildSaveRoles(successor, null),
   ];
   return [
-    // The node is still starting. northd can only be stopped once it runs.
+    // Unless only its server was killed, the node is still starting, so wait for its servers and northd. northd can
+    // only be stopped once it runs.
     ...(fault === 'process'
       ? []
-      : [on(lostNode, 'wait-for', ...promoted.map(getControlSocket), ...(northd === null ? [] : [northdPid]))]),
+      : [on(lostNode, 'wait-for', ...alreadyPromoted.map(getControlSocket), ...northdPidFiles)]),
     ...(northd === null ? [] : [stopNorthd(lostNode)]),
-    ...promoted.flatMap((database) => followSource(drill.view, lostNode, database, successorServer)),
+    ...alreadyPromoted.flatMap((database) => followSource(drill.view, lostNode, database, successorServer)),
     buildSaveRoles(lostNode, successorServer),
-    ...onSuccessor.filter((command) => !isDone(command)),
+    ...successorCommands.filter((command) => !isDone(command)),
   ];
 }
 
@@ -201,8 +213,8 @@ function listCompleteBackups(view: LabView, { id }: OvnDatabase): readonly strin
 export function computeNorthboundDigest(rows: OvsdbRowDigests): string {
   const lines = [...excludeTestRows(rows)].map(([uuid, { table, digest }]) => {
     const columns = JSON.parse(digest) as readonly (readonly [string, unknown])[];
-    const written = columns.filter(([name]) => statusColumns[table]?.includes(name) !== true);
-    return `${uuid} ${JSON.stringify(written)}`;
+    const clientColumns = columns.filter(([name]) => statusColumns[table]?.includes(name) !== true);
+    return `${uuid} ${JSON.stringify(clientColumns)}`;
   });
   return createHash('sha256').update(lines.toSorted().join('\n')).digest('hex');
 }

@@ -42,7 +42,10 @@ export const ovsdbServerCommand = (node: string, database: OvnDatabase, verb: st
 /** The options of `ovn-ctl` that make the servers listen on every address with plain TCP, as in OVN's documentation. */
 export const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
 
-/** The source from which each of a node's two servers replicates, or null for a server that is active. */
+/**
+ * The source from which each of a node's two servers replicates, or null for a server that is active. An active server
+ * accepts writes, and a backup copies the rows of its source.
+ */
 export type ReplicationSources = Readonly<Record<'nb' | 'sb', ActiveBackupNode | null>>;
 
 /** Options of `ovn-ctl` that start a node's servers in these roles. */

@@ -39,8 +39,10 @@ export const activeBackupNodeKind = (image: string): NodeKind => ({
 export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode>>;
 
 /**
- * Plans the deploy of an active-backup lab, or the completion of an interrupted one. Nodes whose servers respond are
- * not changed.
+ * Plans the deploy of an active-backup lab, or the completion of an interrupted one. Each database has one active
+ * server, and backups that replicate from it (their source). The plan chooses the active nodes, creates the nodes,
+ * starts their servers in these roles, starts northd beside the active Northbound, and waits until the backups are in
+ * sync. Nodes whose servers respond are not changed.
  */
 export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
@@ -56,7 +58,7 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   ]);
   // If the servers of the active node already run, northd may still be missing. The demo is not created in that case.
   const northdOnlyChains =
-    unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, labNodes, false)];
+    unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, labNodes, /* createsDemo */ false)];
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', activeBackupNodeKind(image)),
     nodesStep(request, labNodes, activeBackupNodeKind(image), active.nb.node),
@@ -84,9 +86,10 @@ export function buildServerStartChain(labNode: ActiveBackupNode, active: ActiveN
     return source === null ? [] : [on(labNode.node, 'await-server', source.address.mgmt, String(port))];
   });
   const start = startServers(labNode.node, sources);
-  // A backup waits for its source before it starts. If the backup connected too early, it would only retry a second
-  // later. Only the last of the ports is awaited.
-  return waits.length === 0 ? [start] : [saveNodeOptions(labNode, active), ...waits.slice(-1), start];
+  const hasNoBackupServer = waits.length === 0;
+  // A backup waits for its source before it starts, because after connecting too early it would only retry a second
+  // later. Only the port of the last database is awaited.
+  return hasNoBackupServer ? [start] : [saveNodeOptions(labNode, active), ...waits.slice(-1), start];
 }
 
 /**
@@ -127,6 +130,9 @@ export function saveNodeOptions(labNode: ActiveBackupNode, active: ActiveNodeByD
   return saveOptions(labNode.node, [...serverOptions(getSources(labNode, active)), ...northd]);
 }
 
+/**
+ * Returns the commands that start northd on the node with the active Northbound, and optionally create the demo switch.
+ */
 function northdChain(
   active: ActiveNodeByDatabase,
   labNodes: readonly ActiveBackupNode[],
@@ -137,10 +143,12 @@ function northdChain(
 }
 
 /**
- * Chooses the active node of each database: the one that is active, else the only stopped server that has the rows,
- * else the first node.
- * @throws LabError 'input/invalid' if the user must first decide which rows to keep: in a split brain, or if several
- *   servers are stopped
+ * Chooses the active node of each database. In order of preference:
+ * 1. the node that is already active;
+ * 2. the only node with a stopped server, if all backups replicate from it;
+ * 3. the first node, if no server has rows yet.
+ * @throws LabError 'input/invalid' if the user must first decide which rows to keep: in a split brain, or if servers
+ *   have rows and neither 1 nor 2 applies
  */
 function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: CurrentLabState): ActiveNodeByDatabase {
   const [first] = labNodes;
@@ -157,8 +165,8 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
       (labNode) => findReplica(findOvnDatabaseView(view, database), labNode.node) ?? [],
     );
     const replicasWithRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
-    const stopped = replicasWithRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
-    const [stoppedNode, secondStoppedNode] = stopped;
+    const stoppedNodes = replicasWithRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
+    const [stoppedNode, secondStoppedNode] = stoppedNodes;
     // Without an active server, the choice is only safe if one server is stopped and all backups replicate from it. Any
     // other choice would empty the server that has the rows, by making it a backup.
     const isUnambiguous =
@@ -166,7 +174,7 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
       replicasWithRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === stoppedNode);
     const canUseStoppedNode = stoppedNode !== undefined && isUnambiguous;
     if (activeNode === undefined && replicasWithRows.length > 0 && !canUseStoppedNode) {
-      const where = stopped.length === 0 ? '' : `: stopped on ${formatList(stopped)}`;
+      const where = stoppedNodes.length === 0 ? '' : `: stopped on ${formatList(stoppedNodes)}`;
       throw new LabError('input/invalid', `${database.short} has no active copy${where}.`, {
         field: 'lab',
         fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
@@ -187,6 +195,7 @@ function needsServerStart({ node }: ActiveBackupNode, { found, view }: CurrentLa
   if (!hasEverRun || view === null) return true;
   return activeBackupDatabases.some((database) => {
     const replica = findReplica(findOvnDatabaseView(view, database), node);
+    // `none`: the node responds but has no replica. `stopped`: the node runs, but its server does not.
     if (replica?.kind === 'none' || replica?.kind === 'stopped') return true;
     if (replica?.answers === true) return false;
     throw new LabError('source/silent', `It is unknown whether the servers of ${node} run.`, {

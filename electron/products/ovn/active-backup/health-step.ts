@@ -20,6 +20,7 @@ export function describeMissingSyncRoles(view: LabView, id: string, nodes: reado
 
 /** Describes why a backup does not have all rows of its source yet, or returns null if it has them. */
 export function describeUnsyncedBackup(database: DatabaseView, node: string): string | null {
+  // `behind` is null until the observer has compared the backup's rows with those of its source.
   const isCompared = findReplica(database, node)?.sync?.behind !== null;
   return checkFollowing(database, node) ?? (isCompared ? null : 'its rows have not been compared with the source yet');
 }

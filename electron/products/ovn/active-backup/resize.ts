@@ -74,7 +74,8 @@ export function planActiveBackupRemoveNode(lab: Removal): readonly Step[] {
 /** Returns the guard steps that check that another node has every write of the node to remove. */
 function planWriteLossGuard(lab: Removal, view: LabView): readonly Step[] {
   const { node, found } = lab;
-  if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
+  const hasNeverRun = found.nodes.some((one) => one.node === node && one.state === 'created');
+  if (hasNeverRun) return [];
   const changes = view.databases.map((database) => ({ does: 'erase', database, node }) as const);
   return guardSteps('compare', {
     changes,

@@ -49,13 +49,13 @@ export const getActiveNode = (view: LabView, database: OvnDatabase): string =>
  * Lists the ids of the databases that would start as active on a node, judging by its saved `ovn-ctl` options. A node
  * only starts its servers if it has saved options, and each server is active unless they name a source for it.
  */
-export const listDatabasesStartingActive: NonNullable<Recipe['startsActive']> = async (file) => {
+export const listDatabasesStartingActive: NonNullable<Recipe['startsActive']> = async (readFile) => {
   // The last assignment wins, e.g. `OVN_CTL_OPTS="--db-nb-sync-from-addr=172.28.31.11"`.
-  const options =
-    [...((await file(ovnCentralOptionsFile)) ?? '').matchAll(/^OVN_CTL_OPTS=["']?([^"']*)/gm)].at(-1)?.[1] ?? '';
-  return options.trim() === ''
-    ? []
-    : activeBackupDatabases.map(({ id }) => id).filter((id) => !options.includes(`--db-${id}-sync-from-addr=`));
+  const assignmentPattern = /^OVN_CTL_OPTS=["']?([^"']*)/gm;
+  const fileText = (await readFile(ovnCentralOptionsFile)) ?? '';
+  const options = [...fileText.matchAll(assignmentPattern)].at(-1)?.[1] ?? '';
+  if (options.trim() === '') return [];
+  return activeBackupDatabases.map(({ id }) => id).filter((id) => !options.includes(`--db-${id}-sync-from-addr=`));
 };
 
 /** Lists the names of the lab's running nodes, sorted. */

@@ -26,7 +26,15 @@ export const activeBackupLayout: OvnLayout = {
 
 const northdCtl = 'ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0';
 
-/** Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. */
+/**
+ * Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. In the
+ * troubles of this file:
+ * - `leader` is the active node and `follower` a backup;
+ * - `stage` causes the fault, and `mend` repairs it by hand;
+ * - `says` is the warning that Quorate must show, and `expect` the state of the headline;
+ * - `loses` marks a repair that discards writes, and `leavesNoTrace` one after which the lab can be reused;
+ * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
+ */
 const activeNodeTrouble = (name: string, title: string, run: string, diagnosis: ExpectedWarning): Trouble => ({
   name,
   title,
@@ -88,6 +96,7 @@ const activeTroubles: readonly Trouble[] = [
   ),
 ];
 
+/** Declares a trouble that fills the disk of the active server or of a backup, and then writes many rows. */
 const diskFull = (on: 'leader' | 'follower'): Trouble => ({
   name: on === 'leader' ? 'active-disk-full' : 'disk-full',
   title: `The disk of ${on === 'leader' ? 'the active server' : 'a backup'} is full`,

@@ -8,6 +8,7 @@ import {
 import { appctlScript, debianOvnFolders, signalNorthboundScript } from '../troubles/layout.ts';
 import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
+/** Promotes a backup by hand: makes both of its servers active, and starts northd. */
 const promoteScript = `${appctlScript(debianOvnFolders)} ovsdb-server/disconnect-active-ovsdb-server
 ${appctlScript(debianOvnFolders, 'sb')} ovsdb-server/disconnect-active-ovsdb-server
 ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0 start_northd`;
@@ -21,9 +22,12 @@ const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as co
 
 /**
  * Troubles that check the headline of an active-backup lab after lost backups and partitions, and the effect of a
- * promotion in those states. `stage` causes the fault, and `sequel` lists further steps that check the headline. A
- * `marginTrouble` checks which nodes the lab can still lose, and an `exactTrouble` checks the headline's text and the
- * warnings.
+ * promotion in those states. A `marginTrouble` checks which nodes the lab can still lose, and an `exactTrouble` checks
+ * the headline's text and the warnings.
+ * Nodes are called by their roles before the fault: `leader` is active, and `follower` and `other` are its backups.
+ * `stage` causes the fault, and `sequel` lists what is tried afterwards. A step with `do` runs an action, whose result
+ * must contain the text in `reports`, or which must be `refused` with that text. `writeOn` and `failOn` name the nodes
+ * on which a write must succeed or fail.
  */
 export const activeBackupVerdictTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>
@@ -77,6 +81,7 @@ export const activeBackupVerdictTroubles: readonly Trouble[] = [
     warnings: ['database/active-silent'],
     sequel: [
       { on: 'follower', do: 'promote' },
+      // Resuming the hung server must fail, because the promotion has killed it.
       { on: 'leader', run: `! ${signalNorthboundScript(debianOvnFolders, 'CONT')}` },
       { writeOn: ['followers'] },
     ],

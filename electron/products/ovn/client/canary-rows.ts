@@ -39,6 +39,7 @@ export const insertSeriesMarker = (series: string): Json => ({
  * row does not exist.
  */
 export const insertCanaryRow = (series: string, n: number): readonly Json[] => [
+  // A `wait` with the timeout 0 is an assertion: the rows that match the marker must not be the empty list.
   {
     op: 'wait',
     table,

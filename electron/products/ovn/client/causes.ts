@@ -50,18 +50,22 @@ export function listCertificateCauses(
   { lab, node, database, clients }: FailedServer,
   from: string,
 ): readonly KnownCause[] {
-  const renewal = (pattern: RegExp, cause: string, remedy: Remedy | undefined): KnownCause => ({
+  const buildRenewalCause = (pattern: RegExp, cause: string, remedy: Remedy | undefined): KnownCause => ({
     pattern,
     advice: () => (remedy === undefined ? { fix: cause } : advise(lab, `${cause} Renew it`, remedy)),
   });
   return [
-    renewal(/CERT_HAS_EXPIRED/, `The certificate of ${node} has expired.`, clients.renew?.(node, database.id)),
-    renewal(
+    buildRenewalCause(
+      /CERT_HAS_EXPIRED/,
+      `The certificate of ${node} has expired.`,
+      clients.renew?.(node, database.id),
+    ),
+    buildRenewalCause(
       /DEPTH_ZERO_SELF_SIGNED_CERT/,
       `The certificate of ${node} is not signed by the cluster's authority.`,
       clients.renew?.(node, database.id),
     ),
-    renewal(
+    buildRenewalCause(
       /alert.certificate.expired/i,
       `The certificate of the client on ${from} has expired.`,
       clients.renew?.(from, 'client'),
@@ -70,8 +74,12 @@ export function listCertificateCauses(
 }
 
 /**
- * Suggests a repair if the server's own listener settings explain a client's error: a read-only connection, or no
- * remote on the port. Returns null for other causes, e.g. a firewall.
+ * Suggests a repair if the server's own listener settings explain a client's error. Returns null for other causes, e.g.
+ * a firewall.
+ * A remote is an address on which the server listens, e.g. `ptcp:6641`. A remote that starts with `db:` makes it listen
+ * on the `target` of each row in the table `Connection`. The cases are:
+ * 1. The port's `Connection` row is read-only: make it writable.
+ * 2. There is no remote on the port: add one, as an option or in the table.
  */
 export function suggestListenerRepair(
   server: FailedServer,
@@ -86,10 +94,13 @@ export function suggestListenerRepair(
   const usesTable = remotes.some((remote) => remote.startsWith('db:'));
   const connectionOnPort = connections.find(({ target }) => isOnPort(target));
   if (error.includes('read only mode')) {
-    // A backup in an active-backup lab gives the same error. So unless the database uses Raft (`hasVotes`), the advice
-    // only applies if the `Connection` row is marked read-only.
-    if (!usesTable || connectionOnPort === undefined || !(connectionOnPort.readOnly || hasVotes(database))) return null;
+    // A backup in an active-backup lab gives the same error. So unless the database uses Raft (`hasVotes`), the
+    // `Connection` row must be marked read-only to be the cause.
+    const isRowTheCause =
+      usesTable && connectionOnPort !== undefined && (connectionOnPort.readOnly || hasVotes(database));
+    if (!isRowTheCause) return null;
     const cause = `The server has opened ${connectionOnPort.target} read-only.`;
+    // The server only reopens a listener whose target has changed, so the same target is written in another form.
     const target = respellWildcardTarget(connectionOnPort.target);
     if (target === null)
       return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };

@@ -19,7 +19,8 @@ export const northboundSchemaName = 'OVN_Northbound';
 
 /**
  * Opens a test client's connection to a Northbound server over `stream`. The client writes, reads and cleans up its
- * series (numbered writes) through it.
+ * series (numbered writes) through it. `mark` inserts the marker row of a series, without which `write` is refused and
+ * returns false.
  * @param address the server's address, for messages
  */
 export function connectOvsdb(
@@ -44,8 +45,14 @@ export function connectOvsdb(
         throw error;
       }
     },
-    read: async (series, n) => rows.getSelectedRows((await transact(rows.selectCanaryRow(series, n)))[0]).length > 0,
-    list: async () => groupBySeries(rows.parseCanaryRecords((await transact(rows.selectCanaryTable()))[0])),
+    read: async (series, n) => {
+      const [selectResult] = await transact(rows.selectCanaryRow(series, n));
+      return rows.getSelectedRows(selectResult).length > 0;
+    },
+    list: async () => {
+      const [selectResult] = await transact(rows.selectCanaryTable());
+      return groupBySeries(rows.parseCanaryRecords(selectResult));
+    },
     cleanUp: async (series) => void (await transact(...series.map(rows.deleteSeriesRows))),
     close: () => session.close(),
   };
@@ -68,14 +75,14 @@ async function monitorRole(
   };
   try {
     await session.call('set_db_change_aware', [true], greetingTimeoutMs);
-    reportRole(
-      await new OvsdbMonitors(session).follow(
-        '_Server',
-        serverRowRequest(northboundSchemaName),
-        reportRole,
-        greetingTimeoutMs,
-      ),
+    // `follow` returns the initial tables, and calls `reportRole` for each later change.
+    const initialTables = await new OvsdbMonitors(session).follow(
+      '_Server',
+      serverRowRequest(northboundSchemaName),
+      reportRole,
+      greetingTimeoutMs,
     );
+    reportRole(initialTables);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     session.close();

@@ -31,9 +31,10 @@ export interface PeerRequest {
 export async function requestFromPeer(request: PeerRequest): Promise<Json> {
   const { sockets, address, tls, method, params, timeout: timeoutMs } = request;
   const context = tls !== null && address.startsWith('ssl:') ? await loadSecureContext(sockets, tls, timeoutMs) : null;
-  // The path `peer:ADDRESS SECONDS` makes the node open a TCP connection, with that timeout.
+  // The path `peer:ADDRESS SECONDS` makes the node open a TCP connection, with that timeout. It is half of `timeoutMs`.
   const tcpStream = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeoutMs / 2000)}`);
   const stream = context === null ? tcpStream : wrapInTls(tcpStream, context);
+  // Rejects as soon as the connection fails or closes. It is raced against the response below.
   const connectionFailure = new Promise<never>((_, reject) => {
     // With TLS 1.3, a server rejects a certificate after the client's handshake has finished, and its alert can be lost
     // when it closes the connection. So any failure after the handshake counts as a refusal.
@@ -48,6 +49,7 @@ export async function requestFromPeer(request: PeerRequest): Promise<Json> {
     {
       write: (text) => void stream.write(text),
       onText: (listener) => void stream.setEncoding('utf8').on('data', listener),
+      // This function detects a closed connection and closes the streams itself.
       onClose: () => {},
       close: () => {},
     },
@@ -68,7 +70,8 @@ export async function requestFromPeer(request: PeerRequest): Promise<Json> {
 
 /** Closes the connection gracefully, because the server logs a warning unless both sides shut TLS down. */
 function closeGracefully(tcpStream: Duplex, stream: Duplex, timeoutMs: number): void {
-  if (stream === tcpStream) return void tcpStream.destroy();
+  const isPlainTcp = stream === tcpStream;
+  if (isPlainTcp) return void tcpStream.destroy();
   const cancelTimer = nodeTimers.after(timeoutMs, () => tcpStream.destroy());
   tcpStream.once('close', cancelTimer);
   stream.end();

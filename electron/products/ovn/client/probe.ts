@@ -109,9 +109,12 @@ export function formatAllRemotes(
 
 /**
  * Creates the probe with which `probeClients` checks that clients can use the servers of the Northbound or the
- * Southbound, and explains failures. It uses OVN's default port on the management network; override `addressOf` if
- * clients use another address.
- * @param getRemotes returns the setting of a node that {@link remoteKeys} names, if the node's clients use it
+ * Southbound. `attempt` tries a write that is aborted, and `explain` turns a failure into advice. It uses OVN's default
+ * port on the management network; override `getAddress` if clients use another address.
+ * In an attempt, `node` has the server and `from` the client. `writes` is true if the server accepts writes.
+ * `configuredOn` lists the nodes that have configured this address, if it is not the default one. `loginOf` is the node
+ * whose client certificate is tested, if the attempt is not about the server.
+ * @param getRemotes returns a node's list of server addresses (see {@link remoteKeys}), if the node's clients use it
  */
 export function createOvsdbProbe(
   lab: ObservedLab,
@@ -148,21 +151,22 @@ export function createOvsdbProbe(
       const { node, address, from, writes, loginOf, sockets } = attempt;
       try {
         const isBackup = !writes && !hasVotes(database);
-        const run = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
-        // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured
-        // (`only`). With `own`, the attempt tests the certificate of that node's client. Otherwise it tests the server.
-        if (!address.startsWith('ssl:') || attempt.configuredOn !== undefined) await run();
+        const runAttempt = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
+        // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured. The
+        // other attempts are throttled for each client certificate, or for each server.
+        if (!address.startsWith('ssl:') || attempt.configuredOn !== undefined) await runAttempt();
         else if (loginOf !== undefined) {
           const certificate = await readCertificate(sockets, clients.getTls(loginOf)?.certificate ?? '');
-          await throttle.run(`${loginOf} to ${node}`, certificate ?? '', successValidityMs.client, run);
+          await throttle.run(`${loginOf} to ${node}`, certificate ?? '', successValidityMs.client, runAttempt);
         } else
           await throttle.run(
             `${node} from ${from}`,
             await readFingerprint(attempt),
             writes ? successValidityMs[id] : successValidityMs.follower,
-            run,
+            runAttempt,
           );
       } catch (error) {
+        // The server's listener settings can explain these two errors. They are read here, because `explain` cannot wait.
         // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
         const server = lab.nodes.findByName(node);
@@ -179,9 +183,10 @@ export function createOvsdbProbe(
           adviceByError.get(error) ??
           explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
         );
-      // The nodes in `only` have a wrong protocol or port for this server, so the advice corrects their setting.
-      const client = configuredOn.includes(quote.node) ? quote.node : (configuredOn[0] ?? quote.node);
-      const correctedRemotes = (getRemotes(client) ?? '').replaceAll(
+      // The nodes in `configuredOn` have a wrong protocol or port for this server. The advice replaces each address in
+      // their setting, e.g. `tcp:172.28.31.11:6640`, by the default address of that host.
+      const clientNode = configuredOn.includes(quote.node) ? quote.node : (configuredOn[0] ?? quote.node);
+      const correctedRemotes = (getRemotes(clientNode) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
         (remote, host: string) => getAddress(lab.nodes.findByAddress(host) ?? '') ?? remote,
       );
@@ -190,7 +195,7 @@ export function createOvsdbProbe(
       const cause = `${key} on ${formatList(configuredOn)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
       return advise(labName, `${cause} Set it${configuredOn.length > 1 ? ' on each' : ''}`, {
         do: 'type',
-        node: client,
+        node: clientNode,
         command,
       });
     },

@@ -34,13 +34,16 @@ export function createNorthboundClient(
     address === undefined
       ? nodes.map((node) => ({ address: `${transport}:${getNodeAddresses(node, subnets).address['mgmt']}:6641`, node }))
       : [{ address, node: null }];
-  const files = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
-  const getSocketPath = (remote: ServerEndpoint) => (remote === local ? socket : `peer:${remote.address}${files}`);
+  // The path `peer:ADDRESS [CERTIFICATE KEY AUTHORITY]` makes the client's node open the connection.
+  const tlsPathsSuffix = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
+  const getSocketPath = (remote: ServerEndpoint) =>
+    remote === local ? socket : `peer:${remote.address}${tlsPathsSuffix}`;
   return {
     remotes,
     local,
     connect: (remote, events) =>
       connectOvsdb(remote.address, sockets.open(getSocketPath(remote)), events, getClientTimeouts(from)),
+    // Leaves a request in the node, which deletes the rows of these series if the connection to Quorate is lost.
     cleanUpIfKilled: (series) => {
       const request = {
         id: 'clean-up',

@@ -18,10 +18,11 @@ export interface TimedStream extends TextStream {
 export function withArrivalTimes(stream: TimedStream, onTime: (at: Millis | null) => void): TextStream {
   const pendingDeliveries: (() => void)[] = [];
   let isDraining = false;
+  // Delivers one queued chunk, and schedules itself until the queue is empty.
   const deliverNext = () => {
-    const next = pendingDeliveries.shift();
-    isDraining = next !== undefined;
-    next?.();
+    const nextDelivery = pendingDeliveries.shift();
+    isDraining = nextDelivery !== undefined;
+    nextDelivery?.();
     if (isDraining) setImmediate(deliverNext);
   };
   return {

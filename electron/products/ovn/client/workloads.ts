@@ -23,11 +23,12 @@ export const ovnDrillWorkloads: DrillWorkloads = {
 const listMovableGateways = ({ logical }: LabView, node: string): readonly GatewayView[] =>
   logical.gateways?.filter((one) => one.node === node && one.standby.length > 0) ?? [];
 
+/** Throws if a drill on the gateway would have nothing to measure, because no gateway would move to another chassis. */
 function assertGatewayCanMove({ logical }: LabView, fault: DrillFault): void {
   const refuse = (message: string, field: string) => new LabError('input/invalid', message, { field });
   if (fault === 'process') throw refuse('A gateway does not move when only a database server is killed.', 'fault');
-  if (logical.gateways?.some(({ node, standby }) => node !== null && standby.length > 0) !== true)
-    throw refuse('No other chassis could take over the gateway.', 'target');
+  const hasMovableGateway = logical.gateways?.some(({ node, standby }) => node !== null && standby.length > 0) === true;
+  if (!hasMovableGateway) throw refuse('No other chassis could take over the gateway.', 'target');
 }
 
 /**
@@ -41,26 +42,27 @@ function choosePingEndpoints(view: LabView, brokenNode: string, preferredNode: s
   const isUsableNode = (name: string | null) =>
     name !== brokenNode && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
   // The port of a workload has the empty type.
-  const ports = logical.ports
+  const pingablePorts = logical.ports
     .filter(
       (port) => port.type === '' && port.up === true && isUsableNode(port.node) && findIpv4Address(port) !== undefined,
     )
-    // `ping` needs an interface with the name of the port.
+    // `ping` needs an interface with the name of the port, so the name must be a valid interface name of at most 15
+    // characters.
     .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
     .toSorted((a, b) => Number(b.node === preferredNode) - Number(a.node === preferredNode));
   const findRouter = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
   const portsToRouters = logical.ports.filter(({ type }) => type === 'router');
-  // The `parent` of a port is its switch or router. For each gateway, pair every inner switch of its router with the
-  // switch on its outside.
+  // The `parent` of a port is its switch or router. A switch port of the type `router` has the connected router port as
+  // its `peer`. For each gateway port, pair every inner switch of its router with the switch on its outside.
   const switchPairsAcrossGateways = listMovableGateways(view, brokenNode).flatMap(({ port }) => {
     const outside = portsToRouters.find(({ peer }) => peer === port)?.parent;
     const inside = portsToRouters.filter(({ peer }) => peer !== port && findRouter(peer) === findRouter(port));
     return inside.map(({ parent }) => [parent, outside]);
   });
-  const sameSwitchPairs = ports.map(({ parent }) => [parent, parent]);
+  const sameSwitchPairs = pingablePorts.map(({ parent }) => [parent, parent]);
   for (const [fromSwitch, toSwitch] of [...switchPairsAcrossGateways, ...sameSwitchPairs])
-    for (const from of ports.filter(({ parent }) => parent === fromSwitch)) {
-      const to = ports.find(({ parent, node }) => parent === toSwitch && node !== from.node);
+    for (const from of pingablePorts.filter(({ parent }) => parent === fromSwitch)) {
+      const to = pingablePorts.find(({ parent, node }) => parent === toSwitch && node !== from.node);
       if (to !== undefined)
         return {
           from: { port: from.name, node: from.node ?? '' },

@@ -64,8 +64,10 @@ export class OvsdbContents {
   /** Removes the references to rows that are gone. */
   dropDanglingReferences(): void {
     for (const [name, table] of Object.entries(this.schema.tables)) {
-      for (const [column, target] of listReferenceColumns(table)) {
-        const exists = (reference: Json) => Array.isArray(reference) && this.rows(target).has(String(reference[1]));
+      for (const [column, referencedTable] of listReferenceColumns(table)) {
+        // A reference is `['uuid', UUID]`.
+        const exists = (reference: Json) =>
+          Array.isArray(reference) && this.rows(referencedTable).has(String(reference[1]));
         this.edit(name, (row) => {
           const referenceList = readSetColumn(row[column]);
           return referenceList.every(exists) ? row : { ...row, [column]: ['set', referenceList.filter(exists)] };

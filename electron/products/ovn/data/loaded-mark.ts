@@ -16,6 +16,7 @@ export const removeLoadedMarker = (global: OvsdbRow): OvsdbRow => withIds(global
 /** Returns the row of NB_Global with the marker. */
 export const addLoadedMarker = (global: OvsdbRow): OvsdbRow => withIds(global, [[markerKey, 'true']]);
 
+/** Returns the row with the marker removed from its `external_ids`, and the entries `added` appended. */
 function withIds(global: OvsdbRow, added: readonly (readonly [string, string])[]): OvsdbRow {
   const others = [...readMapColumn(global['external_ids'])].filter(([one]) => one !== markerKey);
   return { ...global, external_ids: ['map', [...others, ...added]] };

@@ -35,10 +35,12 @@ interface NorthboundDataOptions {
 const timeoutSeconds = 300;
 
 /**
- * Builds a shell script that runs `argv` with standard input spooled to a temporary file, because
- * `ovsdb-client restore` cannot read a pipe. The file is unlinked at once, so it disappears however the command exits.
- * Its size is checked because the input also ends if Quorate is killed, and a backup without its second record would
- * empty the database. The command comes first in the script, since screens truncate long lines.
+ * Builds a shell script that copies its standard input to a temporary file, and runs `argv` with that file as input,
+ * because `ovsdb-client restore` cannot read a pipe.
+ * - The file is opened for writing (3) and reading (4) and then unlinked, so it disappears however the command exits.
+ * - Its size must be `bytes`. The input also ends if Quorate is killed, and a truncated backup would empty the
+ *   database.
+ * - The command comes first in the script, since screens truncate long lines.
  */
 export const buildSpooledInputScript = (argv: readonly string[], bytes: number) =>
   `load() { exec ${formatShellLine(argv)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;
@@ -64,7 +66,8 @@ const getGlobalUuid = (backup: string) => [...parseLabBackup(backup).rows('NB_Gl
 
 /**
  * Implements saving and loading a lab's data for OVN recipes, with `ovsdb-client backup` and `restore` of the
- * Northbound. A restore is a single transaction.
+ * Northbound. `save` returns a backup. `check` reads a user's file, adapts it to the lab, and returns a description of
+ * it together with the plan that loads it. A restore is a single transaction.
  */
 export function northboundData({
   idleMiB,
@@ -93,7 +96,10 @@ export function northboundData({
       { timeout: timeoutSeconds * 1000, busy: hasNoLeader, explain: () => northdTimeoutExplanation },
     );
 
-  /** Plans a load. It backs up the present Northbound first, which a rollback restores if it has been replaced. */
+  /**
+   * Plans a load on the node `context.writer`, whose server accepts writes. The present Northbound is backed up first.
+   * A rollback restores that backup if the Northbound has been replaced.
+   */
   function planLoad(context: LoadContext, loaded: OvsdbContents): DataLoad {
     const node = context.writer;
     let previousBackup: string | null = null;
@@ -102,6 +108,7 @@ export function northboundData({
       "Replace the Northbound, and keep the lab's settings",
       async (operator) => {
         previousBackup = await readBackup(node, operator);
+        // Store the backup, and record that the replacement begins, in case this run is interrupted.
         await context.earlierData.write([Buffer.from(previousBackup)]);
         await context.noteSwitch(true);
         await operator.run(buildRestoreCommand(node, 'northbound-for-lab.db', loaded.toFile()));
@@ -110,11 +117,9 @@ export function northboundData({
     );
     const rollbackStep = (writer: string) =>
       procedure(rollbackStepId, 'Restore the earlier Northbound', async (operator) => {
-        if (
-          previousBackup === null ||
-          getGlobalUuid(previousBackup) === getGlobalUuid(await readBackup(writer, operator))
-        )
-          return 'it was not replaced';
+        if (previousBackup === null) return 'it was not replaced';
+        const isUnchanged = getGlobalUuid(previousBackup) === getGlobalUuid(await readBackup(writer, operator));
+        if (isUnchanged) return 'it was not replaced';
         await operator.run(buildRestoreCommand(writer, 'earlier-northbound.db', previousBackup));
         return formatDataCounts(countNorthboundObjects(parseLabBackup(previousBackup)));
       });

@@ -32,8 +32,8 @@ export function parseOvsdbFile(file: Buffer): OvsdbContents {
   let contents: OvsdbContents | null = null;
   try {
     for (const [schema, transaction] of isClusteredFile(file) ? raftEntries(file) : standaloneEntries(file)) {
-      // Since Open vSwitch 3.2, the entry of a schema conversion does not repeat the rows, so the existing ones are
-      // converted.
+      // A schema starts a new database, unless it comes alone after earlier entries. That is a conversion of the
+      // existing rows, which Open vSwitch 3.2 and later do not repeat in the entry.
       if (schema !== null && transaction === null && contents !== null) contents.convert(schema);
       else if (schema !== null) contents = new OvsdbContents(schema);
       if (transaction !== null && contents !== null) applyTransaction(contents, transaction);
@@ -49,6 +49,7 @@ export function parseOvsdbFile(file: Buffer): OvsdbContents {
   );
 }
 
+/** Yields the entries of a standalone file. Its first record is the schema, and all others are transactions. */
 function* standaloneEntries(file: Buffer): Generator<Entry> {
   let isFirst = true;
   for (const record of parseOvsdbRecords(file)) {
@@ -72,11 +73,16 @@ export interface RaftEntry {
  * @throws UnreadableFile, ValiError
  */
 export function parseRaftLog(file: Buffer): readonly RaftEntry[] {
-  const [first, ...records] = parseOvsdbRecords(file);
-  const { prev_index: snapshotIndex, prev_term: firstTerm, prev_data: snapshot } = v.parse(raftHeaderSchema, first);
+  const [headerRecord, ...records] = parseOvsdbRecords(file);
+  const {
+    prev_index: snapshotIndex,
+    prev_term: firstTerm,
+    prev_data: snapshot,
+  } = v.parse(raftHeaderSchema, headerRecord);
   const log: RaftEntry[] = [{ term: firstTerm, index: snapshotIndex, data: snapshot }];
   for (const record of records) {
     const { term, index, data } = v.parse(raftRecordSchema, record);
+    // Records without an index are no log entries, e.g. those of votes.
     if (index === undefined) continue;
     if (index <= snapshotIndex || index > snapshotIndex + log.length)
       throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, northboundBackupAdvice);
@@ -88,6 +94,10 @@ export function parseRaftLog(file: Buffer): readonly RaftEntry[] {
   return log;
 }
 
+/**
+ * Applies a transaction, which maps table names to changed rows by UUID. A null row is a deletion. Keys that start with
+ * `_` are metadata. With `_is_diff`, the columns of an existing row hold differences instead of new values.
+ */
 function applyTransaction(contents: OvsdbContents, transaction: Readonly<Record<string, unknown>>): void {
   for (const [name, changes] of Object.entries(transaction)) {
     if (name.startsWith('_')) continue;
@@ -101,9 +111,9 @@ function applyTransaction(contents: OvsdbContents, transaction: Readonly<Record<
         continue;
       }
       const change = Object.fromEntries(Object.entries(columns).filter(([key]) => !key.startsWith('_'))) as OvsdbRow;
-      const old = rows.get(uuid);
-      const isDifference = old !== undefined && transaction['_is_diff'] === true;
-      rows.set(uuid, isDifference ? applyRowDiff(old, change, setColumns) : { ...old, ...change });
+      const oldRow = rows.get(uuid);
+      const isDifference = oldRow !== undefined && transaction['_is_diff'] === true;
+      rows.set(uuid, isDifference ? applyRowDiff(oldRow, change, setColumns) : { ...oldRow, ...change });
     }
   }
 }

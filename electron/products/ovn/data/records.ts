@@ -36,14 +36,17 @@ export function* parseOvsdbRecords(file: Buffer): Generator<unknown> {
   if (file.length === 0) throw new UnreadableFile('is empty', northboundBackupAdvice);
   if (!isClusteredFile(file) && file.toString('latin1', 0, 11) !== 'OVSDB JSON ')
     throw new UnreadableFile('is not an OVSDB database file or backup', northboundBackupAdvice);
-  for (let offset = 0, number = 1; offset < file.length; number++) {
+  for (let offset = 0, recordNumber = 1; offset < file.length; recordNumber++) {
     const recordError = (how: string, why: string) =>
-      new UnreadableFile(`is ${how}: record ${number}, at byte ${offset}, ${why}`, northboundBackupAdvice);
-    const lineEnd = file.subarray(offset, offset + maxHeaderBytes).indexOf('\n');
-    if (lineEnd === -1 && file.length - offset < maxHeaderBytes) throw recordError('truncated', 'ends in its header');
-    const [, , length, hash] = headerPattern.exec(file.toString('latin1', offset, offset + Math.max(lineEnd, 0))) ?? [];
+      new UnreadableFile(`is ${how}: record ${recordNumber}, at byte ${offset}, ${why}`, northboundBackupAdvice);
+    const headerLength = file.subarray(offset, offset + maxHeaderBytes).indexOf('\n');
+    if (headerLength === -1 && file.length - offset < maxHeaderBytes)
+      throw recordError('truncated', 'ends in its header');
+    const header = headerLength === -1 ? '' : file.toString('latin1', offset, offset + headerLength);
+    const [, , length, hash] = headerPattern.exec(header) ?? [];
     if (length === undefined) throw recordError('damaged', 'has no valid header');
-    const body = file.subarray(offset + lineEnd + 1, offset + lineEnd + 1 + Number(length));
+    const bodyStart = offset + headerLength + 1;
+    const body = file.subarray(bodyStart, bodyStart + Number(length));
     if (body.length < Number(length)) throw recordError('truncated', `has ${body.length} of its ${length} bytes`);
     if (sha1(body) !== hash) throw recordError('damaged', 'does not match its checksum');
     let record: unknown;
@@ -53,7 +56,7 @@ export function* parseOvsdbRecords(file: Buffer): Generator<unknown> {
       throw recordError('damaged', 'is not JSON');
     }
     yield record;
-    offset += lineEnd + 1 + body.length;
+    offset += headerLength + 1 + body.length;
   }
 }
 

@@ -54,8 +54,9 @@ const networkOptions = ['default_acl_drop', 'use_ct_inv_match', 'ignore_lsp_down
 const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_internal_version'];
 
 /**
- * Removes from a user's Northbound what belongs to the real site that it came from, and inserts the lab's own settings.
- * Both arguments have the lab's schema, and `file` is changed in place. Returns what was left out.
+ * Removes from a user's Northbound what belongs to the real site, i.e. the OVN installation that the file came from,
+ * and inserts the lab's own settings. Both arguments have the lab's schema, and `file` is changed in place. Returns
+ * what was left out.
  */
 export function replaceSiteSettings(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
   const omittedTables = siteTables.flatMap(({ table, noun, why, matches }) => {
@@ -78,8 +79,10 @@ export function replaceSiteSettings(file: OvsdbContents, lab: OvsdbContents): re
  */
 function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
   // NB_Global has at most one row. These take the UUID and contents of that row, with defaults if it is missing.
-  const [[fileId, fileGlobal] = [null, {} as OvsdbRow]] = file.rows('NB_Global');
-  const [[labId, labGlobal] = [fileId, {} as OvsdbRow]] = lab.rows('NB_Global');
+  const [fileEntry] = file.rows('NB_Global');
+  const [labEntry] = lab.rows('NB_Global');
+  const [fileId, fileGlobal] = fileEntry ?? [null, {} as OvsdbRow];
+  const [labId, labGlobal] = labEntry ?? [fileId, {} as OvsdbRow];
   const [fileOptions, labOptions] = [readMapColumn(fileGlobal['options']), readMapColumn(labGlobal['options'])];
   // If ports have dynamic addresses, the file's `mac_prefix` is kept. With another prefix, ovn-northd would give them
   // new MAC addresses.
@@ -95,6 +98,7 @@ function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly Omitte
   file.remove('NB_Global');
   if (labId !== null) file.rows('NB_Global').set(labId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
 
+  // Report the file's settings that differ from the lab's, and so were left out.
   const listDifferingKeys = (column: string) =>
     [...readMapColumn(fileGlobal[column])]
       .filter(([key, value]) => readMapColumn(labGlobal[column]).get(key) !== value)
@@ -111,6 +115,7 @@ function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly Omitte
     : [{ what: `${formatList(omittedSettings)} of NB_Global`, why: labKeepsOwnReason }];
 }
 
+/** Removes the options for dynamic routing from routers and their ports, and returns what was left out. */
 function removeDynamicRouting(file: OvsdbContents): readonly OmittedData[] {
   const isDynamicRoutingKey = (key: string) => key.startsWith('dynamic-routing');
   const count =

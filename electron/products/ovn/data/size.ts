@@ -43,6 +43,7 @@ const rowKiB: Readonly<Record<string, number>> = {
   ACL: 50,
 };
 const otherRowKiB = 10;
+/** The memory that each virtual IP address of a load balancer costs. */
 const vipKiB = 100;
 /**
  * The memory that a row takes in all programs that hold it, as a multiple of its size as JSON. This matters for large
@@ -74,6 +75,9 @@ const overlapFraction = 0.45;
 export const estimateLoadMemoryMiB = (loaded: OvsdbContents, replaced: OvsdbContents): number =>
   Math.ceil(estimateMemoryMiB(loaded) + overlapFraction * estimateMemoryMiB(replaced));
 
+/**
+ * Sums the cost of each row (by its table, its load balancer addresses and its text), and adds the superlinear growth.
+ */
 function estimateMemoryMiB(contents: OvsdbContents): number {
   let kiB = 0;
   for (const table of contents.tables)

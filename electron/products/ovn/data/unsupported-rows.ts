@@ -24,6 +24,7 @@ export function dropUnsupportedRows(contents: OvsdbContents): readonly string[] 
 function fitsColumn(value: Json | undefined, type: ColumnType): boolean {
   if (value === undefined || typeof type === 'string') return true;
   const { key, value: valueType, max = 1 } = type;
+  // A map is `['map', [[key, value], …]]`. Any other value is a set, or a single element.
   const isMap = Array.isArray(value) && value[0] === 'map';
   const items = isMap ? (value[1] as readonly Json[]) : readSetColumn(value);
   const fits = (item: Json) =>

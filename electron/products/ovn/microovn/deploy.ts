@@ -45,8 +45,9 @@ export function readMicroovnSettings({ settings }: LabRequest): {
 }
 
 /**
- * Plans the deploy of a MicroOVN lab, following MicroOVN's multi-node tutorial: bootstrap on node-1, a token for each
- * other node, and a join on each. When an incomplete lab is finished, existing members are not changed.
+ * Plans the deploy of a MicroOVN lab, following MicroOVN's multi-node tutorial: bootstrap on the seed node, a token for
+ * each other node, and a join on each. The workload ports and the health checks follow. The seed node is node-1, or an
+ * existing member if an incomplete lab is being finished. Existing members are not changed.
  */
 export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
@@ -60,22 +61,25 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   ];
   if (!form) return infrastructureSteps;
   const members = listMicroovnMembers(lab);
+  const isNewCluster = members.size === 0;
   const seedNode = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
   if (seedNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joining = labNodes.filter(({ node }) => node !== seedNode.node && !members.has(node));
-  // The first three members get the service `central` and the votes, so the others join in a second wave.
-  const freeVoterSlots = Math.max(0, 3 - Math.max(1, members.size));
+  // The first three members get the service `central` (OVN's databases) and the votes, so the others join in a second
+  // wave. The seed node counts as a member even before its bootstrap.
+  const maxVoters = 3;
+  const freeVoterSlots = Math.max(0, maxVoters - Math.max(1, members.size));
   const waves = [joining.slice(0, freeVoterSlots), joining.slice(freeVoterSlots)];
-  const tokenSteps = joining.map(({ node }) => microovnTokenStep(seedNode.node, node, members.size > 0));
+  const tokenSteps = joining.map(({ node }) => microovnTokenStep(seedNode.node, node, !isNewCluster));
   // A new cluster gets its ports first, so that ovn-northd processes them during the joins. An existing cluster may
   // have no quorum until the joins are done.
   const portSteps = microovnSwitchSteps(request, seedNode.node, labNodes);
-  const [portStepsBeforeJoins, portStepsAfterJoins] = members.size === 0 ? [portSteps, []] : [[], portSteps];
+  const [portStepsBeforeJoins, portStepsAfterJoins] = isNewCluster ? [portSteps, []] : [[], portSteps];
   const health = microovnHealthStep(labNodes, demo);
   return [
     ...infrastructureSteps,
     ...(members.has(seedNode.node) ? [] : [bootstrapStep(seedNode.node)]),
-    ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
+    ...(isNewCluster ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
     ...runConcurrently([...tokenSteps, ...portStepsBeforeJoins]),
     ...waves.flatMap((wave) => runConcurrently(wave.map(({ node }) => microovnJoinStep(node)))),
     ...runConcurrently([...portStepsAfterJoins, microovnWorkloadStep(request, labNodes)]),
@@ -93,6 +97,7 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
   const leavesByItself = false;
   const kicks = view === null ? [] : buildMicroovnKickCommands(view, node, leavesByItself);
   if (kicks.length === 0) return [];
+  // Only a node that still has its cluster certificate has state to reset.
   const reset = on(
     node,
     'sh',
@@ -200,8 +205,9 @@ export function listMicroovnMembers({ found, view }: CurrentLabState): ReadonlyS
     .map(({ name }) => name);
   const hasJoined = (node: string) =>
     view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
-  // There is no cluster if every node runs, and either has never responded or responds without having joined. No
-  // database listens on a node before it is a member. If this conclusion is wrong, `cluster bootstrap` fails by itself.
+  // Unresponsive nodes are no obstacle if there is clearly no cluster: every node runs, and either has never responded
+  // or responds without having joined. A node that has never responded is probably no member, because no database
+  // listens before the join. If this conclusion is wrong, `cluster bootstrap` fails by itself.
   const isUnformed = view?.nodes.every(
     ({ name, state, answers: observed }) =>
       state === 'running' && (observed.observedAt === null || (observed.answers && !hasJoined(name))),

@@ -47,6 +47,7 @@ export function microovnJoinedStep(node: string, demo: boolean): Step {
   };
 }
 
+/** The commands with which a user would wait for a node. They are only shown in the command history. */
 const buildWaitCommands = (node: string, demo: boolean): readonly NodeCommand[] => [
   on(node, 'microovn', 'waitready', '--timeout', '60'),
   on(node, 'microovn.ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
@@ -99,8 +100,7 @@ function listMembersWithRole(view: LabView, role: string): readonly string[] {
  */
 function describeMissingCentral(view: LabView, nodes: readonly string[]): string | null {
   const centralNodes = view.nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
-  const expectedCount = Math.min(nodes.length, 3);
-  if (centralNodes.length < Math.min(expectedCount, 1)) return 'no member has the service central yet';
+  if (nodes.length > 0 && centralNodes.length === 0) return 'no member has the service central yet';
   return (
     describeMissingOvsdbReplicas(view, 'nb', centralNodes) ?? describeMissingOvsdbReplicas(view, 'sb', centralNodes)
   );

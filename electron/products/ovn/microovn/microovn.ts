@@ -28,6 +28,7 @@ import { withFormerMembers } from './observe/former-members.ts';
 import { microovnRecoverAction } from './recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 
+/** MicroOVN's own database, which lists the members. MicroOVN decides which of them vote (`assignsVotes`). */
 const cluster = {
   id: 'cluster',
   title: 'MicroOVN cluster',
@@ -119,6 +120,12 @@ const buildServerPaths = (base: string, log: string) => ({
 
 const northboundServer = buildServerPaths('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
 
+/**
+ * Returns the paths and the start command of a chassis daemon.
+ * @param folder the folder with its sockets, below `run`
+ * @param service the name of its runit service and its log
+ * @param unit the service of the snap that starts it
+ */
 const buildDaemonPaths = (program: string, folder: string, service: string, unit = service) => ({
   program,
   service,
@@ -127,6 +134,7 @@ const buildDaemonPaths = (program: string, folder: string, service: string, unit
   log: `${microovnCommonFolder}/logs/${service}.log`,
 });
 
+/** Where the observer finds the sockets, files and logs of OVN in a MicroOVN node. */
 const sources: OvnSources = {
   databases: [
     {

@@ -17,9 +17,11 @@ const getDatabaseFile = (id: string) =>
 const serverServices = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
 
 /**
- * The action that recovers a MicroOVN lab from a lost quorum: it turns each database on one surviving node into a new
- * single-server cluster, and removes the lost members. MicroOVN's own cluster database is not checked for lost writes,
- * because it only lists the members, and the lost ones are removed from it anyway.
+ * The action that recovers a MicroOVN lab from a lost quorum. On one surviving node, it stops the servers, turns each
+ * database into a new single-server cluster, and starts the servers again. It then removes the lost members, restarts
+ * the clients on all survivors, and removes the lost chassis.
+ * MicroOVN's own cluster database is not checked for lost writes (`disposableDatabases`), because it only lists the
+ * members, and the lost ones are removed from it anyway.
  */
 export const microovnRecoverAction = recoverQuorumAction({
   comparedByFiles: [],
@@ -27,6 +29,7 @@ export const microovnRecoverAction = recoverQuorumAction({
   copies: () => createOvsdbFileComparer(getDatabaseFile),
   steps: ({ node, view, found, request, gaveUp }, lostNodes) => {
     const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);
+    // `gaveUp` is set if an earlier attempt has already given up the lost nodes, and this run continues it.
     const isNewRecovery = gaveUp === undefined;
     if (databaseWithoutVote !== undefined && isNewRecovery)
       throw new LabError(
@@ -68,8 +71,14 @@ export const microovnRecoverAction = recoverQuorumAction({
         'remove',
         'Remove the lost members',
         [
-          lostNodes.map((one) =>
-            on(node, 'sh', '-c', `! microovn cluster list | grep -qw ${one} || microovn cluster remove ${one} --force`),
+          // Each member is only removed if it is still listed.
+          lostNodes.map((lostNode) =>
+            on(
+              node,
+              'sh',
+              '-c',
+              `! microovn cluster list | grep -qw ${lostNode} || microovn cluster remove ${lostNode} --force`,
+            ),
           ),
         ],
         { timeout: 180_000 },

@@ -51,9 +51,9 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
 }
 
 /**
- * Plans the removal of a member: runs `microovn cluster remove`, and removes the container. MicroOVN can leave Raft
- * servers and the chassis behind. They are removed as its documentation describes, with `cluster/kick` and
- * `chassis-del`.
+ * Plans the removal of a member: runs `microovn cluster remove` on another member (the peer), and removes the
+ * container. A member that does not run is removed with `--force`. MicroOVN can then leave its Raft servers and its
+ * chassis behind, which are removed with `cluster/kick` and `chassis-del`, as its documentation describes.
  * @throws LabError 'input/invalid' if a database would lose its quorum or its only replica
  */
 export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly Step[] {
@@ -69,13 +69,13 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
   refuseQuorumLoss(view, node, transfersVote ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
   const peer = choosePeer(lab, node);
   const member = view.members.find(({ name }) => name === node);
-  const remove = on(peer, 'microovn', 'cluster', 'remove', node, ...(usesForce ? ['--force'] : []));
+  const removeCommand = on(peer, 'microovn', 'cluster', 'remove', node, ...(usesForce ? ['--force'] : []));
   // A daemon that responds removes its own servers from the databases, even with `--force`.
   const leavesByItself = !usesForce || (isRunning && member?.status === 'ONLINE');
   const leaveCommands = [
     ...buildKickReplacedCommands(view),
     ...buildMicroovnKickCommands(view, node, leavesByItself),
-    ...(member === undefined ? [] : [remove]),
+    ...(member === undefined ? [] : [removeCommand]),
   ];
   const cleanupCommands = [
     ...(usesForce ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
@@ -121,11 +121,12 @@ function assertNotOnlyCentral({ nodes }: LabView, node: string, isRunning: boole
   const [centralNode, secondCentralNode] = nodes
     .filter(({ services }) => services.includes('central'))
     .map(({ name }) => name);
-  const other = nodes.find(({ name }) => name !== node);
-  if (centralNode !== node || secondCentralNode !== undefined || other === undefined) return;
+  const otherNode = nodes.find(({ name }) => name !== node);
+  const isOnlyCentral = centralNode === node && secondCentralNode === undefined;
+  if (!isOnlyCentral || otherNode === undefined) return;
   throw new LabError('input/invalid', `${node} has the only copy of OVN NB and OVN SB.`, {
     field: 'node',
-    fix: `${isRunning ? 'First' : `Start ${node}, then`} run \`microovn enable central\` on another node, e.g. on ${other.name}.`,
+    fix: `${isRunning ? 'First' : `Start ${node}, then`} run \`microovn enable central\` on another node, e.g. on ${otherNode.name}.`,
   });
 }
 
@@ -136,6 +137,7 @@ function canTransferVote(view: LabView, node: string): boolean {
   return hasOnlinePeer && cluster !== undefined && getQuorum(cluster).state === 'quorum';
 }
 
+/** A step that waits until `node` is gone from the members, the databases and the list of chassis. */
 function removedStep(others: readonly string[], node: string): Step {
   return {
     kind: 'wait',
@@ -156,7 +158,7 @@ function choosePeer({ found, view }: CurrentLabState, node: string): string {
   const rank = (name: string) => {
     const nodeView = view?.nodes.find((one) => one.name === name);
     const member = view?.members.find((one) => one.name === name);
-    // In order of importance: each criterion outweighs all later ones together.
+    // In order of importance. They become the bits of the rank, so each criterion outweighs all later ones together.
     const criteria = [
       findUnreachableQuorum(view, name) === undefined,
       member?.status === 'ONLINE',

@@ -32,6 +32,11 @@ const localCtlCommand = (id: 'nb' | 'sb') =>
 const reopenConnection = (options: string) =>
   `${localCtlCommand('sb')} del-connection && sleep 2 && ${localCtlCommand('sb')} set-connection ${options} pssl:6642`;
 
+/**
+ * Troubles with the table `Connection`, which tells the servers where and how to listen. In this file, `stage` causes a
+ * fault and `mend` repairs it by hand. `says` is the warning that Quorate must show, and `expect` is the number of
+ * nodes that the lab can still lose, or `no-writes`. `challenge` offers the trouble as an exercise.
+ */
 const connectionTroubles: readonly Trouble[] = [
   {
     name: 'southbound-read-only',
@@ -77,6 +82,7 @@ ${replaceCertificateScript('/tmp/ca')}
 microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem >&2
 cat /tmp/ca-privkey.pem`;
 
+/** A script that gives a node's client an expired certificate, signed with the authority's key in `/tmp/authority`. */
 const expireClient = replaceCertificateScript(
   `${pki}/client`,
   expiredCertificateOptions(`${pki}/cacert.pem`, '/tmp/authority'),

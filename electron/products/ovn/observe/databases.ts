@@ -30,16 +30,17 @@ const connectionWarningCodes = [
 ];
 
 /**
- * Observes the replicated OVSDB databases of a lab, whether Raft or active-backup: the status of their servers on every
- * node, and their contents on one chosen node.
+ * Observes the replicated OVSDB databases of a lab. Each database has a replication watch, which polls its servers on
+ * every node: a Raft watch, or a sync watch in an active-backup lab. In addition, `monitorContents` follows the rows of
+ * chosen tables, through the server on one node.
  */
 export class OvnDatabases implements ObserverPart {
   readonly #raftWatches: readonly RaftDatabaseWatch[];
   readonly #syncWatches: readonly SyncWatch[];
   readonly #watches: readonly ReplicationWatch[];
   readonly #serviceStates: ServicePoller;
-  /** Each monitor of a database's tables, with the watch of that database's servers (`of`). */
-  readonly #contents: { readonly watch: TablesWatch; readonly of: ReplicationWatch }[] = [];
+  /** Each monitor of a database's tables (`watch`), with the replication watch of that database's servers. */
+  readonly #contents: { readonly watch: TablesWatch; readonly replicationWatch: ReplicationWatch }[] = [];
 
   constructor(
     private readonly lab: ObservedLab,
@@ -71,7 +72,7 @@ export class OvnDatabases implements ObserverPart {
   ): { readonly watch: TablesWatch; readonly socket: string } {
     const replicationWatch = this.#watches.find(({ database }) => database.id === id);
     const watch = new TablesWatch(replicationWatch?.database.name ?? '', tables, this.lab.changed);
-    if (replicationWatch !== undefined) this.#contents.push({ watch, of: replicationWatch });
+    if (replicationWatch !== undefined) this.#contents.push({ watch, replicationWatch });
     return { watch, socket: replicationWatch?.database.socket ?? '' };
   }
 
@@ -96,6 +97,7 @@ export class OvnDatabases implements ObserverPart {
     return this.#watches.some((one) => one.asking(node));
   }
 
+  /** Returns the warnings about all databases: the general ones, then those of Raft, then those of active-backup. */
   warnings(hasPersisted: HasPersisted, findQuote: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
     const isMember = (node: string) => this.#raftWatches.some((raft) => getQuorum(raft.view()).voting.includes(node));
@@ -124,13 +126,15 @@ export class OvnDatabases implements ObserverPart {
     const log = watch?.database.log;
     if (node === undefined || watch === undefined || log === undefined || !connectionWarningCodes.includes(code))
       return warning;
-    // The log has lines about all peers, so only those with the addresses of the affected ones are searched.
+    // The log has lines about all peers, so only those with the addresses of the affected peers are searched. An
+    // unreachable replica without named peers is cut off from the leader.
     const peers = warning.peers ?? (code === 'replica/unreachable' ? getQuorum(watch.view()).leaders : []);
     const hosts = peers.flatMap((peer) => findNodeAddress(this.lab.nodes.findByName(peer), 'mgmt') ?? []);
     const quote = findQuote(node, log, restrictConnectionPatterns(hosts));
     return quote === null ? warning : { ...warning, quote };
   }
 
+  /** Passes the lab's current nodes to the replication watches, which open or close their connections accordingly. */
   follow(nodes: readonly WatchedNode[]): void {
     for (const one of this.#watches) one.nodes(nodes);
   }
@@ -138,15 +142,21 @@ export class OvnDatabases implements ObserverPart {
   /** Refreshes the databases after a change, and chooses again from which node their contents are read. */
   react(): void {
     for (const one of this.#watches) one.refresh();
-    for (const { watch, of } of this.#contents)
-      watch.choose(this.lab.nodes.preferConnected<Server>(of instanceof SyncWatch ? of.readable : of.sources));
+    for (const { watch, replicationWatch } of this.#contents) {
+      const servers = replicationWatch instanceof SyncWatch ? replicationWatch.readable : replicationWatch.sources;
+      watch.choose(this.lab.nodes.preferConnected<Server>(servers));
+    }
   }
 
+  /** True once all servers are settled, the contents are loaded, and each watch has made its first assessment. */
   get settled(): boolean {
     return (
       this.lab.nodes.running.every((node) => this.listServers(node).every(({ settled }) => settled)) &&
       // The contents have loaded, or no server responds from which they could be loaded.
-      this.#contents.every(({ watch, of }) => watch.loaded || of.sources.every(({ monitors }) => monitors === null)) &&
+      this.#contents.every(
+        ({ watch, replicationWatch }) =>
+          watch.loaded || replicationWatch.sources.every(({ monitors }) => monitors === null),
+      ) &&
       this.#syncWatches.every((sync) => sync.measured) &&
       this.#raftWatches.every((raft) => raft.isJudged)
     );

@@ -32,6 +32,12 @@ export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
   return new OvnWatch(lab, sources);
 }
 
+/**
+ * Owns the parts of the observer. `react` drops the cached observations after each change, and `current` rebuilds them.
+ *
+ * The helpers `#debouncer`, `#quotes` and `#delays` work in rounds: `round` runs one evaluation, and passes it a
+ * function that says whether a problem has persisted, finds a log line, or says whether a warning is due, respectively.
+ */
 class OvnWatch implements ProductWatch {
   readonly #databases: OvnDatabases;
   /** The client probe of each database, by database id. */
@@ -50,7 +56,7 @@ class OvnWatch implements ProductWatch {
    * The cached observations, with their debounced warnings. They are expensive to build for a large lab, so they are
    * only rebuilt after a change.
    */
-  #current: Observations | null = null;
+  #cachedObservations: Observations | null = null;
   readonly #debouncer: ProblemDebouncer;
   readonly #delays: FaultDelays;
 
@@ -101,18 +107,18 @@ class OvnWatch implements ProductWatch {
   }
 
   react(): void {
-    this.#current = null;
+    this.#cachedObservations = null;
   }
 
   current(): Observations {
-    this.#current ??= this.#debouncer.round(this.lab.now(), (hasPersisted) =>
+    this.#cachedObservations ??= this.#debouncer.round(this.lab.now(), (hasPersisted) =>
       this.#quotes.round((findQuote) => this.#build(hasPersisted, findQuote)),
     );
-    const [global] = this.#northbound.tables.table('NB_Global').values();
+    const [nbGlobalRow] = this.#northbound.tables.table('NB_Global').values();
     // Unfinished members are added outside the cache, because they also depend on the current time.
-    return this.sources.hasWorkloads === true && !hasLoadedMarker(global)
-      ? addUnfinishedMembers(this.#current, this.lab)
-      : this.#current;
+    return this.sources.hasWorkloads === true && !hasLoadedMarker(nbGlobalRow)
+      ? addUnfinishedMembers(this.#cachedObservations, this.lab)
+      : this.#cachedObservations;
   }
 
   /**
@@ -126,6 +132,7 @@ class OvnWatch implements ProductWatch {
       .views()
       .map((database) => this.#probes.get(database.id)?.(database) ?? { database, warnings: [] });
     const members = this.#membership?.all ?? null;
+    // `backlog` is what northd has not processed yet, and `lags` says which chassis are behind the Southbound.
     const { logical, network, backlog, lags, northdVersion } = this.#network.read(nodeNames);
     const northd = this.#northd.evaluate(
       probedDatabases.map(({ database }) => database),
@@ -234,15 +241,18 @@ class OvnWatch implements ProductWatch {
     });
   }
 
+  /** Finds the lab node of a chassis by its host name or name, or else by the address of its tunnels. */
   #findChassisNode({ hostname, name, encapIp }: ChassisView): string | null {
     const { nodes } = this.lab;
     return nodes.all.find(({ node }) => node === hostname || node === name)?.node ?? nodes.findByAddress(encapIp);
   }
 
+  /** Marks a chassis as `connected` if the observer has seen its ovn-controller connected to the Southbound. */
   #withConnection(view: ChassisView): ChassisView {
     return this.#chassis?.isConnected(this.#findChassisNode(view) ?? '') === true ? { ...view, connected: true } : view;
   }
 
+  /** Reports whether a node responds: through its servers, or through its daemon if it has not joined a cluster. */
   #observeNode(node: string): Observed {
     return this.#membership?.unjoined(node) ?? this.#observeServers(node);
   }

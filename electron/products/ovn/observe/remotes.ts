@@ -26,19 +26,19 @@ export function checkClientRemotes(
 ): Warning | null {
   if (reachedNodes === null) return null;
   const { members } = getQuorum(database);
-  const known = members.filter((one) => reachedNodes.includes(one));
-  const lacking = members.filter((one) => !known.includes(one));
+  const knownServers = members.filter((one) => reachedNodes.includes(one));
+  const unknownServers = members.filter((one) => !knownServers.includes(one));
   // `ovn-nbctl` needs the leader, which any server can become, so it must know all servers.
-  if (id === 'nb' && lacking.length === 0) return null;
+  if (id === 'nb' && unknownServers.length === 0) return null;
   // ovn-controller can use any server, so half of them suffice. If it knows none, another warning reports that.
-  if (id !== 'nb' && (known.length === 0 || known.length >= lacking.length)) return null;
+  if (id !== 'nb' && (knownServers.length === 0 || knownServers.length >= unknownServers.length)) return null;
   const effect =
     id === 'nb'
-      ? `Its clients cannot write while ${formatList(lacking, 'or')} leads.`
-      : `Without ${formatList(known)}, its flows would no longer follow changes of the network.`;
+      ? `Its clients cannot write while ${formatList(unknownServers, 'or')} leads.`
+      : `Without ${formatList(knownServers)}, its flows would no longer follow changes of the network.`;
   return {
     code: 'client/few-addresses',
-    message: `${remoteKeys[id]} on ${node} lacks the address of ${database.short} on ${formatList(lacking)}. ${effect}`,
+    message: `${remoteKeys[id]} on ${node} lacks the address of ${database.short} on ${formatList(unknownServers)}. ${effect}`,
     ...advise(lab, 'Name all servers', { do: 'type', node, command: formatSetRemotesCommand(id, completeRemotes) }),
     node,
     database: id,

@@ -25,6 +25,7 @@ export const isOlderVersion = (version: string, other: string): boolean => compa
  * reloaded.
  */
 export class SchemaCheck implements ObserverPart {
+  /** The contents for which the schemas were last read. Only their identity matters: a reload creates a new object. */
   #checkedTables: unknown = null;
   #outdatedSchema: { readonly served: string; readonly installed: string } | null = null;
   #isReading = false;
@@ -51,7 +52,7 @@ export class SchemaCheck implements ObserverPart {
     if (this.#outdatedSchema === null || leader === null) return [];
     const { id, short, socket } = this.database;
     const { served, installed } = this.#outdatedSchema;
-    const command = `ovsdb-client convert unix:${socket} ${this.#file}`;
+    const command = `ovsdb-client convert unix:${socket} ${this.#installedSchemaFile}`;
     return [
       {
         code: 'database/old-schema',
@@ -63,10 +64,13 @@ export class SchemaCheck implements ObserverPart {
     ];
   }
 
-  get #file(): string {
+  get #installedSchemaFile(): string {
     return `/usr/share/ovn/ovn-${this.database.id}.ovsschema`;
   }
 
+  /**
+   * Reads the served and the installed schema on a node and compares their versions, unless a newer check has begun.
+   */
   async #read(node: string, tables: unknown): Promise<void> {
     const { lab, database } = this;
     const sockets = lab.sockets(lab.nodes.findByName(node)?.id ?? '');
@@ -75,7 +79,9 @@ export class SchemaCheck implements ObserverPart {
     this.#isReading = true;
     const schemas = await Promise.all([
       session.call('get_schema', [database.name], timeoutMs),
-      readNodeFile(sockets, `file:${this.#file}`, timeoutMs).then((file) => tryParseJson(file?.toString() ?? '')),
+      readNodeFile(sockets, `file:${this.#installedSchemaFile}`, timeoutMs).then((file) =>
+        tryParseJson(file?.toString() ?? ''),
+      ),
     ]).catch((error: unknown) => {
       // An unresponsive server has its own warning. Its contents will be reloaded, which repeats this check.
       if (error instanceof LabError) return [];

@@ -44,14 +44,15 @@ function listNodesWithoutPort(
 ): readonly string[] {
   if (request.settings['demo'] !== true || logical === null || !logical.nb.answers || !logical.sb.answers) return [];
   const { switches, chassis, ports } = logical;
-  if (switches.length > 0 && !switches.some(({ name }) => name === demoSwitch)) return [];
-  const hosts = new Set(chassis.flatMap(({ name, hostname }) => [name, hostname]));
-  const bound = new Set(ports.filter(({ node }) => node !== null).map(({ name }) => name));
+  const isDemoReplaced = switches.length > 0 && !switches.some(({ name }) => name === demoSwitch);
+  if (isDemoReplaced) return [];
+  const chassisNames = new Set(chassis.flatMap(({ name, hostname }) => [name, hostname]));
+  const boundPortNames = new Set(ports.filter(({ node }) => node !== null).map(({ name }) => name));
   return nodes
     .filter((node) => node.state === 'running' && now - (node.since ?? 0) >= startupGraceMs)
     .filter((node) => listDetachedAddresses(node).length === 0)
     .map(({ node }) => node)
-    .filter((node) => hosts.has(node) && !bound.has(getDemoPortName(node)));
+    .filter((node) => chassisNames.has(node) && !boundPortNames.has(getDemoPortName(node)));
 }
 
 const unboundPortWarning = (lab: string, node: string): Warning => ({

@@ -34,10 +34,10 @@ export function adviseUpgradeBeforeConversion(
 ): Warning {
   if (warning.code !== 'database/old-schema') return warning;
   const versions = [...northdVersions.values()];
-  const older = [...northdVersions]
+  const outdatedNodes = [...northdVersions]
     .filter(([, version]) => versions.some((other) => isOlderRelease(version, other)))
     .map(([node]) => node);
-  if (older[0] === undefined) return warning;
-  const lead = `The ${plural(older.length, 'server', 'servers')} on ${formatList(older)} could not read a conversion. Upgrade ${older[0]} first`;
-  return { ...warning, ...upgradeAdvice(lab, lead, older[0], 'central') };
+  if (outdatedNodes[0] === undefined) return warning;
+  const lead = `The ${plural(outdatedNodes.length, 'server', 'servers')} on ${formatList(outdatedNodes)} could not read a conversion. Upgrade ${outdatedNodes[0]} first`;
+  return { ...warning, ...upgradeAdvice(lab, lead, outdatedNodes[0], 'central') };
 }

@@ -96,8 +96,8 @@ export function getCurrentSources(
   node: string,
 ): ReplicationSources {
   const source = (database: OvnDatabase) => {
-    const from = findReplica(findOvnDatabaseView(view, database), node)?.sync?.node ?? null;
-    return from === null ? null : getActiveBackupNode(request, from);
+    const sourceNode = findReplica(findOvnDatabaseView(view, database), node)?.sync?.node ?? null;
+    return sourceNode === null ? null : getActiveBackupNode(request, sourceNode);
   };
   const [nb, sb] = activeBackupDatabases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
@@ -133,13 +133,13 @@ export interface NorthdNode {
  * Northbound, because they may be about to start northd.
  */
 function listNorthdNodes(view: LabView, activeNode: string): readonly NorthdNode[] {
-  const active = activeBackupDatabases.flatMap((database) =>
+  const activeNorthboundNodes = activeBackupDatabases.flatMap((database) =>
     database.id === 'nb' ? listActiveNodes(view, database) : [],
   );
   return view.nodes
     .filter(({ state }) => state === 'running')
     .map(({ name, services }) => ({ node: name, isSeen: services.includes('northd') }))
-    .filter(({ node, isSeen }) => isSeen || (node !== activeNode && active.includes(node)));
+    .filter(({ node, isSeen }) => isSeen || (node !== activeNode && activeNorthboundNodes.includes(node)));
 }
 
 /**
@@ -149,6 +149,7 @@ function listNorthdNodes(view: LabView, activeNode: string): readonly NorthdNode
 export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
   if (nodes.length === 0) return [];
   const start = `${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
+  // Where northd was not seen, the rollback only starts it if the node's saved options configure it.
   const startIfSaved = `case $OVN_CTL_OPTS in *--ovn-northd-nb-db=*) ${start} ;; esac`;
   const stop = nodes.flatMap(({ node, isSeen }) => [...(isSeen ? [] : [awaitStart(node)]), stopNorthd(node)]);
   const undo = nodes.map(({ node, isSeen }) =>
@@ -183,8 +184,8 @@ export function predictActiveNodes(
 ): { readonly nb: ActiveBackupNode; readonly sb: ActiveBackupNode } | null {
   const findActiveNode = (database: OvnDatabase) => {
     if (changed.includes(database)) return labNode;
-    const [node, other] = listActiveNodes(view, database);
-    return node === undefined || other !== undefined ? null : getActiveBackupNode(request, node);
+    const [node, secondActiveNode] = listActiveNodes(view, database);
+    return node === undefined || secondActiveNode !== undefined ? null : getActiveBackupNode(request, node);
   };
   const [nb, sb] = activeBackupDatabases.map(findActiveNode);
   return nb && sb ? { nb, sb } : null;

@@ -45,6 +45,11 @@ export const excludeTablesAction = nodeAction({
   plan,
 });
 
+/**
+ * Plans the action: sets the excluded tables on the backup, and waits until it reports them. To show the effect, a demo
+ * row is written on the active server, and the demo table is listed on both servers. If the demo table is not excluded,
+ * the demo row of an earlier run is removed instead.
+ */
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const northboundOnly = activeBackupDatabases.filter(({ id }) => id === 'nb');
@@ -58,9 +63,9 @@ function plan(request: NodeActionRequest): readonly Step[] {
     });
   }
   const tables = parseTables(request);
-  const [active] = listActiveNodes(view, database);
+  const [activeNode] = listActiveNodes(view, database);
   const excludesDemoTable = tables.includes(`OVN_Northbound:${demoTable}`);
-  const showsEffect = excludesDemoTable && request.settings['show'] === true && active !== undefined;
+  const showsEffect = excludesDemoTable && request.settings['show'] === true && activeNode !== undefined;
   const listArgv = ['ovn-nbctl', '--no-leader-only', '--columns=name,addresses', 'list', demoTable];
   const demoRowName = `shown_on_${node.replace('-', '_')}`;
   return [
@@ -76,10 +81,10 @@ function plan(request: NodeActionRequest): readonly Step[] {
     ),
     ...(showsEffect
       ? [
-          commandsStep('write', `Write an ${demoTable} on ${active}`, [
+          commandsStep('write', `Write an ${demoTable} on ${activeNode}`, [
             [
-              on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName),
-              on(active, 'ovn-nbctl', 'create', demoTable, `name=${demoRowName}`, 'addresses=192.0.2.1'),
+              on(activeNode, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName),
+              on(activeNode, 'ovn-nbctl', 'create', demoTable, `name=${demoRowName}`, 'addresses=192.0.2.1'),
             ],
           ]),
         ]
@@ -97,15 +102,15 @@ function plan(request: NodeActionRequest): readonly Step[] {
       },
       script: [ovsdbServerCommand(node, database, 'get-sync-exclude-tables')],
     },
-    ...(excludesDemoTable || active === undefined
+    ...(excludesDemoTable || activeNode === undefined
       ? []
       : [
           commandsStep('tidy', `Remove the ${demoTable} from the earlier flow`, [
-            [on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName)],
+            [on(activeNode, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName)],
           ]),
         ]),
     ...(showsEffect
-      ? [commandsStep('compare', `List ${demoTable} on both`, [[on(active, ...listArgv), on(node, ...listArgv)]])]
+      ? [commandsStep('compare', `List ${demoTable} on both`, [[on(activeNode, ...listArgv), on(node, ...listArgv)]])]
       : []),
   ];
 }

@@ -33,14 +33,19 @@ export function compareRowsStep(
 ): Step {
   const partitionedNodes = listNodesBeyondCut(view, survivor);
   const changes = replaced.flatMap(({ node, database }): readonly GuardedChange[] => {
-    const active = listActiveNodes(view, database).filter((one) => !partitionedNodes.includes(one) || one === node);
+    // Active servers that a partition separates from the survivor do not count, except this server itself.
+    const activeNodes = listActiveNodes(view, database).filter(
+      (one) => !partitionedNodes.includes(one) || one === node,
+    );
     const databaseView = findOvnDatabaseView(view, database);
-    // A backup only has rows that it received from the active server, so it needs no comparison.
-    const isBackup = active.length > 0 && !active.includes(node) && !isHeldReadOnly(findReplica(databaseView, node));
+    // A backup only has rows that it received from the active server, so it needs no comparison. A held server (see
+    // `holdWrites`) only looks like a backup, and is compared.
+    const isBackup =
+      activeNodes.length > 0 && !activeNodes.includes(node) && !isHeldReadOnly(findReplica(databaseView, node));
     if (databaseView === undefined || isBackup) return [];
     return [{ does: 'replace', database: databaseView, source: node, survivor }];
   });
-  const others = formatList([...new Set(replaced.map(({ node }) => node))]);
+  const replacedNodeNames = formatList([...new Set(replaced.map(({ node }) => node))]);
   const alternativeAdvice = `Let ${survivor} replicate everything first, or promote the node that has the rows.`;
   return procedureStep(id, `Check that ${survivor} has every write`, async (operator) => {
     const lostWrites = await runGuard(operator, {
@@ -49,7 +54,7 @@ export function compareRowsStep(
       consent,
       instead: alternativeAdvice,
     });
-    return lostWrites ?? `${survivor} lacks no write of ${others}.`;
+    return lostWrites ?? `${survivor} lacks no write of ${replacedNodeNames}.`;
   });
 }
 
@@ -89,12 +94,12 @@ export function saveRowsStep(servers: readonly DatabaseOnNode[], survivor: strin
   return procedureStep('save', `Save the rows that ${survivor} lacks`, async (operator) => {
     const sentences: string[] = [];
     // E.g. 20270103T012636Z.
-    const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
+    const timestamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
     for (const { node, database } of servers) {
       const serverRows = await readOvsdbRows(operator, node, database);
       const { missing, changed } = diffOvsdbRows(serverRows, await readOvsdbRows(operator, survivor, database));
       if (missing.length + changed.length === 0) continue;
-      const file = `/var/lib/ovn/ovn${database.id}_db.${time}.backup`;
+      const file = `/var/lib/ovn/ovn${database.id}_db.${timestamp}.backup`;
       await operator.run(on(node, 'sh', '-c', `${buildOvsdbBackupArgv(database).join(' ')} >${file}`));
       sentences.push(
         `${database.short} on ${node} gives up ${describeOvsdbRows([...missing, ...changed])}. They are kept in ${file}.`,

@@ -29,9 +29,13 @@ function parseWriteTimes(log: string): { readonly written: ReadonlyMap<string, n
     if (!parsed.success) continue;
     const { _date: date, _comment: comment, ...tables } = parsed.output;
     if (comment?.startsWith('compact') === true) compacted = date;
-    else
-      for (const rows of Object.values(tables))
-        if (typeof rows === 'object' && rows !== null) for (const uuid of Object.keys(rows)) written.set(uuid, date);
+    else {
+      // Each table of a transaction maps the UUIDs of the written rows to their new contents.
+      const writtenUuids = Object.values(tables).flatMap((rows) =>
+        typeof rows === 'object' && rows !== null ? Object.keys(rows) : [],
+      );
+      for (const uuid of writtenUuids) written.set(uuid, date);
+    }
   }
   return { written, compacted };
 }
@@ -49,6 +53,7 @@ export function findLaterWrittenRows(
   return [...new Map([...currentActive.rows, ...formerActive.rows])].flatMap(([uuid, row]) => {
     if (formerActive.rows.get(uuid)?.digest === currentActive.rows.get(uuid)?.digest) return [];
     const writtenAt = formerTimes.written.get(uuid) ?? formerTimes.compacted;
+    // The time is -Infinity if the file has neither a write of the row nor a compaction.
     const wasNeverOnFormerActive = writtenAt === -Infinity && !formerActive.rows.has(uuid);
     const isOverwrittenLater = (currentTimes.written.get(uuid) ?? -Infinity) > writtenAt;
     return wasNeverOnFormerActive || isOverwrittenLater ? [] : [row];

@@ -62,9 +62,15 @@ export const promoteBackupAction = nodeAction({
 });
 
 /**
- * Plans the promotion: check that no write is lost, stop northd, kill hung active servers, make responding ones
- * read-only and check again, promote, repoint the other servers, and start northd. Servers on the other side of a
- * partition are not changed.
+ * Plans the promotion of `node`. Each node has one server for each database, and a backup's source is the server from
+ * which it replicates. The steps are:
+ * 1. Check that `node` has every write of the other servers.
+ * 2. Stop northd, and kill the active servers that hang.
+ * 3. Hold the responding active servers, i.e. make them read-only, and check their writes again.
+ * 4. Make `node` active. From here on, the run cannot be rolled back (`noWayBack`).
+ * 5. Repoint the other servers, i.e. make `node` their source, and start northd.
+ * Servers on the other side of a partition are not changed. With the setting `others=false`, no other server is
+ * changed.
  */
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
@@ -81,12 +87,12 @@ function plan(request: NodeActionRequest): readonly Step[] {
       fix: 'If a backup does not follow it, change its source. If northd does not run, start it.',
     });
   }
-  const labNode = getActiveBackupNode(request, node);
+  const promotedNode = getActiveBackupNode(request, node);
   const repointsOthers = request.settings['others'] === true;
   if (repointsOthers)
     for (const one of promotedDatabases) refuseIsolatedCandidate(view.name, findOvnDatabaseView(view, one), node);
   const partitionedNodes = listNodesBeyondCut(view, node);
-  // The servers of the other nodes. Those on this side of any partition will replicate from the promoted node, which
+  // The servers of the other nodes. Those that no partition separates from `node` will replicate from it, which
   // replaces their rows.
   const respondingServers = repointsOthers ? listRespondingServers(view, node, promotedDatabases) : [];
   const serversToRepoint = respondingServers.filter((one) => !partitionedNodes.includes(one.node));
@@ -102,13 +108,14 @@ function plan(request: NodeActionRequest): readonly Step[] {
   );
   const nodesToRepoint = [...new Set(serversToRepoint.map((one) => one.node))];
   const isCut = (one: DatabaseOnNode) => findReplica(findOvnDatabaseView(view, one.database), one.node)?.cut === true;
+  // A cut node may only be promoted if all servers that would follow it are cut too.
   if (isCut({ node, database: firstDatabase }) && !serversToRepoint.every(isCut))
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
       field: 'node',
       fix: `Reconnect ${node} first.`,
     });
   // Null if a database would not have exactly one active node. northd is then left where it is.
-  const activeAfterPromotion = predictActiveNodes(request, view, promotedDatabases, labNode);
+  const activeAfterPromotion = predictActiveNodes(request, view, promotedDatabases, promotedNode);
   const northdMove =
     activeAfterPromotion === null ? null : planNorthdMove(view, activeAfterPromotion.nb, activeAfterPromotion.sb);
   const currentSources = getCurrentSources(request, view, node);
@@ -144,20 +151,19 @@ function plan(request: NodeActionRequest): readonly Step[] {
     commandsStep(
       'follow',
       `Let ${formatList(nodesToRepoint)} replicate from ${node}`,
-      nodesToRepoint.map((other) => {
-        const sources = getCurrentSources(request, view, other);
+      // One chain for each other node: repoint its servers, then save their roles for the node's next start.
+      nodesToRepoint.map((followerNode) => {
+        const sources = getCurrentSources(request, view, followerNode);
         // A stopped server was not compared, so it keeps its saved role, and with it its rows.
-        const serversOfNode = serversToRepoint.filter((one) => one.node === other);
+        const serversOfNode = serversToRepoint.filter((one) => one.node === followerNode);
         const newSources = {
           ...sources,
-          ...Object.fromEntries(serversOfNode.map(({ database }) => [database.id, labNode])),
+          ...Object.fromEntries(serversOfNode.map(({ database }) => [database.id, promotedNode])),
         };
-        const keepsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === other;
+        const keepsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === followerNode;
         return [
-          ...serversToRepoint.flatMap((one) =>
-            one.node === other ? buildFollowCommands(view, other, one.database, labNode) : [],
-          ),
-          saveRoles(other, newSources, keepsNorthd ? activeAfterPromotion : null),
+          ...serversOfNode.flatMap(({ database }) => buildFollowCommands(view, followerNode, database, promotedNode)),
+          saveRoles(followerNode, newSources, keepsNorthd ? activeAfterPromotion : null),
         ];
       }),
     ),
@@ -192,6 +198,7 @@ function listRespondingServers(
     });
 }
 
+/** Whether this server is a backup that is out of sync with its source. */
 function hasLostSource(view: LabView, { node, database }: DatabaseOnNode): boolean {
   const databaseView = findOvnDatabaseView(view, database);
   const replica = findReplica(databaseView, node);
@@ -202,18 +209,22 @@ function hasLostSource(view: LabView, { node, database }: DatabaseOnNode): boole
   );
 }
 
+/**
+ * Returns null once `node` is active and the repointed servers have its rows, otherwise what is missing. Servers that
+ * cannot reach `node` are not waited for.
+ */
 function describeUnfinishedPromotion(
   view: LabView,
   node: string,
   promotedDatabases: readonly OvnDatabase[],
-  others: readonly DatabaseOnNode[],
+  repointedServers: readonly DatabaseOnNode[],
 ): string | null {
   for (const { id, short } of promotedDatabases) {
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return `${short} is not observed yet`;
     const active = getQuorum(database).leaders;
     if (!active.includes(node)) return `${short} on ${node} is not active yet`;
-    for (const { node: other } of others.filter((one) => one.database.id === id)) {
+    for (const { node: other } of repointedServers.filter((one) => one.database.id === id)) {
       const replica = database.replicas.find((one) => one.node === other);
       if (replica?.cut === true || isCutFrom(replica, node)) continue;
       const missing = describeUnsyncedBackup(database, other);
@@ -259,15 +270,13 @@ function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[
   const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
   return promotedDatabases.flatMap((database) => {
     const { replicas = [] } = findOvnDatabaseView(view, database) ?? {};
-    // The role of a server that hung before the initial poll is unknown. It counts as active if backups still name it
-    // as their source.
+    // The role of a server that hung before the initial poll is unknown (`leads` is null). Such a server counts as
+    // active if no server is known to be active, and a backup still names it as its source.
     const isSource = (node: string) =>
       listActiveNodes(view, database).length === 0 && replicas.some(({ sync }) => sync?.node === node);
     return replicas
-      .filter(
-        ({ node, kind, answers, leads }) =>
-          kind === 'unknown' && !answers && isRunning(node) && (leads ?? isSource(node)),
-      )
+      .filter(({ node, kind, answers }) => kind === 'unknown' && !answers && isRunning(node))
+      .filter(({ node, leads }) => leads ?? isSource(node))
       .map(({ node }) => ({ node, database }));
   });
 }

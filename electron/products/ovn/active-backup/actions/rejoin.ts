@@ -47,7 +47,15 @@ export const rejoinAsBackupAction = nodeAction({
   plan,
 });
 
-/** Plans the rejoin: make the node's servers read-only, check that no write is lost, and let them replicate. */
+/**
+ * Plans the rejoin of a former active node. Its servers are first held: made read-only backups of a source that does
+ * not exist, so that they keep their rows. The steps are:
+ * 1. Bring the node back without its network, if it is stopped, paused or cut.
+ * 2. Hold its servers, now and for their next start, and stop its northd.
+ * 3. Reconnect the node, and check that the active servers lack none of its writes. With `force`, save its rows to a
+ *    file.
+ * 4. Let its servers replicate from the active ones, and wait until they are in sync.
+ */
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const view = requireActiveBackupView(request);
@@ -58,13 +66,16 @@ function plan(request: NodeActionRequest): readonly Step[] {
   const servers = activeBackupDatabases.map((database) => ({ node, database }));
   const databaseViews = activeBackupDatabases.map((database) => findOvnDatabaseView(view, database));
   const replicas = databaseViews.flatMap((database) => findReplica(database, node) ?? []);
-  if (!replicas.some((one) => willReturnAsPrimary(one) !== false || isHeldReadOnly(one)))
+  // `willReturnAsPrimary` is only false for a server that is known to be a backup.
+  const mayHaveBeenActive = replicas.some(
+    (replica) => willReturnAsPrimary(replica) !== false || isHeldReadOnly(replica),
+  );
+  if (!mayHaveBeenActive)
     throw new LabError('input/invalid', `${node} was not active.`, {
       field: 'node',
       fix: 'Start it, or change its source if it does not replicate.',
     });
-  // If the node is stopped, paused or disconnected, it is brought back without its network (`wake`), and only connected
-  // (`reconnect`) once it refuses writes. Such a read-only server is called held. Null if the node needs none of this.
+  // Steps 1 (`wake`) and 3 (`reconnect`). Null if the node runs and is connected.
   const restartPlan = planIsolatedRestart(request, databaseViews, {
     file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${heldOptions}\n` },
   });
@@ -156,6 +167,7 @@ const heldOptions = `OVN_CTL_OPTS="${activeBackupDatabases
   ])
   .join(' ')}"`;
 
+/** A step that waits until both servers of a node report their roles. */
 const respondStep = (node: string): Step => ({
   kind: 'wait',
   id: 'responds',
@@ -176,14 +188,15 @@ const respondStep = (node: string): Step => ({
  * @throws LabError 'input/invalid' with field `node` if there is none or more than one
  */
 function getOtherActiveNode(view: LabView, database: OvnDatabase, node: string): string {
-  const [source, another] = listActiveNodes(view, database).filter((one) => one !== node);
+  const [source, secondActiveNode] = listActiveNodes(view, database).filter((one) => one !== node);
   const refuse = (why: string, fix: string) =>
     new LabError('input/invalid', `${node} cannot become a backup, because ${why} for ${database.short}.`, {
       field: 'node',
       fix,
     });
   if (source === undefined) throw refuse('no other server is active', `Promote a backup for ${database.short} first.`);
-  if (another !== undefined) throw refuse(`both ${source} and ${another} are active`, 'Repair the split first.');
+  if (secondActiveNode !== undefined)
+    throw refuse(`both ${source} and ${secondActiveNode} are active`, 'Repair the split first.');
   refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source);
   return source;
 }

@@ -53,7 +53,7 @@ export const demoteAction = nodeAction({
     loses: 'Clients no longer see the rows that only this server has. They are kept in a file on its node.',
   },
   check: checkSource,
-  plan: (request) => planSourceChange(request, true),
+  plan: (request) => planSourceChange(request, /* isDemotion */ true),
 });
 
 /** The action `repoint`: makes a backup replicate from a different server. */
@@ -66,7 +66,7 @@ export const repointAction = nodeAction({
     parameters: [sourceParameter, databaseParameter, forceParameter],
   },
   check: checkSource,
-  plan: (request) => planSourceChange(request, false),
+  plan: (request) => planSourceChange(request, /* isDemotion */ false),
 });
 
 /**
@@ -85,29 +85,36 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
 }
 
 /**
- * Plans `demote` or `repoint`. If `demotes` is true, the node's active servers get the new source, and otherwise its
- * backups do.
+ * Plans `demote` or `repoint`, which both give a node's servers a new source to replicate from. The steps are:
+ * 1. Compare the rows of each server that may have the only copy of a write.
+ * 2. For a demotion: stop northd if it has to move, hold the servers (make them read-only), and save the rows that the
+ *    source lacks.
+ * 3. Let the servers follow the source, start northd if it moves, and wait until they replicate.
+ * @param isDemotion whether the node's active servers get the new source, rather than its backups
  */
-function planSourceChange(request: NodeActionRequest, demotes: boolean): readonly Step[] {
+function planSourceChange(request: NodeActionRequest, isDemotion: boolean): readonly Step[] {
   const { node } = request;
   const source = getActiveBackupNode(request, resolveOtherNode(request, 'source', node));
   const selectedDatabases = getSelectedDatabases(request);
   const view = requireRespondingServers(request, node, selectedDatabases);
-  const changedDatabases = selectedDatabases.filter(
-    (database) => (findReplica(findOvnDatabaseView(view, database), node)?.leads === true) === demotes,
+  const isActiveOnNode = (database: OvnDatabase) =>
+    findReplica(findOvnDatabaseView(view, database), node)?.leads === true;
+  const changedDatabases = selectedDatabases.filter((database) =>
+    isDemotion ? isActiveOnNode(database) : !isActiveOnNode(database),
   );
   if (changedDatabases.length === 0) {
     const titles = formatList(selectedDatabases.map(({ short }) => short));
-    throw new LabError('input/invalid', `${node} is not ${demotes ? 'active' : 'a backup'} for ${titles}.`, {
+    throw new LabError('input/invalid', `${node} is not ${isDemotion ? 'active' : 'a backup'} for ${titles}.`, {
       field: 'node',
-      fix: demotes ? 'Change its source instead.' : 'Demote it instead.',
+      fix: isDemotion ? 'Change its source instead.' : 'Demote it instead.',
     });
   }
   for (const database of changedDatabases)
     refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source.node);
-  if (demotes) assertOtherActiveServer(view, node, changedDatabases, source.node);
-  // In these cases the node may have the only copy of some rows, so the source must respond and be independent of it.
-  if (demotes || changedDatabases.some((database) => listActiveNodes(view, database).length === 0)) {
+  if (isDemotion) assertOtherActiveServer(view, node, changedDatabases, source.node);
+  // In a demotion, or without an active server, the node may have the only copy of some rows. The source must then
+  // respond, and must not replicate from this node.
+  if (isDemotion || changedDatabases.some((database) => listActiveNodes(view, database).length === 0)) {
     requireRespondingServers(request, source.node, changedDatabases);
     assertNoReplicationCycle(view, node, changedDatabases, source.node);
   }
@@ -116,7 +123,7 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
     ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
   };
   const activeAfterChange = predictActiveNodes(request, view, changedDatabases, source);
-  const givesUpNorthd = demotes && changedDatabases.some(({ id }) => id === 'nb');
+  const givesUpNorthd = isDemotion && changedDatabases.some(({ id }) => id === 'nb');
   const northdMove =
     givesUpNorthd && activeAfterChange !== null
       ? planNorthdMove(view, activeAfterChange.nb, activeAfterChange.sb)
@@ -143,9 +150,9 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
           ),
         ]),
     ...stopNorthdStep(northdMove?.stop ?? []),
-    ...(demotes ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
+    ...(isDemotion ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
     commandsStep(
-      demotes ? 'demote' : 'repoint',
+      isDemotion ? 'demote' : 'repoint',
       `Let ${node} replicate from ${source.node}`,
       [
         [
@@ -204,8 +211,10 @@ function assertNoReplicationCycle(
   for (const database of changedDatabases) {
     const upstreamNodes = new Set([source]);
     // The loop also visits the nodes that it adds, so it follows the chain of sources to its end.
-    for (const one of upstreamNodes)
-      upstreamNodes.add(findReplica(findOvnDatabaseView(view, database), one)?.sync?.node ?? one);
+    for (const upstreamNode of upstreamNodes) {
+      const nextSource = findReplica(findOvnDatabaseView(view, database), upstreamNode)?.sync?.node ?? null;
+      if (nextSource !== null) upstreamNodes.add(nextSource);
+    }
     if (!upstreamNodes.has(node)) continue;
     throw new LabError(
       'input/invalid',

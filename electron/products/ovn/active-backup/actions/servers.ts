@@ -41,13 +41,14 @@ export const startServersAction = nodeAction({
       throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
     const databasesToStart = activeBackupDatabases.filter((database) => {
       const replica = findReplica(findOvnDatabaseView(view, database), node);
+      // With the kind `none`, the node responds but has no replica yet.
       return replica?.answers !== true || replica.kind === 'none';
     });
     if (databasesToStart.length === 0) {
       throw new LabError('input/invalid', `The servers of ${node} are running.`, { field: 'node' });
     }
-    // A server may have been made a second active server before it stopped, which does not change its saved role. It
-    // would then start as a backup and discard its rows, so its file is backed up first.
+    // A stopped server may have rows of its own: it can have been made a second active server by hand, which does not
+    // change its saved role. It would then start as a backup and discard those rows, so its file is backed up first.
     const databasesToBackUp = databasesToStart.filter(
       (one) =>
         findReplica(findOvnDatabaseView(view, one), node)?.kind === 'stopped' && listActiveNodes(view, one).length > 0,
@@ -68,6 +69,7 @@ export const startServersAction = nodeAction({
           );
           return unresponsive === undefined ? null : `${unresponsive.short} on ${node} does not respond`;
         },
+        // The step's result names the role in which each server has started, e.g. `OVN NB backup`.
         tells: (latestView) =>
           formatList(
             databasesToStart.map(
@@ -124,17 +126,17 @@ export const syncStatusAction: RecipeAction = {
   onlyReads: true,
   plan: (request) => {
     const view = requireActiveBackupView(request);
-    const nodes = view.nodes.filter(({ name }) =>
+    const respondingNodes = view.nodes.filter(({ name }) =>
       activeBackupDatabases.every(
         (database) => findReplica(findOvnDatabaseView(view, database), name)?.answers === true,
       ),
     );
-    if (nodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
+    if (respondingNodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
     return [
       commandsStep(
         'status',
         'Query every server that responds',
-        nodes.map(({ name }) =>
+        respondingNodes.map(({ name }) =>
           activeBackupDatabases.map((database) => ovsdbServerCommand(name, database, 'sync-status')),
         ),
       ),

@@ -40,7 +40,7 @@ export const startActiveAction = nodeAction({
     splits: true,
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
-  plan: (request) => planRestartAsActive(request, true),
+  plan: (request) => planRestartAsActive(request, /* withSource */ true),
 });
 
 /**
@@ -57,9 +57,14 @@ export const restartAloneAction = nodeAction({
     splits: true,
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
-  plan: (request) => planRestartAsActive(request, false),
+  plan: (request) => planRestartAsActive(request, /* withSource */ false),
 });
 
+/**
+ * Plans restarting a node's servers as active, without changing their saved roles.
+ * @param withSource whether a server keeps its source, i.e. the server from which it replicated. It then needs
+ *   `--active`
+ */
 function planRestartAsActive(request: NodeActionRequest, withSource: boolean): readonly Step[] {
   const { node } = request;
   const affectedDatabases = getSelectedDatabases(request);
@@ -117,6 +122,13 @@ export const repairSplitAction = nodeAction({
   plan: planSplitRepair,
 });
 
+/**
+ * Plans the repair of a split brain, in which `node` is the survivor:
+ * 1. Stop northd, and hold the other active servers, i.e. make them read-only.
+ * 2. Save their rows to files, if the survivor lacks any.
+ * 3. Let them replicate from the survivor, and save the new roles on all these nodes.
+ * 4. Start northd beside the active Northbound, and wait until the backups are in sync.
+ */
 function planSplitRepair(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const view = requireActiveBackupView(request);
@@ -133,13 +145,13 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
       fix: `Keep the rows of ${names}.`,
     });
   }
-  const labNode = getActiveBackupNode(request, node);
-  const nodesToDemote = [...new Set(splitDatabases.flatMap((database) => listActiveNodes(view, database)))].filter(
-    (name) => name !== node,
-  );
-  const activeAfterRepair = predictActiveNodes(request, view, splitDatabases, labNode);
+  const survivor = getActiveBackupNode(request, node);
+  const activeNodes = new Set(splitDatabases.flatMap((database) => listActiveNodes(view, database)));
+  const nodesToDemote = [...activeNodes].filter((name) => name !== node);
+  const activeAfterRepair = predictActiveNodes(request, view, splitDatabases, survivor);
   const northdMove =
     activeAfterRepair === null ? null : planNorthdMove(view, activeAfterRepair.nb, activeAfterRepair.sb);
+  // A source is the server from which a backup replicates. It is null for an active server.
   const survivorSources = {
     ...getCurrentSources(request, view, node),
     ...Object.fromEntries(splitDatabases.map(({ id }) => [id, null])),
@@ -164,10 +176,10 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
           );
           const sources = {
             ...getCurrentSources(request, view, other),
-            ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, labNode])),
+            ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, survivor])),
           };
           return [
-            ...affectedDatabases.flatMap((database) => buildFollowCommands(view, other, database, labNode)),
+            ...affectedDatabases.flatMap((database) => buildFollowCommands(view, other, database, survivor)),
             saveRoles(other, sources, null),
           ];
         }),
@@ -185,13 +197,13 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
 }
 
 /** Lists the nodes to wait for after the repair: those that were active, and the backups of the surviving node. */
-function listRepairedNodes(view: LabView, node: string, others: readonly string[]): readonly string[] {
-  const following = view.nodes
+function listRepairedNodes(view: LabView, node: string, demotedNodes: readonly string[]): readonly string[] {
+  const backupsOfSurvivor = view.nodes
     .map(({ name }) => name)
     .filter((name) =>
       activeBackupDatabases.every(
         (database) => findReplica(findOvnDatabaseView(view, database), name)?.sync?.node === node,
       ),
     );
-  return [...new Set([node, ...others, ...following])];
+  return [...new Set([node, ...demotedNodes, ...backupsOfSurvivor])];
 }

@@ -39,8 +39,10 @@ export const withFormerMembers = (lab: string, watch: ProductWatch): ProductWatc
  * databases.
  */
 function findLeftoverVoters({ members = [], databases }: Observations) {
-  if (!members.some(({ answers }) => answers)) return [];
+  const isMemberListCurrent = members.some(({ answers }) => answers);
+  if (!isMemberListCurrent) return [];
   const ovnDatabases = databases.filter(({ id }) => id !== 'cluster');
+  // Every database view has one replica entry for each node of the lab, so the first view lists all nodes.
   const nonMembers = (ovnDatabases[0]?.replicas ?? []).filter(({ node }) =>
     members.every((one) => (one.node ?? one.name) !== node),
   );

@@ -57,11 +57,11 @@ export class MemberStatusPoller {
 
   /**
    * Reads all statuses again if the members have changed.
-   * @param members a fingerprint, i.e. any text that changes with the members; empty if no daemon can be queried
+   * @param fingerprint a fingerprint, i.e. any text that changes with the members; empty if no daemon can be queried
    */
-  updateMembers(members: string): void {
-    this.#currentFingerprint = members;
-    if (members !== this.#polledFingerprint && members !== '') void this.#poll();
+  updateMembers(fingerprint: string): void {
+    this.#currentFingerprint = fingerprint;
+    if (fingerprint !== this.#polledFingerprint && fingerprint !== '') void this.#poll();
   }
 
   close(): void {
@@ -69,6 +69,9 @@ export class MemberStatusPoller {
     this.#stopTimer();
   }
 
+  /**
+   * Requests the statuses from one daemon. It polls again at once if the members have changed meanwhile, or else later.
+   */
   async #poll(): Promise<void> {
     if (this.#isPolling || this.#closed) return;
     this.#isPolling = true;
@@ -92,6 +95,7 @@ export class MemberStatusPoller {
 
 /** Parses the members from an HTTP response. Returns none unless it has status 200 and a list of members. */
 export function parseMemberStatuses(response: string): readonly ListedMember[] {
+  // Split at the first empty line.
   const [head = '', body = ''] = response.split(/\r\n\r\n(.*)/s);
   if (!/^HTTP\/1\.[01] 200 /.test(head)) return [];
   try {

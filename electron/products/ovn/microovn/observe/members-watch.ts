@@ -24,6 +24,7 @@ const memberTables: TableRequests = {
 export class MembersWatch implements ProductMembership, ObserverPart {
   readonly #table: TablesWatch;
   readonly #status: MemberStatusPoller;
+  /** The sources that poll the daemons of nodes that are not in a cluster yet. */
   readonly #unjoined: NodeSources<UnjoinedSource>;
 
   /** @param path the path of the daemon's control socket in a node */
@@ -70,6 +71,7 @@ export class MembersWatch implements ProductMembership, ObserverPart {
     return this.#unjoined.of(node)?.answers === true || this.ovn.isResponding(node);
   }
 
+  /** Returns a member that responds, preferably one that is not cut, or null if there is none. */
   #chooseNodeToQuery(): RespondingNode | null {
     const { nodes, sockets } = this.lab;
     const names = new Set(this.all.map(({ member }) => member.name));
@@ -95,6 +97,7 @@ export function readMicroovnMembers(
         address: readStringColumn(row['address']),
         role: readStringColumn(row['role']),
         status: getStatus(readStringColumn(row['name'])),
+        // A member has planned services until its join is complete.
         ...(readSetColumn(row['planned']).length > 0 ? { joining: true as const } : {}),
       },
       services: readSetColumn(row['services']).map(String).toSorted(),

@@ -63,6 +63,7 @@ class DaemonService extends PolledSource {
   protected async pollOnce(): Promise<void> {
     const { sockets } = this.options;
     try {
+      // runit's wanted state is `d` for down, or `u` for up.
       this.#isDown =
         !this.isOnline() &&
         (await readRunitWantedState(sockets, 'daemon', timingMs.timeout * sockets.timeoutFactor)) === 'd';

@@ -26,7 +26,7 @@ export interface ProbeBridge {
 
 /**
  * An OpenFlow connection to a bridge of a node, like the one that `ovs-ofctl` makes. After it breaks, the next call
- * reopens it.
+ * reopens it. Each call ends with a barrier: a request that the bridge only answers after all earlier ones.
  */
 export class BridgeLink implements ProbeBridge {
   /** The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. */
@@ -55,7 +55,7 @@ export class BridgeLink implements ProbeBridge {
 
   async send(ports: readonly number[]): Promise<boolean> {
     // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different, unassigned
-    // EtherType, so that it matches none.
+    // EtherType (0xf000 to 0xfeff), so that it matches no cached flow.
     const etherType = 0xf000 + (this.#etherTypeCounter++ % 0xf00);
     return (await this.#call(openFlowMessageType.packetOut, [buildPacketOut(ports, etherType)])) !== null;
   }
@@ -96,6 +96,7 @@ export class BridgeLink implements ProbeBridge {
     });
   }
 
+  /** Connects to the bridge and sends the greeting. When the stream ends or fails, all pending calls fail. */
   #open(): Duplex {
     const stream = this.sockets.stream(this.socket);
     let unread: Buffer = empty;
@@ -113,12 +114,13 @@ export class BridgeLink implements ProbeBridge {
     return stream;
   }
 
+  /** Responds to an echo request, completes a call at its barrier reply, and collects any other reply for its call. */
   #receive(stream: Duplex, message: OpenFlowMessage): void {
     if (message.type === openFlowMessageType.echoRequest)
       stream.write(encodeOpenFlow({ ...message, type: openFlowMessageType.echoReply }));
     else if (message.type === openFlowMessageType.barrierReply) {
       this.state = 'answers';
-      this.#pendingCalls.get(message.id)?.end(true);
+      this.#pendingCalls.get(message.id)?.end(/* answered */ true);
     } else if (message.type !== openFlowMessageType.hello) this.#pendingCalls.get(message.id)?.replies.push(message);
   }
 
@@ -126,6 +128,6 @@ export class BridgeLink implements ProbeBridge {
     this.state = state;
     this.#stream?.destroy();
     this.#stream = null;
-    for (const { end } of [...this.#pendingCalls.values()]) end(false);
+    for (const { end } of [...this.#pendingCalls.values()]) end(/* answered */ false);
   }
 }

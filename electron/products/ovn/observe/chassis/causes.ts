@@ -47,13 +47,13 @@ export interface ChassisContext {
 }
 
 /**
- * A problem of a chassis: a fault of its daemons, or one of the following.
- * `unregistered`: the Southbound does not list it.
- * `unconfigured`: its tunnel settings are missing or invalid.
- * `older`: it runs an older release than northd.
- * `other-bridge`: it programs a bridge other than br-int.
- * `other-version`: it waits for a northd of its own version.
- * `behind`: changes do not reach it. `has` is the `nb_cfg` that it has confirmed.
+ * A problem of a chassis: a fault of its daemons (`ChassisFault`, where `of` names the daemon), or one of these:
+ * - `unregistered`: the Southbound does not list the chassis.
+ * - `unconfigured`: its tunnel settings are missing or invalid.
+ * - `older`: it runs an older release than northd.
+ * - `other-bridge`: it programs a bridge other than br-int.
+ * - `other-version`: it waits for a northd of its own version.
+ * - `behind`: changes do not reach it. `has` is the `nb_cfg` that it has confirmed.
  */
 export type ChassisProblem =
   | ChassisFault
@@ -62,7 +62,7 @@ export type ChassisProblem =
   | { readonly is: 'behind'; readonly has: number };
 
 const staleFlowsEffect = 'Its flows no longer follow changes of the network.';
-const effects = {
+const effectsByDaemon = {
   controller: staleFlowsEffect,
   database: staleFlowsEffect,
   vswitchd: 'The workloads there have no network.',
@@ -135,7 +135,7 @@ export function explainChassis(
       };
     case 'no-bridge':
       return {
-        message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effects.vswitchd}`,
+        message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effectsByDaemon.vswitchd}`,
         ...explainError(find(node, daemons.vswitchd.log, commitLogPatterns), []),
       };
     case 'stopped':
@@ -145,7 +145,7 @@ export function explainChassis(
       const daemon = daemons[problem.of];
       const name = problem.of === 'database' ? 'The database of Open vSwitch' : daemon.program;
       return {
-        message: `${name} on ${node} ${unresponsiveReasonTexts[problem.is]}. ${effects[problem.of]}`,
+        message: `${name} on ${node} ${unresponsiveReasonTexts[problem.is]}. ${effectsByDaemon[problem.of]}`,
         ...adviseUnresponsiveDaemon(
           { lab, node, daemon, quote: (patterns) => find(node, daemon.log, patterns) },
           problem.is,
@@ -155,6 +155,9 @@ export function explainChassis(
   }
 }
 
+/**
+ * Returns advice that shows the current value of a chassis setting, says `why` it is wrong, and offers to correct it.
+ */
 function suggestSetting(
   lab: string,
   { node, settings }: ChassisFacts,
@@ -177,7 +180,8 @@ function suggestSetting(
 export function suggestEncapRepair({ lab, chassis }: ChassisContext, node: string): Advice | null {
   const facts = chassis.find((each) => each.node === node);
   if (facts?.settings == null || facts.underlay === null) return null;
-  if (facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlay) !== true)
+  const hasUnderlayAddress = facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlay) === true;
+  if (!hasUnderlayAddress)
     return suggestSetting(
       lab,
       facts,
@@ -228,12 +232,9 @@ function suggestRemoteRepair({ lab, chassis, remotes }: ChassisContext, facts: C
   const remotesOfWorkingChassis = chassis.find(works)?.settings?.get('ovn-remote');
   const correctValue = remotesOfWorkingChassis ?? remotes ?? undefined;
   const currentRemotes = facts.settings?.get('ovn-remote')?.split(',') ?? [];
-  if (
-    correctValue === undefined ||
-    facts.settings === null ||
-    correctValue.split(',').every((remote) => currentRemotes.includes(remote))
-  )
-    return null;
+  if (correctValue === undefined || facts.settings === null) return null;
+  const hasAllRemotes = correctValue.split(',').every((remote) => currentRemotes.includes(remote));
+  if (hasAllRemotes) return null;
   return suggestSetting(
     lab,
     facts,

@@ -20,7 +20,9 @@ export const openFlowMessageType = {
   barrierReply: 21,
 } as const;
 
+/** `OFPMP_PORT_STATS`, the type of the multipart request for a port's counters. */
 const portStatistics = 4;
+/** `OFPP_CONTROLLER`, the input port of a packet that an OpenFlow client injects. */
 const controllerPort = 0xfffffffd;
 
 export interface OpenFlowMessage {
@@ -30,6 +32,7 @@ export interface OpenFlowMessage {
   readonly body: Buffer;
 }
 
+/** Encodes a message. Its header has the version (1 byte), the type (1), the total length (2) and the id (4). */
 export function encodeOpenFlow({ type, id, body }: OpenFlowMessage): Buffer {
   const header = Buffer.from([version, type, 0, 0, 0, 0, 0, 0]);
   header.writeUInt16BE(headerBytes + body.length, 2);
@@ -45,6 +48,7 @@ export function decodeOpenFlow(bytes: Buffer): {
   const messages: OpenFlowMessage[] = [];
   let rest = bytes;
   while (rest.length >= headerBytes) {
+    // The minimum ensures progress even if a header has an invalid length.
     const length = Math.max(headerBytes, rest.readUInt16BE(2));
     if (rest.length < length) break;
     messages.push({ type: rest.readUInt8(1), id: rest.readUInt32BE(4), body: rest.subarray(headerBytes, length) });

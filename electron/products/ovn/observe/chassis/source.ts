@@ -103,6 +103,9 @@ export class ChassisSource extends PolledSource {
     if (this.hasResultChanged(this.#fault, this.version) || isFirst) this.options.onChange();
   }
 
+  /**
+   * Returns why the database of Open vSwitch does not respond, or null if it responds before or after the diagnosis.
+   */
   async #checkDatabase(): Promise<ChassisFault | null> {
     if (this.options.hasDatabase()) return null;
     const reason = await this.#links.database.diagnose();
@@ -114,12 +117,14 @@ export class ChassisSource extends PolledSource {
    */
   async #checkController(): Promise<ChassisFault | null> {
     const responses = await this.#links.controller.query('connection-status', 'debug/status');
+    // A string instead of a list is the reason why the daemon did not respond.
     if (typeof responses === 'string') return { of: 'controller', is: responses };
     const [connectionStatus, debugStatus] = responses;
     if (debugStatus === 'paused') return { of: 'controller', is: 'paused' };
     return connectionStatus === 'connected' ? null : { of: 'controller', is: 'disconnected' };
   }
 
+  /** Returns why the integration bridge does not respond, or null if it does. */
   async #checkBridge(): Promise<ChassisFault | null> {
     // The tunnel probe has usually just used the bridge, which makes a separate request unnecessary.
     const isUnusedSinceLastPoll = this.bridge.calls === this.#bridgeCallsAtLastPoll;
@@ -128,8 +133,8 @@ export class ChassisSource extends PolledSource {
     const { state } = this.bridge;
     if (state !== 'absent' && state !== 'silent') return null;
     const reason = await this.#links.vswitchd.diagnose();
-    // The diagnosis `silent` means that the process runs. If the bridge's socket is absent all the same, so is the
-    // bridge.
+    // The diagnosis `silent` means that the process of ovs-vswitchd runs. If the bridge's socket is absent all the
+    // same, the bridge does not exist.
     return reason === 'silent' && state === 'absent'
       ? { of: 'vswitchd', is: 'no-bridge' }
       : { of: 'vswitchd', is: reason };

@@ -75,16 +75,22 @@ export class SwitchSource {
     this.#connection.close();
   }
 
+  /** Follows the tables over a new session, and extracts the tunnel ends and the settings after each change. */
   async #monitor(session: JsonRpcSession): Promise<void> {
     try {
-      const read = (tables: OvsdbTables) => {
+      const handleTables = (tables: OvsdbTables) => {
         this.#ends = readTunnelEnds(tables);
         this.#settings = readChassisSettings(tables);
         this.options.onChange();
       };
-      const tables = await new OvsdbMonitors(session).follow('Open_vSwitch', switchTables, read, monitorTimeoutMs);
+      const tables = await new OvsdbMonitors(session).follow(
+        'Open_vSwitch',
+        switchTables,
+        handleTables,
+        monitorTimeoutMs,
+      );
       this.#loaded = true;
-      read(tables);
+      handleTables(tables);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       session.close();
