@@ -57,6 +57,7 @@
   let options = $state.raw<OptionsDialogContent | null>(null);
   /** The lab whose script dialog is open, or null. */
   let scriptLab = $state<string | null>(null);
+  /** The content of the dialog with the files that a lab was deployed with, or null while it is closed. */
   let documents = $state.raw<{ readonly lab: string; readonly recipe: RecipeCard; readonly file?: string } | null>(
     null,
   );
@@ -70,10 +71,12 @@
     return route.page === 'run' ? runLab : null;
   });
   const summary = $derived(lab === null ? undefined : shell.stores.lab(lab));
+  /** The label in the top bar with the lab's recipe, size and engine target. */
   const chip = $derived(
     summary === undefined ? null : words.top.chip(summary.recipeTitle, summary.nodes.length, summary.place),
   );
 
+  // Offers the command palette's actions that are available on every page.
   $effect(() =>
     shell.actions.offer(() =>
       buildGlobalPaletteActions(
@@ -167,8 +170,9 @@
   }
 
   /**
-   * Handles the global shortcuts. Only the palette's works in a terminal. The last branch is the shortcut for the list
-   * of keys.
+   * Handles the global shortcuts: the command palette, the next region, the manual, and (in the last branch) the list
+   * of keys. In a terminal, only the palette's shortcut works. The list of keys has a plain character as its shortcut,
+   * so it is ignored where the user types text.
    */
   function onkeydown(event: KeyboardEvent): void {
     const shortcut = findShortcut('page', event);

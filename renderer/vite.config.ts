@@ -55,6 +55,7 @@ export default defineConfig({
     manual,
     elkLicence,
     fontLicences,
+    // Our components always use runes. For those of dependencies, the compiler detects the mode.
     svelte({ compilerOptions: { runes: (file) => (file.filename.includes('node_modules') ? undefined : true) } }),
   ],
   build: {

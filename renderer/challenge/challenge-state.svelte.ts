@@ -12,7 +12,7 @@ export class ChallengeState {
   #view = $state.raw<ChallengeView | null>(null);
   #busy = $state<ChallengeMethod | null>(null);
   #error = $state.raw<WireError | null>(null);
-  #hasShell = false;
+  #hasOpenedShell = false;
 
   /** @param showShell opens a terminal on any node, and returns false if no node is known yet */
   constructor(
@@ -27,7 +27,7 @@ export class ChallengeState {
 
   /** Opens a terminal once the challenge is running, because challenges are solved in one. Call it in an `$effect`. */
   readonly openShell = (): void => {
-    if (this.#view?.state === 'running' && !this.#hasShell) this.#hasShell = this.showShell();
+    if (this.#view?.state === 'running' && !this.#hasOpenedShell) this.#hasOpenedShell = this.showShell();
   };
 
   get view(): ChallengeView | null {
@@ -53,6 +53,7 @@ export class ChallengeState {
     }
   }
 
+  /** Gives up after confirmation. In a question, `keep` labels the cancel button and `go` the confirm button. */
   async giveUp(): Promise<void> {
     const question = { title: text.giveUpAsk, lead: text.giveUpLead, keep: words.common.cancel, go: text.giveUpGo };
     if (await this.shell.questions.ask(question)) await this.call('challenge.giveUp');

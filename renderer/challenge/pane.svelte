@@ -46,7 +46,7 @@
   const hints = $derived(
     view.state === 'solved' ? [] : view.hints.filter(({ kind }) => view.ending === null || kind !== 'repair'),
   );
-  const items = $derived([
+  const menuItems = $derived([
     {
       id: 'again',
       title: text.again,
@@ -80,7 +80,7 @@
   bind:body
 >
   {#snippet tools()}
-    <Menu {items} name={words.common.more(text.pane.toLowerCase())}>
+    <Menu items={menuItems} name={words.common.more(text.pane.toLowerCase())}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
   {/snippet}
@@ -90,6 +90,7 @@
     <Part title={text.reported}><blockquote><RichText text={view.report} /></blockquote></Part>
     <Goals goals={view.goals} checkedAt={view.checkedAt} />
   {/if}
+  <!-- The challenge cannot be solved any more if its setup failed, or if the user has erased the data. -->
   {#if view.state === 'failed' || hasErased(view.goals)}
     <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{text.again}</Button></div>
   {/if}

@@ -39,6 +39,7 @@
     return () => load.cancel();
   });
 
+  /** Swaps a source with the one before it in the load order, and checks the files again. */
   const moveUp = (source: DataSource, index: number) =>
     load.check(load.sources.toSpliced(index, 1).toSpliced(index - 1, 0, source), load.add);
 </script>

@@ -66,7 +66,7 @@
     onDeploy(recipe, buildRedeployRequest(recipe, source), words.documents.lead(title, lab));
   }
 
-  /** Splits the text at placeholders such as `$NAME`. Every second part is a placeholder. */
+  /** Splits the text at placeholders such as `$NAME`. The parts with an odd index are the placeholders. */
   const splitAtPlaceholders = (text: string): readonly string[] => text.split(/(\$[A-Z][A-Z_]*)/);
   const getFileName = ({ name }: LabDocument): string => `${lab}-${name}`;
 </script>

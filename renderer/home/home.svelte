@@ -43,6 +43,7 @@
   const isEngineUnavailable = $derived(engine !== null && engine.state !== 'ready' && engine.state !== 'looking');
   /** The engine's problems that have a fix. Those without one are only shown by `quorate doctor`. */
   const engineNotes = $derived(engine?.state === 'ready' ? (engine.notes ?? []).filter(({ fix }) => fix !== '') : []);
+  /** E.g. `2 running, 1 needs attention`. */
   const counts = $derived(
     formatLabCounts(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.findPartialRestore(lab)),
   );
@@ -51,7 +52,10 @@
 
   const nextWalkthroughs = $derived(listNextWalkthroughs(walkthroughs));
   const labCount = $derived(shell.stores.labs?.length);
-  /** The walkthrough that is offered instead of the list of labs to a user who has none. */
+  /**
+   * The walkthrough that replaces the list of labs while the user has no lab. `shipped` means that it is part of
+   * Quorate.
+   */
   const featured = $derived(
     !isEngineUnavailable && labCount === 0 ? nextWalkthroughs.find(({ shipped }) => shipped) : undefined,
   );
@@ -60,6 +64,10 @@
   const maxLabsWithoutFilter = 5;
   const hasFilter = $derived((labCount ?? 0) > maxLabsWithoutFilter);
   let filterText = $state('');
+  const labsNote = $derived.by(() => {
+    if (featured !== undefined) return words.home.firstNote;
+    return isEngineUnavailable ? '' : counts;
+  });
 
   /** Runs `work`, and shows its error in a dialog with this title. */
   async function attempt(title: string, work: () => Promise<void>): Promise<void> {
@@ -89,11 +97,7 @@
   {#each shell.stores.damaged as file (file.path)}<DamagedNote {file} />{/each}
 
   <div class="sections" class:rows={(labCount ?? 0) > mostCards} style:--labs={labCount}>
-    <HomeSection
-      id="labs"
-      title={featured === undefined ? words.home.labs : words.home.first}
-      note={featured !== undefined ? words.home.firstNote : isEngineUnavailable ? '' : counts}
-    >
+    <HomeSection id="labs" title={featured === undefined ? words.home.labs : words.home.first} note={labsNote}>
       {#snippet actions()}
         {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={filterText} />{/if}
         <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(resultsRoute(null))}>

@@ -26,6 +26,7 @@
   const shell = getShell();
   let picker = $state<HTMLInputElement | null>(null);
 
+  /** Has the backend identify and validate the file, and opens the dialog for its kind. Experiments are refused. */
   async function importFile(file: File): Promise<void> {
     if (isRecipeFile(file)) return openRecipeFile(shell, file);
     if (file.size > maxUserFileBytes) throw new Error(words.home.fileTooLarge(maxUserFileBytes / 1024));

@@ -77,7 +77,9 @@ export class LabRowStatus {
       .join(' · ');
   }
 
-  /** The line below the headline. If the headline comes from an earlier observation, it starts with its age. */
+  /**
+   * The line below the headline. If the lab is not watched now, the line starts with the age of the last observation.
+   */
   get note(): string {
     const { isObserved, note } = this.content;
     if (!isObserved || this.#view !== null) return note;

@@ -81,6 +81,11 @@ export function buildLastKnownLabRow(
   return buildLabRowContent(lab, { run, databases: lab.databases, engineAnswers: true, isWatched: false, restoring });
 }
 
+/**
+ * Returns the content for the first case that applies. The cases, in order: no engine, a run, a partial restore, a
+ * challenge, an interrupted proof, a red headline, an unfinished deploy, nodes that are down, and all nodes running.
+ * `mark` is the status icon (`run`: in progress, `todo`: not known), and `help` is the suggested action.
+ */
 function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   const { run, databases, engineAnswers, isWatched, restoring } = facts;
   const open: SuggestedLabAction = { do: 'open', title: words.row.open };
@@ -124,7 +129,8 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   const help: SuggestedLabAction =
     remedy === undefined ? open : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
   const quorums = databases.map(getQuorum);
-  const observed = { ...base, isObserved: true, headline: verdict.text, note: verdict.detail && `${verdict.detail}.` };
+  const detailSentence = verdict.detail === '' ? '' : `${verdict.detail}.`;
+  const observed = { ...base, isObserved: true, headline: verdict.text, note: detailSentence };
   const downNodes = describeDownNodes(lab);
   if (runningCount > 0 && severity === 'danger')
     return { ...observed, ...needsAttention, mark: 'danger', tone: 'danger', help };
@@ -237,6 +243,7 @@ function runContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | 'tone'
 function describeDownNodes(lab: LabSummary): { headline: string; isAtRest: boolean } | null {
   const worstFirst = ['unreachable', 'gone', 'stopped', 'created', 'paused'] as const;
   const state = worstFirst.find((candidate) => lab.nodes.some((node) => node.state === candidate));
+  // If all nodes are running, `state` is undefined, and the disconnected nodes are named instead.
   const names = lab.nodes
     .filter((node) => (state === undefined ? node.cut : node.state === state))
     .map(({ name }) => name);

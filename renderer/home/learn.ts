@@ -17,6 +17,7 @@ export interface CoursePart {
 export function groupIntoCourseParts(cards: readonly WalkthroughCard[]): readonly CoursePart[] {
   return [...new Set(cards.map(({ group }) => group))].map((group) => {
     const title = group ?? words.walkthrough.ownFiles;
+    // Splits `TOPIC: GOAL` at its first colon.
     const [topic = title, goal = ''] = title.split(/: (.*)/);
     return {
       title,

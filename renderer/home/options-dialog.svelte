@@ -55,7 +55,7 @@
     ...(followUps.length === 0 ? {} : { then: followUps.map((followUp) => ({ ...followUp })) }),
   });
   const errors = $derived(groupDeployFormErrors(error ?? refusal, recipe.parameters));
-  const errorAt = (field: string) => ({
+  const getFieldError = (field: string) => ({
     error: errors.byField.get(field)?.message,
     fix: errors.byField.get(field)?.fix,
     suggestion: errors.byField.get(field)?.suggestion,
@@ -94,8 +94,9 @@
   const commonParameters = $derived(otherParameters.filter(({ rare }) => rare !== true));
   const rareParameters = $derived(otherParameters.filter(({ rare }) => rare === true));
   /**
-   * The privileges that the recipe can need on the chosen engine. Virtual machines and the nodes of an Incus cluster
-   * get no privileges outside themselves.
+   * The privileges that the recipe can need on the chosen engine target (`form.on`). Local virtual machines get no
+   * privileges on the host. Neither do the nodes of an Incus cluster, the target that `offersBothKinds` (containers and
+   * virtual machines).
    */
   const possiblePrivileges = $derived(form.on === 'vm' || offersBothKinds(form.on) ? [] : recipe.privileges);
   /** The privileges that apply now. A privilege's `with` names the setting that must be on for it to apply. */
@@ -103,13 +104,13 @@
     possiblePrivileges.filter((one) => one.with === undefined || form.settings[one.with] === true),
   );
   /** Rare settings are collapsed, unless one of them was filled in or is invalid. */
-  let isUnfolded = $state(
+  let areRareSettingsShown = $state(
     untrack(() =>
       rareParameters.some(({ key, default: defaultValue }) => (asked.settings?.[key] ?? defaultValue) !== defaultValue),
     ),
   );
   $effect(() => {
-    if (rareParameters.some(({ key }) => errors.byField.has(key))) isUnfolded = true;
+    if (rareParameters.some(({ key }) => errors.byField.has(key))) areRareSettingsShown = true;
   });
 
   // Validate the form as the user types. A response to an older input is ignored.
@@ -157,7 +158,7 @@
   <ParameterField
     {parameter}
     value={form.settings[parameter.key]}
-    {...errorAt(parameter.key)}
+    {...getFieldError(parameter.key)}
     grants={possiblePrivileges.filter((one) => one.with === parameter.key).map(({ text }) => text)}
     onValue={(value) => (form.settings[parameter.key] = value)}
   />
@@ -199,7 +200,7 @@
         title={words.options.name}
         help={words.options.nameHelp}
         onUse={(name) => (form.name = name)}
-        {...errorAt('name')}
+        {...getFieldError('name')}
       >
         {#snippet control({ id, describedBy, invalid })}
           <input
@@ -216,22 +217,22 @@
           />
         {/snippet}
       </Field>
-      <PlaceFields bind:on={form.on} bind:vm={form.vm} {errorAt} />
+      <PlaceFields bind:on={form.on} bind:vm={form.vm} errorAt={getFieldError} />
       <ParameterField
         parameter={nodesParameter}
         value={form.nodes}
-        {...errorAt('nodes')}
+        {...getFieldError('nodes')}
         onValue={(value) => (form.nodes = String(value))}
       />
       <ParameterField
         parameter={memoryParameter}
         value={form.memoryMiB}
-        {...errorAt('memoryMiB')}
+        {...getFieldError('memoryMiB')}
         onValue={(value) => (form.memoryMiB = String(value))}
       />
       {#each commonParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
       {#if rareParameters.length > 0}
-        <details bind:open={isUnfolded}>
+        <details bind:open={areRareSettingsShown}>
           <summary>{words.options.more(rareParameters.length)}</summary>
           <div class="column rare">
             {#each rareParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}

@@ -24,5 +24,7 @@ export function groupRecipes(recipes: readonly RecipeCard[], filter: string): re
 }
 
 /** Returns the one-line description that a recipe's row shows below its title. */
-export const getRecipeTagline = (recipe: RecipeCard): string =>
-  (isUserRecipe(recipe) ? undefined : recipe.listing?.line) ?? recipe.purpose ?? recipe.summary;
+export const getRecipeTagline = (recipe: RecipeCard): string => {
+  const builtInTagline = isUserRecipe(recipe) ? undefined : recipe.listing?.line;
+  return builtInTagline ?? recipe.purpose ?? recipe.summary;
+};

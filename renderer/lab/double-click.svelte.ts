@@ -27,9 +27,13 @@ export class DoubleClick {
   /** The click handler, to be attached to the whole lab screen in the capture phase. */
   readonly onclick = (event: MouseEvent): void => {
     // `event.detail` counts the clicks: 1 for the first click, 2 for the second.
-    if (event.detail === 2 && this.#node !== null) return event.stopPropagation();
+    const isFirstClick = event.detail === 1;
+    const isSecondClick = event.detail === 2;
+    // The second click must not select whatever has moved under the pointer.
+    if (isSecondClick && this.#node !== null) return event.stopPropagation();
     const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
-    this.#node = event.detail === 1 && !this.lab.hasSelection ? (card?.dataset['node'] ?? null) : null;
+    const wouldOpenPanel = isFirstClick && !this.lab.hasSelection;
+    this.#node = wouldOpenPanel ? (card?.dataset['node'] ?? null) : null;
     this.#isWaiting = this.#node !== null;
     clearTimeout(this.#timer);
     if (this.#isWaiting) this.#timer = setTimeout(() => (this.#isWaiting = false), doubleClickGapMs);

@@ -42,6 +42,7 @@ export class LabKeys {
         this.dock.searchedShellKey = session?.key ?? null;
         break;
       case 'leave':
+        // Moves the focus out of the terminal, to the tab that the dock's left half shows.
         document.getElementById(`tab-${this.dock.tabs.left}`)?.focus();
         break;
       case null:
@@ -65,6 +66,7 @@ export class LabKeys {
         callbacks.openBreak();
         return true;
       case 'addNode':
+        // A node can only be added while no run is changing the lab.
         if (lab.recipe?.canResize !== true || lab.live?.runId !== null) return false;
         callbacks.addNode();
         return true;
@@ -80,6 +82,7 @@ export class LabKeys {
         return true;
       }
       case 'back':
+        // `past.cursor` is the moment that the flight recorder shows, and null in the live view.
         if (lab.past.cursor === null) return lab.deselect();
         lab.past.returnToLive();
         return true;
@@ -101,6 +104,7 @@ export class LabKeys {
         lab.maximiseDock(!lab.isDockMaximised);
         break;
       case 'tab': {
+        // `event.code` is e.g. `Digit3` for the third tab.
         const id = dock.showNth(Number(event.code.slice('Digit'.length)));
         if (id === null) return false;
         lab.resize({ dockShown: true });

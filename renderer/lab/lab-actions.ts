@@ -13,7 +13,8 @@ const words = labWords.palette;
 
 /**
  * Builds the command palette's actions for the open lab: those for its nodes and databases, the recipe's actions, and
- * the canvas and dock toggles. The run page relies on the ids `shell:NODE` too.
+ * the canvas and dock toggles. In an action, `keys` is its shortcut, and `also` holds extra search terms.
+ * The run page opens a shell by requesting the id `shell:NODE`, so that id must not change.
  */
 export function buildLabPaletteActions(
   lab: LabState,

@@ -26,11 +26,11 @@
 
   const words = labWords.lab;
   const lab = getLab();
-  const width = $derived(innerWidth.current ?? 1440);
-  const height = $derived(innerHeight.current ?? 900);
-  const isNarrow = $derived(width <= 1200);
+  const windowWidth = $derived(innerWidth.current ?? 1440);
+  const windowHeight = $derived(innerHeight.current ?? 900);
+  const isNarrow = $derived(windowWidth <= 1200);
 
-  const maxColumnWidth = $derived(Math.max(340, width - 480));
+  const maxColumnWidth = $derived(Math.max(340, windowWidth - 480));
   // `lab.sizes` holds the sizes that the user has dragged: `steps` for the pane, and `side` for the cards.
   const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), maxColumnWidth));
   const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
@@ -41,10 +41,15 @@
    * taller, because walkthroughs and challenges mostly ask the user to type.
    */
   const defaultDockHeight = $derived(
-    Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(height * (pane === null ? 0.5 : 0.44))),
+    Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(windowHeight * (pane === null ? 0.5 : 0.44))),
   );
-  const maxDockHeight = $derived(Math.max(120, height - 320));
+  const maxDockHeight = $derived(Math.max(120, windowHeight - 320));
   const dockHeight = $derived(Math.min(lab.sizes.dock ?? defaultDockHeight, maxDockHeight));
+  /** The CSS height of the dock's row. Of a hidden dock, only the tab bar remains. */
+  const dockRowHeight = $derived.by(() => {
+    if (!lab.sizes.dockShown) return '34px';
+    return isDockLow ? 'auto' : `${dockHeight}px`;
+  });
 </script>
 
 <div class="columns">
@@ -64,7 +69,7 @@
     class="rows"
     class:maximised={lab.isDockMaximised}
     class:tall={lab.isDockMaximised || (!isDockLow && pane === null)}
-    style:--dock={!lab.sizes.dockShown ? '34px' : isDockLow ? 'auto' : `${dockHeight}px`}
+    style:--dock={dockRowHeight}
     bind:clientHeight={rowsHeight}
   >
     <div class="above" bind:clientHeight={aboveHeight}>{@render above?.()}</div>

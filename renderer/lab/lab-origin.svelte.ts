@@ -27,12 +27,13 @@ export class LabOrigin {
   get error(): WireError | null {
     return this.#error;
   }
-  /** Whether any follow-up action is neither done nor skipped. */
+  /** Whether any follow-up action is neither done nor skipped (`left`). */
   get hasPendingFollowUps(): boolean {
     return this.#followUps.some(({ state }) => state !== 'done' && state !== 'left');
   }
   /**
-   * Whether a follow-up action was interrupted or has an unknown state, so that the user must choose where to continue.
+   * Whether a follow-up action was interrupted (`begun`) or has an unknown state, so that the user must choose where to
+   * continue.
    */
   get needsUserChoice(): boolean {
     return this.#followUps.some(({ state }) => state === 'begun' || state === 'unknown');
@@ -41,21 +42,25 @@ export class LabOrigin {
   /** Creates the effects that keep this object up to date. Call it during a component's initialisation. */
   readonly follow = (): void => {
     // Join the names into a string, so that a new view with the same nodes does not rerun the effects.
-    const nodes = $derived(this.lab.live?.nodes.map(({ name }) => name).join(' ') ?? null);
+    const nodeNamesKey = $derived(this.lab.live?.nodes.map(({ name }) => name).join(' ') ?? null);
     const isIdle = $derived(this.lab.live?.runId === null);
     const hasDocuments = $derived(this.lab.recipe?.documents !== undefined);
     const hasFollowUps = $derived((this.lab.live?.request.then?.length ?? 0) > 0);
     $effect(() => {
-      if (nodes === null || !hasDocuments) return;
+      if (nodeNamesKey === null || !hasDocuments) return;
       let isCurrent = true;
       this.lab.client.call('lab.documents', { lab: this.lab.name }).then(
-        ({ documents }) => isCurrent && (this.#documents = documents),
-        () => isCurrent && (this.#documents = []),
+        ({ documents }) => {
+          if (isCurrent) this.#documents = documents;
+        },
+        () => {
+          if (isCurrent) this.#documents = [];
+        },
       );
       return () => (isCurrent = false);
     });
     $effect(() => {
-      if (nodes === null || !isIdle || !hasFollowUps) return;
+      if (nodeNamesKey === null || !isIdle || !hasFollowUps) return;
       let isCurrent = true;
       this.lab.client.call('lab.followUps', { lab: this.lab.name }).then(
         (actions) => {
@@ -63,7 +68,9 @@ export class LabOrigin {
           this.#followUps = actions;
           this.#error = null;
         },
-        (thrown: unknown) => isCurrent && (this.#error = toWireError(thrown)),
+        (thrown: unknown) => {
+          if (isCurrent) this.#error = toWireError(thrown);
+        },
       );
       return () => (isCurrent = false);
     });

@@ -105,6 +105,7 @@ export class LabScreenServices {
     this.firstSteps = new FirstStepsState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);
     this.recording = new RecordingState(shell, lab.name);
+    // The callback makes sure that a shell is open. It returns false while no node is running.
     this.challenge = new ChallengeState(shell, lab.name, () => {
       const node = lab.live?.nodes.find(({ state }) => state === 'running');
       if (node === undefined) return false;

@@ -41,9 +41,12 @@ export class LabState {
   /** The recipe version that `#recipe` is subscribed to, and the function that unsubscribes. */
   #recipeSubscription: { readonly version: string; readonly stop: () => void } | null = null;
   #events = $state.raw<readonly LabEvent[]>([]);
-  #nodeLines = $state.raw<NodeCommandTemplates | null>(null);
-  /** The engine's CLI for which `#nodeLines` was requested, or null if it must be requested again. */
-  #nodeLinesRequest: Pick<LabView, 'cli'> | null = null;
+  #commandTemplates = $state.raw<NodeCommandTemplates | null>(null);
+  /**
+   * The engine's CLI (such as `docker`) for which `#commandTemplates` was requested, or null if the templates must be
+   * requested again.
+   */
+  #commandTemplatesRequest: Pick<LabView, 'cli'> | null = null;
   /**
    * The cards (what the canvas draws for each node) that were last built. Unchanged cards are reused, so they do not
    * render again.
@@ -109,13 +112,15 @@ export class LabState {
     return () => unsubscribers.forEach((stop) => stop());
   }
 
-  #applyView(next: LabView): void {
-    const view = this.#live === null ? next : shareUnchangedParts(this.#live, next);
+  /** Takes over a new live view, and updates what depends on it: the clock, the recipe, the commands, the selection. */
+  #applyView(receivedView: LabView): void {
+    const view = this.#live === null ? receivedView : shareUnchangedParts(this.#live, receivedView);
     this.#clockSkewMs = view.at - Date.now();
     this.#end = null;
     this.#live = view;
     this.#followRecipe(view);
-    if (this.#nodeLinesRequest === null || this.#nodeLinesRequest.cli !== view.cli) void this.#fetchNodeLines(view);
+    if (this.#commandTemplatesRequest === null || this.#commandTemplatesRequest.cli !== view.cli)
+      void this.#fetchCommandTemplates(view);
     const remainingNodes = this.#selectedNodes.filter((name) => view.nodes.some((node) => node.name === name));
     if (remainingNodes.length !== this.#selectedNodes.length) this.#selectedNodes = remainingNodes;
   }
@@ -139,14 +144,15 @@ export class LabState {
     this.#recipeSubscription = { version, stop };
   }
 
-  async #fetchNodeLines(request: Pick<LabView, 'cli'>): Promise<void> {
-    this.#nodeLinesRequest = request;
-    this.#nodeLines = null;
+  /** Fetches the command lines for actions on nodes. A response is dropped if a newer request has started. */
+  async #fetchCommandTemplates(request: Pick<LabView, 'cli'>): Promise<void> {
+    this.#commandTemplatesRequest = request;
+    this.#commandTemplates = null;
     // The call fails while the engine is unresponsive. The view already reports that, so the error is ignored.
     const lines = await this.client.call('lab.nodeLines', { lab: this.name }).catch(() => null);
-    if (this.#nodeLinesRequest !== request) return;
-    this.#nodeLines = lines;
-    if (lines === null) this.#nodeLinesRequest = null;
+    if (this.#commandTemplatesRequest !== request) return;
+    this.#commandTemplates = lines;
+    if (lines === null) this.#commandTemplatesRequest = null;
   }
 
   /**
@@ -171,7 +177,7 @@ export class LabState {
    * The command lines that a user would type for actions on nodes, or null until the lab's engine has reported them.
    */
   get nodeLines(): NodeCommandTemplates | null {
-    return this.#nodeLines;
+    return this.#commandTemplates;
   }
   get events(): readonly LabEvent[] {
     return this.#events;
@@ -249,6 +255,7 @@ export class LabState {
   get isLabSelected(): boolean {
     return this.#isLabSelected && !this.#isPartSelected;
   }
+  /** Whether something within the lab is selected: nodes, a database, a link, a logical object or an entity. */
   get #isPartSelected(): boolean {
     return (
       this.#selectedNodes.length > 0 ||
@@ -275,7 +282,10 @@ export class LabState {
     if (add) this.selectNodes(wasSelected ? others : [...others, name]);
     else this.selectNodes([name]);
   }
-  /** Selects a database or, with `node`, its replica on that node. */
+  /**
+   * Selects a database or, with `node`, its replica on that node. Every other selection within the lab is cleared, so
+   * `selectDatabase(null)` clears them all.
+   */
   selectDatabase(id: string | null, node: string | null = null): void {
     this.#selectedDatabase = id;
     this.selectNodes(node === null ? [] : [node]);

@@ -47,6 +47,9 @@
   /**
    * The lab screen. It creates the lab's state, provides it as context, and assembles the headline strip, the canvas,
    * the cards, the dock and the lab's dialogs. If the route asks for the lab's results, it shows those instead.
+   * Here the cards are the panels at the right of the canvas: the incident, a run or drill, and the side panel. The
+   * pane is the column at the left with a walkthrough or a challenge. A service's `asked` is the request for its
+   * dialog, or null while that dialog is closed.
    */
   interface Props {
     /** The name of the lab. It is read once, so another lab needs a new instance of this component. */
@@ -73,16 +76,16 @@
     tests,
     nodeTasks: tasks,
     breaks,
-    origin: made,
+    origin: labOrigin,
     menus,
     keys,
-    firstSteps: first,
+    firstSteps: firstStepsState,
     walkthrough,
     recording,
   } = services;
   const { challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);
-  made.follow();
+  labOrigin.follow();
   setNetwork(services.network);
   setLinks(services.links);
   setLogs(services.logs);
@@ -91,7 +94,8 @@
   setIncident(services.incident);
 
   const route = $derived(shell.router.route);
-  const menu = $derived(menus.open);
+  const contextMenu = $derived(menus.open);
+  const isResultsRoute = $derived('view' in route);
   /** The run that gets a card. A run that the walkthrough started gets none. */
   const runId = $derived(shownRun === null || walkthrough.owns(shownRun) ? null : shownRun);
   const hasPane = $derived(walkthrough.view !== null || challenge.view !== null);
@@ -109,9 +113,10 @@
       !hasPane &&
       (isClusterUnformed(lab.live) ||
         lab.live.state === 'incomplete' ||
-        made.hasPendingFollowUps ||
+        labOrigin.hasPendingFollowUps ||
         lab.recipeNotes.problem !== undefined),
   );
+  /** The entries of the menu under the lab's name. */
   const items = $derived(
     buildLabMenuItems({
       lab,
@@ -134,6 +139,7 @@
       services.network.close();
     };
   });
+  // Each of these keeps one service up to date for as long as the screen is shown.
   $effect(actions.watch);
   $effect(services.captures.watch);
   $effect(services.writing.watch);
@@ -145,8 +151,9 @@
   $effect(recording.watch);
   $effect(challenge.watch);
   $effect(challenge.openShell);
-  $effect(first.openShell);
+  $effect(firstStepsState.openShell);
   $effect(() => (drill === null ? undefined : drills.follow(drill)));
+  // Opens the lab's side panel while its setup is unfinished, and closes that panel afterwards.
   $effect(() => {
     if (!isUnfinished) return;
     untrack(() => {
@@ -160,6 +167,7 @@
     // Read the theme here, so that the effect reruns when it changes.
     if (shell.theme.shown) dock.recolour();
   });
+  // Offers this lab's actions in the command palette.
   $effect(() =>
     shell.actions.offer(
       () => [
@@ -190,7 +198,7 @@
   {#if walkthrough.view !== null}<Pane view={walkthrough.view} {walkthrough} />
   {:else if challenge.view !== null}<ChallengePane view={challenge.view} {challenge} />{/if}
 {/snippet}
-{#snippet firstSteps()}<FirstSteps steps={first} {tasks} />{/snippet}
+{#snippet firstSteps()}<FirstSteps steps={firstStepsState} {tasks} />{/snippet}
 {#snippet canvas()}
   <Stage
     onAddNode={() => void tasks.addMember()}
@@ -212,7 +220,7 @@
     <Side
       {tasks}
       {actions}
-      {made}
+      made={labOrigin}
       {breaks}
       onOpenShell={services.openShell}
       onTry={services.typeInto}
@@ -227,7 +235,7 @@
     A walkthrough can replace its lab with a new one. Its pane reports that, so the notice for a destroyed lab is
     suppressed meanwhile.
   -->
-  {#if lab.end !== null && !('view' in route) && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
+  {#if lab.end !== null && !isResultsRoute && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
   {#if route.page === 'lab' && route.view === 'results'}
     <Results
       lab={name}
@@ -240,7 +248,7 @@
     </Strip>
     <LabLayout
       pane={hasPane ? pane : null}
-      above={first.isShown && !hasPane ? firstSteps : null}
+      above={firstStepsState.isShown && !hasPane ? firstSteps : null}
       {canvas}
       cards={hasCards ? cards : null}
       dock={dockPlace}
@@ -262,10 +270,10 @@
   {/if}
   {#if tests.asked !== null && lab.live !== null}<TestSheet view={lab.live} asked={tests.asked} {tests} {drills} />{/if}
   <PointMenu
-    at={menu?.at ?? null}
-    name={menu?.name ?? ''}
-    items={menu?.items ?? []}
-    head={menu?.head}
+    at={contextMenu?.at ?? null}
+    name={contextMenu?.name ?? ''}
+    items={contextMenu?.items ?? []}
+    head={contextMenu?.head}
     onClose={() => menus.close()}
   />
 </div>

@@ -52,7 +52,7 @@ export class PastViewState {
     return this.#response?.asked ?? null;
   }
 
-  /** The recorded view, or null if nothing was recorded (see `why`). Only valid while `shown` is not null. */
+  /** The recorded view, or null if nothing was recorded (see `noViewReason`). Only valid while `shown` is not null. */
   get view(): LabView | null {
     return this.#response?.recorded.view ?? null;
   }
@@ -60,6 +60,7 @@ export class PastViewState {
   /** Why there is no view; empty if there is one. */
   get noViewReason(): string {
     if (this.#response === null || this.#response.recorded.view !== null) return '';
+    // Without a view, `from` and `until` bound the gap in the recording. `from` is null before the first recording.
     const { from, until } = this.#response.recorded;
     if (this.#response.failed) return labWords.past.failed;
     return from === null ? labWords.past.before(until) : labWords.past.nobodyLooked(from, until);
@@ -71,6 +72,7 @@ export class PastViewState {
    */
   seek(at: number, isEventTime = false): void {
     this.#cursor = at;
+    // One change causes a burst of events, so the view is taken from after that burst.
     const requestedAt = isEventTime ? at + eventBurstMs : at;
     const previous = this.#response;
     // A recorded view is valid from `from` to `until`, so a time in that range needs no new request.
@@ -102,9 +104,15 @@ export class PastViewState {
       this.#pendingRequest = null;
       const { at, asked } = request;
       const response = await this.#fetchView(asked).then(
-        (seen): PastViewResponse => ({ at, asked: Math.max(asked, seen.from ?? asked), recorded: seen, failed: false }),
+        (recording): PastViewResponse => ({
+          at,
+          asked: Math.max(asked, recording.from ?? asked),
+          recorded: recording,
+          failed: false,
+        }),
         (): PastViewResponse => ({ at, asked, recorded: { view: null, from: null, until: 0 }, failed: true }),
       );
+      // The user may have returned to the live view meanwhile.
       if (this.#cursor !== null) this.#response = response;
     }
     this.#isFetching = false;
@@ -112,8 +120,8 @@ export class PastViewState {
 
   /** Fetches the view at a time. For a time just before a recording starts, returns that recording's first view. */
   async #fetchView(at: number): Promise<PastView> {
-    const seen = await this.client.call('lab.past', { lab: this.lab, at });
-    if (seen.view !== null || seen.until - at > recordingStartToleranceMs) return seen;
-    return this.client.call('lab.past', { lab: this.lab, at: seen.until });
+    const recording = await this.client.call('lab.past', { lab: this.lab, at });
+    if (recording.view !== null || recording.until - at > recordingStartToleranceMs) return recording;
+    return this.client.call('lab.past', { lab: this.lab, at: recording.until });
   }
 }

@@ -19,12 +19,15 @@
   }
   let { axis, name, size, before = false, min, max, onSize }: Props = $props();
 
+  const keyStepPx = 16;
+  const primaryMouseButton = 0;
+  /** The pointer's position and the panel's size when the drag began. Null while nothing is dragged. */
   let dragStart: { at: number; size: number } | null = null;
   const clamp = (value: number): number => Math.round(Math.max(min, Math.min(max, value)));
   const getPosition = (event: PointerEvent): number => (axis === 'x' ? event.clientX : event.clientY);
 
   function onpointerdown(event: PointerEvent): void {
-    if (event.button !== 0) return;
+    if (event.button !== primaryMouseButton) return;
     (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
     dragStart = { at: getPosition(event), size };
     event.preventDefault();
@@ -37,10 +40,10 @@
   function onkeydown(event: KeyboardEvent): void {
     const keys = axis === 'x' ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];
     const [growKey, shrinkKey] = before ? keys.toReversed() : keys;
-    const key = findShortcut('splitter', event);
-    if (key === 'move' && event.key === growKey) onSize(clamp(size + 16));
-    else if (key === 'move' && event.key === shrinkKey) onSize(clamp(size - 16));
-    else if (key === 'reset') onSize(null);
+    const shortcut = findShortcut('splitter', event);
+    if (shortcut === 'move' && event.key === growKey) onSize(clamp(size + keyStepPx));
+    else if (shortcut === 'move' && event.key === shrinkKey) onSize(clamp(size - keyStepPx));
+    else if (shortcut === 'reset') onSize(null);
     else return;
     event.preventDefault();
   }

@@ -12,7 +12,7 @@
   const words = networkWords.views;
   const views = $derived<readonly CanvasView[]>(lab.recipe?.hasNetwork === true ? ['cluster', 'network'] : ['cluster']);
   const isResults = $derived('view' in shell.router.route);
-  const results = $derived(countResults(shell, lab.name));
+  const resultCount = $derived(countResults(shell, lab.name));
 
   function show(view: CanvasView): void {
     lab.showCanvas(view);
@@ -26,7 +26,7 @@
   {/each}
   <button aria-pressed={isResults} onclick={() => shell.router.go(resultsRoute(lab.name))}>
     {labWords.lab.results}
-    {#if results > 0}<span class="dim figures">{results}</span>{/if}
+    {#if resultCount > 0}<span class="dim figures">{resultCount}</span>{/if}
   </button>
 </div>
 

@@ -8,6 +8,9 @@ import type { Remedy } from './remedy.ts';
 
 // The single place that decides whether bringing a node back creates a second primary (split brain). Buttons,
 // confirmation dialogs and the command line all use it.
+// Only databases without votes are at risk. `promotedBy` names their failover manager (such as Patroni), and is missing
+// if users promote by hand. The `kind` of a replica that is down is `gone` (node stopped), `frozen` (node paused) or
+// `stopped` (node runs, server does not). `none` means that the node has no replica.
 
 type Lab = Pick<VerdictInput, 'nodes' | 'databases'>;
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
@@ -33,17 +36,21 @@ export interface SecondPrimaryRisk {
 }
 
 /**
- * Whether a replica will accept writes once its server runs and is reachable again. Null if that is unknown. For a
- * server that has exited, the role in its files (`startsLeading`) counts first. For any other, its last observed role
- * (`leads`) does.
+ * Whether a replica will accept writes once its server runs and is reachable again. Null if that is unknown.
+ * For a server that has exited, the role in its files (`startsLeading`) takes precedence. For any other server, the
+ * last observed role (`leads`) takes precedence.
  */
 export function willReturnAsPrimary({ kind, leads, startsLeading }: Replica): boolean | null {
   if (kind === 'none') return false;
-  return kind === 'gone' || kind === 'stopped' ? (startsLeading ?? leads) : (leads ?? startsLeading ?? null);
+  const hasExited = kind === 'gone' || kind === 'stopped';
+  return hasExited ? (startsLeading ?? leads) : (leads ?? startsLeading ?? null);
 }
 
 /**
  * Checks whether bringing these nodes back together would create a second primary. Returns null if it is safe.
+ * There are two risks: a returning primary has been replaced meanwhile, or several returning nodes each consider
+ * themselves the primary. The safe alternative is to bring back only the other nodes, or else to rejoin or kill the
+ * first risky node.
  * @param actions the recipe's actions
  */
 export function findSecondPrimaryRisk(
@@ -62,8 +69,9 @@ export function findSecondPrimaryRisk(
     ...lab.databases.flatMap((database) => findRivalPrimaries(database, remaining) ?? []).slice(0, 1),
   ];
   const riskyNodes = risks.flatMap((one) => one.nodes);
-  const [first] = riskyNodes;
-  if (first === undefined) return null;
+  const [firstRiskyNode] = riskyNodes;
+  if (firstRiskyNode === undefined) return null;
+  // Starting is only offered for nodes that are stopped.
   const safeNodes = nodes.filter(
     (node) => !riskyNodes.includes(node) && (method !== 'start' || getNodeState(lab, node) === 'stopped'),
   );
@@ -73,7 +81,7 @@ export function findSecondPrimaryRisk(
     safe:
       safeNodes.length > 0
         ? { do: method, nodes: safeNodes }
-        : (findRejoinRemedy(lab, first, actions) ?? findKillRemedy(lab, first)),
+        : (findRejoinRemedy(lab, firstRiskyNode, actions) ?? findKillRemedy(lab, firstRiskyNode)),
   };
 }
 
@@ -88,7 +96,7 @@ export function findRemedySecondPrimaryRisk(lab: Lab, remedy: Remedy, actions: A
 
 /**
  * Returns the action that brings back a replaced primary as a follower. Null unless the node is down or disconnected,
- * and can reach the one other primary that there is.
+ * and each database that is promoted by hand has exactly one other primary, which the node can reach.
  */
 export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
   const action = actions.find(({ repairs }) => repairs === 'old primary')?.id;
@@ -99,8 +107,8 @@ export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extr
     return ['gone', 'frozen', 'stopped'].includes(replica.kind) || replica.cut === true;
   });
   const hasReachablePrimary = (one: DatabaseView) => {
-    const [primary, another] = getQuorum(one).leaders.filter((other) => other !== node);
-    if (primary === undefined || another !== undefined) return false;
+    const [primary, secondPrimary] = getQuorum(one).leaders.filter((other) => other !== node);
+    if (primary === undefined || secondPrimary !== undefined) return false;
     return findNodeReplica(one, primary)?.cut !== true && !isCutFrom(findNodeReplica(one, node), primary);
   };
   if (action === undefined || database === undefined || !manualDatabases.every(hasReachablePrimary)) return null;
@@ -173,14 +181,15 @@ function listSuccessors(replica: Replica, database: DatabaseView): readonly stri
     ({ leads, term }) => leads === true && (term ?? 0) > (replica.term ?? Infinity),
   );
   if (inLaterTerm.length > 0) return inLaterTerm.map(({ node }) => node);
-  const wasPromotedLater = downPrimaries.some(
+  const isReplicaInLaterTerm = downPrimaries.some(
     ({ leads, term }) => leads === true && (term ?? Infinity) < (replica.term ?? 0),
   );
-  if (wasPromotedLater) return [];
-  const sources = database.replicas.flatMap(({ answers, sync }) => (answers ? (sync?.node ?? []) : []));
-  return sources.includes(replica.node)
+  if (isReplicaInLaterTerm) return [];
+  // The nodes from which the responding followers replicate.
+  const followedNodes = database.replicas.flatMap(({ answers, sync }) => (answers ? (sync?.node ?? []) : []));
+  return followedNodes.includes(replica.node)
     ? []
-    : downPrimaries.map(({ node }) => node).filter((node) => sources.includes(node));
+    : downPrimaries.map(({ node }) => node).filter((node) => followedNodes.includes(node));
 }
 
 /**

@@ -40,6 +40,9 @@ const canRead: ClientAbility = { mark: 'ok', text: 'Can read', why: '' };
 
 /**
  * Predicts whether a client on one side of a partition can read and write, from the present roles and links.
+ * Nothing is predicted while the state of the database is unknown. A side that reaches no server can do nothing.
+ * Otherwise writes depend on the quorum or, in a database without votes, on reaching a primary. Reads are only certain
+ * if writes work or a primary is reachable.
  * @param side the nodes of that side
  */
 export function forecastPartitionSide(view: LabView, database: DatabaseView, side: readonly string[]): SideForecast {
@@ -62,8 +65,8 @@ export function forecastPartitionSide(view: LabView, database: DatabaseView, sid
   const writes = hasVotes(database)
     ? forecastQuorumWrites(view, database, isReachable)
     : forecastPrimaryWrites(view, database, isReachable);
-  if (writes.mark === 'ok' || (!hasVotes(database) && leaders.some(isReachable)))
-    return { has, writes, reads: canRead };
+  const reachesPrimary = !hasVotes(database) && leaders.some(isReachable);
+  if (writes.mark === 'ok' || reachesPrimary) return { has, writes, reads: canRead };
   const why = `Its servers ${hasVotes(database) ? 'can refuse reads, or return' : 'may only have'} old data`;
   return { has, writes, reads: { mark: 'todo', text: 'Reads: not known', why } };
 }
@@ -93,6 +96,7 @@ function describeSideRole(database: DatabaseView, side: readonly string[]): stri
   return hasLeader ? `has the ${database.traits.words.leader}` : 'is part of the quorum';
 }
 
+/** Predicts the writes to a database with votes. They need a quorum, and a route to the leader if there is one. */
 function forecastQuorumWrites(
   view: LabView,
   database: DatabaseView,
@@ -102,12 +106,17 @@ function forecastQuorumWrites(
   const { short, traits } = database;
   if (state === 'lost' || !voting.some(isReachable)) return cannotWrite(`${short} needs ${needed} of ${voters} votes`);
   if (state === 'no-leader') return { mark: 'warn', text: 'Can write after an election', why: '', isLater: true };
-  if (leader !== null && !isReachable(leader) && traits.forwardsWrites !== true && traits.leaderless !== true)
+  const mustReachLeader = traits.forwardsWrites !== true && traits.leaderless !== true;
+  if (leader !== null && !isReachable(leader) && mustReachLeader)
     return cannotWrite(`It does not reach the ${traits.words.leader}, ${leader}`);
   const obstacle = findSharedObstacle(view, database);
   return obstacle === undefined ? { mark: 'ok', text: 'Can write', why: '' } : cannotWrite(obstacle);
 }
 
+/**
+ * Predicts the writes to a database without votes. They need a reachable primary, and are at risk if another primary
+ * exists or could be promoted.
+ */
 function forecastPrimaryWrites(
   view: LabView,
   database: DatabaseView,
@@ -133,22 +142,23 @@ function forecastPrimaryWrites(
 }
 
 /**
- * Whether a node is within the quorum of the failover manager, which then promotes no replica on the other side of the
- * cut.
+ * Whether a node is within the quorum of the failover manager (such as Patroni), which then promotes no replica on the
+ * other side of the cut. `promotedBy` names the manager. `promotionNeeds` lists the ids of the voting databases that
+ * the manager depends on; if it is missing, all of them count.
  */
 function isInManagerQuorum(
   { databases }: LabView,
   { promotedBy, promotionNeeds, id }: DatabaseView,
   node: string,
 ): boolean {
-  const managers = databases.filter(
+  const managerDatabases = databases.filter(
     (one) => one.id !== id && hasVotes(one) && promotionNeeds?.includes(one.id) !== false,
   );
   const isInQuorum = (manager: DatabaseView) => {
     const { state, voting } = getTally(manager);
     return manager.withoutQuorum !== 'continues' && state !== 'lost' && voting.includes(node);
   };
-  return promotedBy !== undefined && managers.length > 0 && managers.every(isInQuorum);
+  return promotedBy !== undefined && managerDatabases.length > 0 && managerDatabases.every(isInQuorum);
 }
 
 /**
@@ -157,8 +167,10 @@ function isInManagerQuorum(
  */
 function findSharedObstacle(view: LabView, database: DatabaseView): string | undefined {
   const reachMessages = database.replicas.map((replica) => describeClientReach(database, replica));
-  return listObstacles(listWriteRequirements(view), []).find(
-    ({ database: id = database.id, why, maybe }) =>
-      id === database.id && maybe !== true && !reachMessages.includes(why),
-  )?.why;
+  const currentObstacles = listObstacles(listWriteRequirements(view), []);
+  return currentObstacles.find((obstacle) => {
+    const concernsDatabase = obstacle.database === undefined || obstacle.database === database.id;
+    const isCertain = obstacle.maybe !== true;
+    return concernsDatabase && isCertain && !reachMessages.includes(obstacle.why);
+  })?.why;
 }

@@ -19,7 +19,7 @@ export interface StripCell {
   readonly title: string;
   readonly traits: ReplicationTraits;
   readonly quorum: Quorum;
-  /** See `DatabaseView.withoutQuorum`. */
+  /** Missing if the loss of this database's quorum stops writes. Otherwise it says what happens instead. */
   readonly withoutQuorum: DatabaseView['withoutQuorum'];
   /** E.g. `3 of 3 voting · can lose 1`, or without votes `1 active, 2 backups · promotion by hand`. */
   readonly words: string;
@@ -30,6 +30,7 @@ export interface StripCell {
    * while unknown.
    */
   readonly leader: string;
+  /** The background colour of the cell. */
   readonly ground: SeverityColour;
 }
 
@@ -72,6 +73,10 @@ export function buildStripCell(database: DatabaseView, now: Millis, isUnformed: 
   };
 }
 
+/**
+ * Returns red if clients cannot write or the database is split. Returns amber if the database could not survive a
+ * failure, has a stale backup, or has lost a quorum that writes do not need.
+ */
 function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour {
   if (quorum.state === 'lost') return stopsWrites(database, quorum) ? 'danger' : 'warn';
   if (database.outage !== undefined || quorum.state === 'split') return 'danger';
@@ -80,8 +85,9 @@ function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour
   if (quorum.state === 'no-leader') return 'danger';
   if (quorum.state !== 'quorum') return 'none';
   if (quorum.votes) return quorum.canLose === 0 && quorum.voters > 1 ? 'warn' : 'none';
-  const hasSuccessor =
-    database.promotedBy === undefined ? listFailoverReadyNodes(database).length > 0 : quorum.canLose > 0;
+  // The database has no votes, so a standby must be able to take over from the primary.
+  const isPromotedByHand = database.promotedBy === undefined;
+  const hasSuccessor = isPromotedByHand ? listFailoverReadyNodes(database).length > 0 : quorum.canLose > 0;
   return (quorum.members.length > 1 && !hasSuccessor) || hasStaleBackup(database) ? 'warn' : 'none';
 }
 

@@ -12,9 +12,10 @@ export function listHeadlineRepairs(
   { mark, ground, healthy }: Verdict,
   recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
 ): readonly Remedy[] {
-  // Nothing to repair if the lab is fine, is starting, or is paused for a snapshot.
+  // Nothing to repair if the lab is fine (`ok`), is starting (`run`), or is paused for a snapshot (`saving`).
   if (mark === 'ok' || mark === 'run' || lab.saving !== undefined) return [];
   const repairs = listRepairs(lab, recipe?.actions ?? []);
+  // `ground` is the headline's background colour. Amber on a healthy lab means that it cannot lose a node.
   const isTooSmall = ground === 'warn' && healthy && recipe?.canResize === true;
   return repairs.length === 0 && isTooSmall && lab.state !== 'forming' ? [{ do: 'add-member' }] : repairs;
 }

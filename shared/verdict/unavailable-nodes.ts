@@ -3,6 +3,11 @@ import type { VerdictInput } from './verdict-types.ts';
 
 type Node = VerdictInput['nodes'][number];
 
+/** A longer list of nodes is shortened to its first names and a count. */
+const maxNamesInFull = 4;
+const namesInShortList = 3;
+
+/** Returns the word for an unavailable member. Null for an available one, and for a node `outside` the cluster. */
 function describeUnavailableState({ state, cut, outside }: Node): string | null {
   if (outside === true) return null;
   if (state === 'running') return cut === true ? 'disconnected' : null;
@@ -17,9 +22,13 @@ function describeUnavailableState({ state, cut, outside }: Node): string | null 
 export function describeUnavailableNodes(
   labNodes: readonly Node[],
 ): readonly { readonly nodes: readonly string[]; readonly words: string }[] {
-  return [...new Set(labNodes.flatMap((node) => describeUnavailableState(node) ?? []))].map((state) => {
+  const states = new Set(labNodes.flatMap((node) => describeUnavailableState(node) ?? []));
+  return [...states].map((state) => {
     const nodes = labNodes.filter((node) => describeUnavailableState(node) === state).map(({ name }) => name);
-    const shownNames = nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`];
+    const shownNames =
+      nodes.length <= maxNamesInFull
+        ? nodes
+        : [...nodes.slice(0, namesInShortList), `${nodes.length - namesInShortList} others`];
     return { nodes, words: `${formatList(shownNames)} ${plural(nodes.length, 'is', 'are')} ${state}` };
   });
 }

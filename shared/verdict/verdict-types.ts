@@ -22,7 +22,9 @@ export interface Verdict {
   /** The second line. Can be empty. */
   readonly detail: string;
   readonly mark: StatusMark;
+  /** The background colour of the strip. */
   readonly ground: SeverityColour;
+  /** One summary for each database. */
   readonly cells: readonly StripCell[];
   /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
@@ -43,22 +45,22 @@ export interface VerdictInput {
     readonly state: NodeState;
     readonly cut?: boolean;
     readonly auxiliary?: string;
-    /** See `NodeView.entry`. */
+    /** Clients reach the cluster through this node, e.g. a load balancer. */
     readonly entry?: true;
-    /** See `NodeView.outside`. */
+    /** The node is not a member of the cluster. */
     readonly outside?: true;
-    /** See `NodeView.host`. */
+    /** The machine that runs the node. */
     readonly host?: string;
-    /** See `NodeView.answers`. Missing in a LabSummary. */
+    /** Whether the node responds. Missing in a LabSummary. */
     readonly answers?: { readonly answers: boolean; readonly asking?: true };
   }[];
   readonly databases: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
-  /** See `LabView.unsettled`. */
+  /** Some checks that could lower the margin are still running. */
   readonly unsettled?: true;
-  /** See `LabView.concealed`. */
+  /** A challenge hides the lab's status. */
   readonly concealed?: true;
-  /** See `LabView.saving`. */
+  /** Set while a snapshot pauses the nodes. */
   readonly saving?: SnapshotPause;
   /** See `LabView.failedRepairs`. */
   readonly failedRepairs?: readonly string[];

@@ -19,6 +19,8 @@ const concealedVerdict: Verdict = {
 /**
  * Computes a lab's verdict (its headline) from the same requirements as `canWrite`: why clients cannot write now, or
  * else which nodes the lab can lose.
+ * In a verdict, `cells` has one summary per database, `ground` is the background colour, and `mark` is the status icon
+ * (`run`: in progress, `todo`: not known).
  */
 export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   if (lab.concealed === true) return concealedVerdict;

@@ -34,26 +34,29 @@ export function countFailuresToBreakQuorum(groups: readonly VoterGroup[], count:
 
   /**
    * Whether at most `failuresLeft` further failures can break every group.
-   * @param spared nodes whose loss an earlier branch has already tried
+   * @param alreadyTried nodes whose loss an earlier branch has tried, and that therefore survive in this branch
    */
-  const canBreak = (failuresLeft: number, spared: readonly string[]): boolean => {
+  const canBreak = (failuresLeft: number, alreadyTried: readonly string[]): boolean => {
     const intactGroups = groups
       .filter(({ centre }) => !lost.has(centre))
       .map(({ centre, nodes }) => ({ centre, nodes: nodes.filter((node) => !lost.has(node)) }))
       .filter(({ nodes }) => nodes.length >= count);
     // These groups keep `count` nodes even after all remaining failures, so only the loss of their centre can break
     // them.
-    const tooLarge = intactGroups.filter(({ nodes }) => nodes.length - failuresLeft >= count);
-    if (tooLarge.length > failuresLeft || tooLarge.some(({ centre }) => spared.includes(centre))) return false;
+    const oversizedGroups = intactGroups.filter(({ nodes }) => nodes.length - failuresLeft >= count);
+    if (oversizedGroups.length > failuresLeft || oversizedGroups.some(({ centre }) => alreadyTried.includes(centre)))
+      return false;
     // Pick one group that is still intact, and try each failure that could help to break it.
-    const target = tooLarge[0] ?? intactGroups[0];
-    if (target === undefined || budgetSpent > searchBudget) return true;
-    const others = tooLarge.length > 0 ? [] : target.nodes.filter((node) => node !== target.centre);
-    const choices = [target.centre, ...others].filter((node) => !spared.includes(node));
+    const target = oversizedGroups[0] ?? intactGroups[0];
+    if (target === undefined) return true;
+    // Giving up counts as success, which errs towards too few failures.
+    if (budgetSpent > searchBudget) return true;
+    const otherMembers = oversizedGroups.length > 0 ? [] : target.nodes.filter((node) => node !== target.centre);
+    const choices = [target.centre, ...otherMembers].filter((node) => !alreadyTried.includes(node));
     return choices.some((node, index) => {
       budgetSpent += totalMembers;
       lost.add(node);
-      const breaks = canBreak(failuresLeft - 1, [...spared, ...choices.slice(0, index)]);
+      const breaks = canBreak(failuresLeft - 1, [...alreadyTried, ...choices.slice(0, index)]);
       lost.delete(node);
       return breaks;
     });

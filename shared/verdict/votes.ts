@@ -8,15 +8,26 @@ export const getMajority = (voters: number): number => Math.floor(voters / 2) + 
  * Counts the votes of a quorum-based database: who the voters are, which of them work together, and who leads. Servers
  * are polled at different times and can contradict each other, so this reconciles their reports with what the engine
  * knows about nodes and links.
- * The steps: take the list of voters from the most reliable server, find the leader, count the voters that are
- * connected to that leader, and decide whether enough is known to judge.
+ * The steps: take the list of voters from the most reliable server, find the leader, count the voters that are linked
+ * to that leader, and decide whether enough is known to judge.
+ * The state is `unknown` if too little is known. Otherwise it is `lost` if too few voters work together, `no-leader` if
+ * enough do but they lack a leader, and else `quorum`.
+ * These fields of a replica are used:
+ * - `kind`: its role, or `gone` (node stopped), `frozen` (node paused), `stopped` (node runs, server does not),
+ *   `unknown` (no response in time) or `none` (the node has no replica).
+ * - `cut`: the engine has disconnected its node. `cutFrom`: the nodes from which a cut link separates it.
+ * - `connected`: the server itself reports that it reaches a majority. `peers`: the ids of the servers that it reaches.
+ * - `foreign`: it belongs to another cluster. `mayVote`: its status script keeps failing.
+ * - `index`: the position of its last applied log entry.
  */
 export function countVotes(database: DatabaseView): Tally {
   const isLeaderless = database.traits.leaderless === true;
   const selfReportedVoters = database.replicas.filter((replica) => replica.votes === true);
   const respondingVoters = selfReportedVoters.filter((replica) => replica.answers);
-  const possibleLeaders = respondingVoters.some(isConnected) ? respondingVoters.filter(isConnected) : respondingVoters;
-  // If no voter responds, a stand-by still knows who the voters are.
+  const attachedVoters = respondingVoters.filter(isNodeAttached);
+  const possibleLeaders = attachedVoters.length > 0 ? attachedVoters : respondingVoters;
+  // Step 1: list the voters. A witness is a server whose member list can be used. If no voter responds, a stand-by
+  // still knows who the voters are.
   const witnesses =
     respondingVoters.length > 0
       ? respondingVoters
@@ -25,40 +36,48 @@ export function countVotes(database: DatabaseView): Tally {
     ({ role }) => role === undefined || role === 'voter',
   );
   const hasVoterList = listedServers.length > 0;
-  const byId = new Map(selfReportedVoters.map((replica) => [replica.serverId, replica]));
+  const votersByServerId = new Map(selfReportedVoters.map((replica) => [replica.serverId, replica]));
 
   // If the product lists its voters, wait for that list. Counting the servers that responded first would be a guess.
   const areVotersKnown = hasVoterList || database.traits.listsVoters !== true;
   const voterCount = hasVoterList ? listedServers.length : selfReportedVoters.length;
   const listedVoters = hasVoterList
-    ? listedServers.flatMap((server) => byId.get(server.id) ?? findUnidentifiedReplica(database, server.node))
+    ? listedServers.flatMap(
+        (server) => votersByServerId.get(server.id) ?? findUnidentifiedReplica(database, server.node),
+      )
     : selfReportedVoters;
   const members = hasVoterList
-    ? listedServers.flatMap((server) => server.node ?? byId.get(server.id)?.node ?? [])
+    ? listedServers.flatMap((server) => server.node ?? votersByServerId.get(server.id)?.node ?? [])
     : listNodeNames(selfReportedVoters);
   // Only listed voters count. That leaves out removed servers, which still consider themselves voters, and whose term
   // keeps growing.
-  const responding = listedVoters.filter((replica) => replica.answers);
+  const respondingListedVoters = listedVoters.filter((replica) => replica.answers);
   const needed = database.needed ?? getMajority(voterCount);
-  // A leader that is cut off from the majority only notices after its election timeout, so its claim is ignored here.
+  // Step 2: find the leader. A leader that is cut off from the majority only notices after its election timeout, so its
+  // claim is ignored here.
   const isCutFromMajority = (one: Replica) =>
-    one.cutFrom !== undefined && responding.filter((other) => !isCutFrom(one, other.node)).length < needed;
+    one.cutFrom !== undefined && respondingListedVoters.filter((other) => !isCutFrom(one, other.node)).length < needed;
   const leader = findLeader(possibleLeaders.filter((one) => !isCutFromMajority(one)));
-  const participants = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
+  // Step 3: count the voters that work together. In a leaderless database, a `candidate` takes no part.
+  const participants = isLeaderless
+    ? respondingListedVoters.filter(({ kind }) => kind !== 'candidate')
+    : respondingListedVoters;
   const workingVoters = findLargestGroup(participants, leader, database.traits).filter(
     ({ impaired }) => impaired === undefined,
   );
   const hasMajority = workingVoters.length >= needed;
-  // A server of a leaderless database can report itself connected without a majority, so its list of peers decides.
+  // Step 4: decide whether enough is known. A server of a leaderless database can report itself connected without a
+  // majority, so its list of peers decides.
   const doAllReachTooFew =
     isLeaderless &&
     respondingVoters.every(({ peers, serverId }) => peers !== undefined && new Set([serverId, ...peers]).size < needed);
   const isKnown =
     respondingVoters.length > 0
-      ? areVotersKnown && (doAllReachTooFew || !isTooEarlyToJudge(responding, listedVoters, leader, hasMajority))
+      ? areVotersKnown &&
+        (doAllReachTooFew || !isTooEarlyToJudge(respondingListedVoters, listedVoters, leader, hasMajority))
       : areAllDown(listedVoters, voterCount, database);
   const state = deriveState(isKnown, hasMajority, leader !== null || isLeaderless);
-  const dissenters = listDissenters(responding, leader);
+  const dissenters = listDissenters(respondingListedVoters, leader);
   return {
     state,
     votes: true,
@@ -68,9 +87,9 @@ export function countVotes(database: DatabaseView): Tally {
     leader: leader?.node ?? null,
     leaders: leader === null ? [] : [leader.node],
     // Prefer the leader's term: candidates that are cut off can be in a later one, which the leader never had.
-    term: leader === null ? highestTerm(responding) : leader.term,
+    term: leader === null ? highestTerm(respondingListedVoters) : leader.term,
     voting: listNodeNames(workingVoters),
-    impaired: responding.flatMap(({ impaired }) => impaired?.message ?? []),
+    impaired: respondingListedVoters.flatMap(({ impaired }) => impaired?.message ?? []),
     members,
     asking: (state === 'unknown' ? database.replicas : listedVoters).some((replica) => replica.asking === true),
     disagreeing: listNodeNames(dissenters),
@@ -79,19 +98,22 @@ export function countVotes(database: DatabaseView): Tally {
 }
 
 /**
- * Whether every voter is known to be down while something in the lab still runs. In a lab that is simply stopped, the
- * state is unknown rather than lost.
+ * Whether every voter is known to be down while some node of the lab still runs. The quorum then counts as lost. If no
+ * node runs, the user has simply stopped the lab, and the state is unknown.
  */
 function areAllDown(listedVoters: readonly Replica[], voters: number, { replicas }: DatabaseView): boolean {
   const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'frozen' || kind === 'stopped';
-  const isAnyRunning = replicas.some(({ kind, answers }) => kind === 'stopped' || (answers && kind !== 'none'));
-  return isAnyRunning && voters > 0 && listedVoters.length === voters && listedVoters.every(isDown);
+  const hasRunningNodeWithoutServer = replicas.some(({ kind }) => kind === 'stopped');
+  const hasRespondingServer = replicas.some(({ kind, answers }) => answers && kind !== 'none');
+  const isAnyNodeRunning = hasRunningNodeWithoutServer || hasRespondingServer;
+  return isAnyNodeRunning && voters > 0 && listedVoters.length === voters && listedVoters.every(isDown);
 }
 
 /**
- * Whether it is too early to report a lost quorum or leader. That needs voters whose state is unknown, because they
- * were never polled or cannot be. Without a visible majority, a responding voter must report that it is connected to
- * one. With a majority but no visible leader, a responding voter must name an unpolled voter as its leader.
+ * Whether it is too early to report a lost quorum or leader. That is only possible while some voters are unpolled: they
+ * have never responded, or their status script keeps failing. It is too early in two cases:
+ * - No majority is visible, but a responding voter reports that it reaches a majority.
+ * - A majority is visible but no leader is, and a responding voter names an unpolled voter as its leader.
  */
 function isTooEarlyToJudge(
   responding: readonly Replica[],
@@ -104,7 +126,7 @@ function isTooEarlyToJudge(
   );
   if (unpolled.length === 0 || (hasMajority && leader !== null)) return false;
   // A server that does not report whether it is connected counts as connected if it names a leader.
-  if (!hasMajority) return responding.some(({ connected, leader: follows }) => connected ?? follows !== null);
+  if (!hasMajority) return responding.some((replica) => replica.connected ?? replica.leader !== null);
   return responding.some((replica) => unpolled.some(({ node }) => node === replica.leader));
 }
 
@@ -197,10 +219,10 @@ function findFullyConnected(neighbours: readonly Replica[], centre: Replica): re
 }
 
 /**
- * Whether the replica's node is connected. The engine knows this immediately, while a server only notices it after its
- * election timeout.
+ * Whether the replica's node is attached to its network. The engine knows this immediately, while a server only notices
+ * a cut after its election timeout.
  */
-function isConnected(replica: Replica): boolean {
+function isNodeAttached(replica: Replica): boolean {
   return replica.cut !== true;
 }
 
@@ -209,7 +231,7 @@ function isConnected(replica: Replica): boolean {
  * report that.
  */
 function areLinked(a: Replica, b: Replica): boolean {
-  if (!isConnected(a) || !isConnected(b) || isCutFrom(a, b.node)) return false;
+  if (!isNodeAttached(a) || !isNodeAttached(b) || isCutFrom(a, b.node)) return false;
   if (a.peers === undefined || b.peers === undefined || a.serverId === null || b.serverId === null) return true;
   return a.peers.includes(b.serverId) || b.peers.includes(a.serverId);
 }
@@ -219,9 +241,9 @@ function areLinked(a: Replica, b: Replica): boolean {
  * disagree.
  */
 function listDissenters(replicas: readonly Replica[], leader: Replica | null): readonly Replica[] {
-  const naming = replicas.filter((replica) => getNamedLeader(replica) !== null);
-  if (leader !== null) return naming.filter((replica) => getNamedLeader(replica) !== leader.node);
-  return new Set(naming.map(getNamedLeader)).size > 1 ? naming : [];
+  const replicasNamingLeader = replicas.filter((replica) => getNamedLeader(replica) !== null);
+  if (leader !== null) return replicasNamingLeader.filter((replica) => getNamedLeader(replica) !== leader.node);
+  return new Set(replicasNamingLeader.map(getNamedLeader)).size > 1 ? replicasNamingLeader : [];
 }
 
 function getNamedLeader(replica: Replica): string | null {

@@ -91,5 +91,6 @@ export function computeMargin(requirements: readonly WriteRequirement[], neverLo
       survivors.filter((node) => neverLost.includes(node)).length >= count;
     return isSafe ? Infinity : new Set(when).size + Math.max(0, survivors.length - count + 1);
   });
-  return Math.max(0, Math.min(...failuresToViolate) - 1);
+  const fewestFatalFailures = Math.min(...failuresToViolate);
+  return Math.max(0, fewestFatalFailures - 1);
 }

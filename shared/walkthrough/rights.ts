@@ -10,7 +10,7 @@ export interface WalkthroughRights {
     readonly text: string;
     readonly privileges: readonly string[];
   }[];
-  /** Privileges that reach beyond the nodes. They need a confirmation of their own. */
+  /** Privileges that reach beyond the nodes, to the host. They need a confirmation of their own. */
   readonly overHost: readonly string[];
 }
 
@@ -43,11 +43,12 @@ export function getWalkthroughRights(
   const labs = requestedLabs.map(({ title, needs, privileges }, index) => {
     const reusedLab = index === 0 ? existing : null;
     const isVirtual = reusedLab === null ? needs.on === 'vm' : usesVirtualMachines(reusedLab);
-    const isOn = (key: string) => [needs, reusedLab].some((lab) => lab?.settings?.[key] === true);
-    // Virtual machines need no privileges. A privilege with `with` is only granted if that setting is on.
-    const granted = privileges.filter((one) => !isVirtual && (one.with === undefined || isOn(one.with)));
+    const isSettingOn = (key: string) => [needs, reusedLab].some((lab) => lab?.settings?.[key] === true);
+    // Virtual machines need no privileges. A privilege's `with` names a setting that must be on for it to be granted.
+    const granted = privileges.filter((one) => !isVirtual && (one.with === undefined || isSettingOn(one.with)));
     for (const one of granted) if (one.overHost === true) overHost.add(one.text);
-    const parts = [
+    // A follow-up is described as `then ACTION NODE KEY=VALUE`.
+    const descriptionParts = [
       title,
       `${needs.nodes} ${plural(needs.nodes, 'node', 'nodes')}`,
       ...(isVirtual ? ['virtual machines'] : []),
@@ -57,7 +58,10 @@ export function getWalkthroughRights(
         ['then', followUp.do, followUp.on ?? [], formatSettings(followUp.with)].flat().join(' '),
       ),
     ];
-    return { text: parts.join(', '), privileges: granted.filter((one) => !one.overHost).map(({ text }) => text) };
+    return {
+      text: descriptionParts.join(', '),
+      privileges: granted.filter((one) => !one.overHost).map(({ text }) => text),
+    };
   });
   return { labs, overHost: [...overHost] };
 }

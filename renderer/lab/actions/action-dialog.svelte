@@ -25,8 +25,9 @@
 
   /**
    * The dialog that starts one of the recipe's actions. It has the node and parameter fields, the forecast of a
-   * promotion, and warnings about data loss or a split brain. A risky action cannot be submitted with Enter, and the
-   * focus starts on Cancel.
+   * promotion, and up to three warnings: a split brain, the recipe's caution for the chosen node, and data loss.
+   * An action is risky if it can cause a split brain. A risky action cannot be submitted with Enter, and the focus
+   * starts on Cancel.
    */
   interface Props {
     asked: RequestedAction;
@@ -38,6 +39,7 @@
   const lab = getLab();
   const shell = getShell();
   const action = untrack(() => asked.action);
+  /** The members that the user can choose from. */
   const nodes = $derived(
     lab.live?.nodes
       .filter(({ state, auxiliary }) => state !== 'gone' && auxiliary === undefined)
@@ -64,6 +66,7 @@
   const getFieldFix = (key: string) => (invalidField === key ? error?.fix : undefined);
   const isForAll = $derived(action.forAll !== undefined && node === '');
   const isForced = $derived(String(values['force']) === 'true');
+  /** The predicted effects if the action promotes a replica. Null for any other action. */
   const forecast = $derived.by(() => {
     const { promotes } = action;
     const { live } = lab;
@@ -86,9 +89,9 @@
   const splitWarning = $derived(forecast?.split ?? secondPrimaryRisk?.caution ?? null);
   const isRisky = $derived(splitWarning !== null || action.splits === true);
   /**
-   * The parameters to show.
-   * When the action runs on all nodes at once, only `force` is shown.
-   * A promotion shows `force` only if it was preset, is set now, or would overrule a comparison with other nodes.
+   * The parameters to show. When the action runs on all nodes at once, only `force` is shown.
+   * A promotion normally hides `force`. It is shown if it was preset, if it is set now, or if it would overrule the
+   * check that no other node (`forecast.compared`) has newer writes.
    */
   const parameters = $derived(
     action.parameters.flatMap((parameter) => {
@@ -100,19 +103,21 @@
     }),
   );
   /**
-   * The action's general warning about data loss. It is omitted if the forecast already lists the losses, which the
-   * forecast does unless the action's `promotes.ends` is empty.
+   * The action's general warning about data loss. It is omitted if the forecast of a promotion lists the losses itself.
+   * A forecast does so unless the action's `promotes.ends` is empty.
    */
-  const generalLossWarning = $derived(
-    forecast !== null && action.promotes?.ends.length !== 0 ? undefined : action.loses,
-  );
+  const generalLossWarning = $derived.by(() => {
+    const doesForecastListLosses = forecast !== null && action.promotes?.ends.length !== 0;
+    return doesForecastListLosses ? undefined : action.loses;
+  });
   /**
    * The data loss warning. When a refused action is forced on the same node, the refusal is shown, because it has the
    * count of that node's lost writes.
    */
-  const lossWarning = $derived(
-    isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : generalLossWarning,
-  );
+  const lossWarning = $derived.by(() => {
+    const isForcingRefusedAction = isForced && asked.refusal !== '' && node === (asked.node ?? node);
+    return isForcingRefusedAction ? asked.refusal : generalLossWarning;
+  });
   const caution = new ActionCautionState(lab, action);
   $effect(() => caution.follow(isForAll ? null : node, omitEmptyValues(values, action.parameters)));
   const hasNoFields = $derived(action.parameters.length === 0 && action.on === 'lab');

@@ -111,6 +111,10 @@ export class ActionTasks {
     return items.length === 0 ? [] : [{ id: 'actions', title: words.item, icon: ListChecks, items }];
   }
 
+  /**
+   * Lists the actions that can start on a node. With null, lists the lab's actions, including node actions that can run
+   * on all nodes at once (`forAll`). Empty while a run is changing the lab.
+   */
   #listPossibleActions(node: string | null): readonly ActionInfo[] {
     if (this.lab.live?.runId !== null) return [];
     const on = node === null ? 'lab' : 'node';
@@ -120,6 +124,9 @@ export class ActionTasks {
     );
   }
 
+  /**
+   * Builds the menu of a node, or with null that of the lab. `words.asks` adds the ellipsis that announces a dialog.
+   */
   #buildMenuEntries(node: string | null): readonly MenuEntry[] {
     const toMenuItem = (action: ActionInfo): MenuItem => ({
       id: `action ${action.id}`,
@@ -142,7 +149,7 @@ export class ActionTasks {
     const view = this.lab.live;
     if (view === null) return [];
     const unavailable = view.runId === null ? {} : { unavailable: words.busy };
-    const entry = (action: ActionInfo, node: string | null): PaletteAction => ({
+    const buildPaletteEntry = (action: ActionInfo, node: string | null): PaletteAction => ({
       id: `action:${action.id}:${node ?? ''}`,
       title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
       group: node ?? action.group,
@@ -154,8 +161,8 @@ export class ActionTasks {
     const members = view.nodes.filter(({ auxiliary }) => auxiliary === undefined);
     const listByScope = (on: ActionInfo['on']) => this.#actions.filter((action) => action.on === on);
     return [
-      ...listByScope('lab').map((action) => entry(action, null)),
-      ...members.flatMap(({ name }) => listByScope('node').map((action) => entry(action, name))),
+      ...listByScope('lab').map((action) => buildPaletteEntry(action, null)),
+      ...members.flatMap(({ name }) => listByScope('node').map((action) => buildPaletteEntry(action, name))),
     ];
   }
 }

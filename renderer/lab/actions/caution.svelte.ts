@@ -22,7 +22,9 @@ export class ActionCautionState {
     this.text = null;
     if (this.action.warns === true && node !== null)
       client.call('action.caution', { lab, action: this.action.id, node, settings }, aborter.signal).then(
-        ({ caution }) => (this.text = aborter.signal.aborted ? this.text : caution),
+        ({ caution }) => {
+          if (!aborter.signal.aborted) this.text = caution;
+        },
         // Ignore a refusal: starting the action returns the same error, which the dialog shows at its field.
         () => undefined,
       );

@@ -29,13 +29,12 @@ export class PossibleActions {
     const { node } = this.lab;
     if (!this.#canStart) return undefined;
     const aborter = new AbortController();
-    const timer = setTimeout(
-      () => {
-        void this.#fetch(null, aborter.signal);
-        if (node !== null) void this.#fetch(node, aborter.signal);
-      },
-      this.#eventCount === 0 ? 0 : debounceMs,
-    );
+    // Reading the number of events makes the effect rerun after each event.
+    const delayMs = this.#eventCount === 0 ? 0 : debounceMs;
+    const timer = setTimeout(() => {
+      void this.#fetch(null, aborter.signal);
+      if (node !== null) void this.#fetch(node, aborter.signal);
+    }, delayMs);
     return () => {
       clearTimeout(timer);
       aborter.abort();
@@ -48,7 +47,7 @@ export class PossibleActions {
     // If the call fails, drop the entry, so that `has` treats it as unknown.
     const ids = await client.call('lab.possibleActions', input).catch(() => null);
     if (signal.aborted) return;
-    const others = Object.entries(this.#actionIdsByNode).filter(([key]) => key !== (node ?? ''));
-    this.#actionIdsByNode = Object.fromEntries(ids === null ? others : [...others, [node ?? '', ids]]);
+    const otherEntries = Object.entries(this.#actionIdsByNode).filter(([key]) => key !== (node ?? ''));
+    this.#actionIdsByNode = Object.fromEntries(ids === null ? otherEntries : [...otherEntries, [node ?? '', ids]]);
   }
 }

@@ -59,8 +59,8 @@ export class RepairTasks {
   }
 
   /**
-   * Returns the repair that brings back a former primary that is down. Null for any other node, and while the lab is
-   * being changed. Reactive.
+   * Returns the repair that brings back a former primary that is down. Only such a remedy has `backAs`, the role in
+   * which the node returns. Null for any other node, and while the lab is being changed. Reactive.
    */
   findRejoinRepair(node: string): RepairOption | null {
     return this.all.find(({ remedy }) => remedy.do === 'action' && remedy.node === node && 'backAs' in remedy) ?? null;
@@ -91,6 +91,10 @@ export class RepairTasks {
     if (requested !== null) untrack(() => void this.#startRemedy(requested));
   };
 
+  /**
+   * Starts a remedy by its kind: an action of the recipe (through its dialog, if it needs one), a command to type, a
+   * change of members, or an action on nodes. `refusal` says why the backend refused an earlier attempt.
+   */
   async #startRemedy({ remedy, refusal }: PendingRemedy): Promise<void> {
     const { nodeTasks, actions } = this.parts;
     if (remedy.do === 'action') {
@@ -109,7 +113,8 @@ export class RepairTasks {
   /** Types a command into the given node's shell, or else into that of a responsive member. */
   #typeCommand(command: string, targetNode: string | undefined): void {
     const members = this.lab.live?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
-    const node = targetNode ?? members.find(({ answers, cut }) => answers.answers && !cut)?.name ?? members[0]?.name;
+    const responsiveMember = members.find(({ answers: status, cut }) => status.answers && !cut);
+    const node = targetNode ?? responsiveMember?.name ?? members[0]?.name;
     if (node !== undefined) this.parts.typeInto(node, command);
   }
 }

@@ -31,6 +31,7 @@
   /** The element that had the focus before the menu opened, e.g. the node on which B was pressed. */
   let previouslyFocused: Element | null = null;
 
+  /** Returns the focus to the node that had it. Otherwise the menu's default applies, which focuses its button. */
   function onCloseAutoFocus(event: Event): void {
     const element = previouslyFocused;
     previouslyFocused = null;

@@ -57,7 +57,7 @@ export type BreakRow = {
  */
 export class BreakState {
   #isOpen = $state(false);
-  #chosen = $state<string | null>(null);
+  #chosenNode = $state<string | null>(null);
 
   constructor(
     private readonly lab: LabState,
@@ -79,7 +79,7 @@ export class BreakState {
   /** The node whose faults are shown. Null if none can be broken. */
   get node(): string | null {
     const { nodes } = this;
-    return nodes.find((name) => name === this.#chosen) ?? nodes[0] ?? null;
+    return nodes.find((name) => name === this.#chosenNode) ?? nodes[0] ?? null;
   }
 
   has(node: string): boolean {
@@ -95,7 +95,9 @@ export class BreakState {
     const mainDatabaseIndex = live?.databases.findIndex(({ id }) => id === recipe?.drills?.database) ?? -1;
     const leaders = live === null ? [] : listDatabaseLeaders(live);
     past.returnToLive();
-    this.#chosen = node ?? this.lab.node ?? leaders[Math.max(0, mainDatabaseIndex)]?.node ?? null;
+    // If the recipe names no main database, the first database counts.
+    const mainLeader = leaders[Math.max(0, mainDatabaseIndex)]?.node;
+    this.#chosenNode = node ?? this.lab.node ?? mainLeader ?? null;
     this.#isOpen = true;
   };
 
@@ -104,7 +106,7 @@ export class BreakState {
   }
 
   choose(node: string): void {
-    this.#chosen = node;
+    this.#chosenNode = node;
   }
 
   /** The faults of the chosen node, and those of its links. */
@@ -131,6 +133,7 @@ export class BreakState {
     };
   }
 
+  /** Lists the faults that the node's state allows, in display order. */
   #listNodeFaults(node: NodeView): readonly NodeFaultKind[] {
     const allowed = this.tasks.listAllowedActions(node);
     return [
@@ -139,6 +142,10 @@ export class BreakState {
     ];
   }
 
+  /**
+   * Builds the rows for disk faults. `power` and `wipe` happen once and take the node down, so each has its own row with
+   * the forecast for losing the node. The persistent faults, such as a slow or full disk, share a submenu.
+   */
   #buildDiskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
     const { disks } = this;
     const diskFaults = disks.listFaults(view, node);
@@ -175,6 +182,7 @@ export class BreakState {
     ];
   }
 
+  /** Builds the rows that isolate the node, partition the lab, and impair the node's link to one other node. */
   #buildLinkRows(view: LabView, { name: node, auxiliary }: NodeView): readonly BreakRow[] {
     const others = view.nodes.filter(({ name }) => name !== node);
     if (others.length === 0) return [];

@@ -47,6 +47,7 @@ export class DiskTasks {
     );
   }
 
+  /** Asks for confirmation, then starts the run that injects the fault. A `bad` disk stays bad until it is healed. */
   async confirmAndInject(node: string, choice: DiskFaultChoice): Promise<void> {
     const { live: view, name: lab } = this.lab;
     if (view === null) return;

@@ -24,7 +24,8 @@ export function formatNodeActionCommands(
 
 /**
  * Builds the confirmation dialog for breaking a node: what happens to the databases, how the fault is injected, and
- * what is measured.
+ * what is measured. In the result, `keep` labels the cancel button and `go` the confirm button.
+ * @param options `lines` has the engine's command templates, and `measured` is true if the fault is part of a drill
  */
 export function buildFaultConfirmation(
   view: LabView,

@@ -85,11 +85,12 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
   });
   // Group the databases by outcome. Two outcomes are the same if their texts for a single database are equal.
   const distinctOutcomes = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
-  const sentences = distinctOutcomes.map((singular) => {
-    const sameOutcome = outcomes.filter(({ outcome }) => outcome(1) === singular);
-    return `${formatList(sameOutcome.map(({ short }) => short))} ${sameOutcome[0]?.outcome(sameOutcome.length) ?? singular}`;
+  const sentences = distinctOutcomes.map((singularText) => {
+    const sameOutcome = outcomes.filter(({ outcome }) => outcome(1) === singularText);
+    return `${formatList(sameOutcome.map(({ short }) => short))} ${sameOutcome[0]?.outcome(sameOutcome.length) ?? singularText}`;
   });
   const existingReasons = listObstacles(requirements, []).map(({ why }) => why);
+  // Add the reasons that are new, and that the outcomes above do not convey.
   const reasons = obstacles
     .filter(
       ({ cause, why }) =>
@@ -99,8 +100,11 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
   return [...sentences, ...new Set(reasons)];
 }
 
-/** Builds a sentence's predicate. Its verb agrees with the number of databases in the subject. */
-type Outcome = (databases: number) => string;
+/**
+ * The predicate of a forecast's sentence, e.g. `keep quorum (2 of 3)`. It takes the number of databases in the subject,
+ * so that its verb can agree with them.
+ */
+type Outcome = (databaseCount: number) => string;
 
 /**
  * The causes of obstacles that need their own sentence, because the counts of votes and replicas do not show them. With
@@ -128,13 +132,13 @@ function predictQuorumOutcome(
   const remainingVoters = listRemainingVoters(database, quorum, nodes).length;
   if (!respondingVoters.some((node) => nodes.includes(node)) || state === 'unknown') return null;
   if (remainingVoters < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
-    return (databases) => words.loses(databases, remainingVoters, voters, needed);
+    return (databaseCount) => words.loses(databaseCount, remainingVoters, voters, needed);
   if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
-    return (databases) => words.stops(databases, true);
+    return (databaseCount) => words.stops(databaseCount, true);
   // Too few voters remain, but that is no obstacle: this database accepts writes without a quorum.
   if (remainingVoters < needed)
-    return (databases) => words.losesOnlyQuorum(databases, remainingVoters, voters, database.traits.manager);
-  return (databases) => words.keeps(databases, remainingVoters, voters, losesLeader(quorum, nodes));
+    return (databaseCount) => words.losesOnlyQuorum(databaseCount, remainingVoters, voters, database.traits.manager);
+  return (databaseCount) => words.keeps(databaseCount, remainingVoters, voters, losesLeader(quorum, nodes));
 }
 
 /**
@@ -159,16 +163,16 @@ function predictReplicationOutcome(
   const readyStandbyCount = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
   // The loss of the primary without any ready standby gets the more specific sentence at the end.
   if (blockingObstacles.length > 0 && (!losesPrimary || readyStandbyCount > 0))
-    return (databases) =>
+    return (databaseCount) =>
       words.stops(
-        databases,
+        databaseCount,
         blockingObstacles.every(({ maybe }) => maybe === true),
       );
   if (!workingReplicas.some((node) => nodes.includes(node))) return null;
   const rolePhrases = getRolePhrases(database);
-  if (!losesPrimary) return (databases) => words.keepsActive(databases, readyStandbyCount, rolePhrases);
+  if (!losesPrimary) return (databaseCount) => words.keepsActive(databaseCount, readyStandbyCount, rolePhrases);
   const promoter = database.promotedBy ?? (isDrill ? words.theDrill : null);
-  return (databases) => words.losesActive(databases, promoter, readyStandbyCount, rolePhrases);
+  return (databaseCount) => words.losesActive(databaseCount, promoter, readyStandbyCount, rolePhrases);
 }
 
 /**
@@ -211,6 +215,7 @@ export function describeNodeAddition(view: LabView): string {
   const productAssignsVotes = databases.some(({ traits }) => traits.assignsVotes === true);
   if (productAssignsVotes) return `${words.adds} ${words.mayVote(recipeTitle)}`;
   const replicatedDatabases = databases.filter((one) => !hasVotes(one));
+  // In these two cases the new node may get no replica of the databases.
   const hasMembersWithoutQuorum = members.length > 0 && replicatedDatabases.length === databases.length;
   const isLarge = view.nodes.length >= nodeLimits.usual && replicatedDatabases.length === 0;
   if (hasMembersWithoutQuorum || isLarge) return `${words.adds} ${words.noCopy}`;
@@ -256,6 +261,7 @@ export function describeMemberRemoval(view: LabView, node: string): string {
   return distinctOutcomes
     .map(({ outcomeKey, voters, after }) => {
       const names = affected.filter((one) => one.outcomeKey === outcomeKey).map((one) => one.short);
+      // The count of voters is 0 while the state of the database is unknown.
       if (voters === 0) return words.noAnswer(names);
       if (after.voters === 0) return words.onlyVoter(node, names);
       return after.hasQuorum ? words.shrinks(names, voters, after.voters, after.canLose) : words.endsQuorum(names);

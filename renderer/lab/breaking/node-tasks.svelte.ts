@@ -50,15 +50,17 @@ interface NodeMenuCallbacks {
   openNodeActions(node: string): void;
   hasActions(node: string): boolean;
   openBreak(node: string): void;
+  /** Finds the repair that safely rejoins a former primary, without running it. */
   bringBack(node: string): RepairOption | null;
 }
 
 /**
  * Runs actions on nodes (stop, kill, add, remove and so on) with their confirmations, and builds their menu items. The
  * side panel, the menus, the keyboard shortcuts and the command palette all use it.
+ * In a confirmation, `lead` is the explanation, `keep` labels the cancel button and `go` the confirm button.
  */
 export class NodeTasks {
-  readonly #busy = new SvelteSet<string>();
+  readonly #busyNodes = new SvelteSet<string>();
 
   constructor(
     private readonly shell: Shell,
@@ -68,7 +70,7 @@ export class NodeTasks {
 
   /** Whether an action on this node is running. */
   isBusy(node: string): boolean {
-    return this.#busy.has(node);
+    return this.#busyNodes.has(node);
   }
 
   /**
@@ -85,7 +87,7 @@ export class NodeTasks {
     return live !== null && isReturnAction(action) && findSecondPrimaryRisk(live, action, [node], []) !== null;
   }
 
-  /** Returns the repair that safely brings back a former primary, or null for any other node. Reactive. */
+  /** Finds the repair that safely rejoins a former primary, without running it. Null for any other node. Reactive. */
   bringBack(node: string): RepairOption | null {
     return this.callbacks.bringBack(node);
   }
@@ -109,9 +111,9 @@ export class NodeTasks {
     }
     // Return to the live view, so that the user sees the effect.
     this.lab.past.returnToLive();
-    this.#busy.add(node);
+    this.#busyNodes.add(node);
     await this.shell.attempt(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
-    this.#busy.delete(node);
+    this.#busyNodes.delete(node);
   }
 
   /**
@@ -182,7 +184,7 @@ export class NodeTasks {
     return isDisruptiveAction(action) || this.isRisky(node, action) ? words.asks(title) : title;
   }
 
-  #bringBackItem(node: string): readonly MenuItem[] {
+  #listRejoinItems(node: string): readonly MenuItem[] {
     const repair = this.bringBack(node);
     return repair === null
       ? []
@@ -193,14 +195,14 @@ export class NodeTasks {
     return icons[action];
   }
 
-  #recipeActionsItem({ name: node }: NodeView): readonly MenuItem[] {
+  #listRecipeActionItems({ name: node }: NodeView): readonly MenuItem[] {
     if (!this.callbacks.hasActions(node)) return [];
     return [
       { id: 'do', title: labWords.actions.item, icon: ListChecks, run: () => this.callbacks.openNodeActions(node) },
     ];
   }
 
-  #actionItem(node: NodeView, action: NodeAction): MenuItem {
+  #buildActionItem(node: NodeView, action: NodeAction): MenuItem {
     return {
       id: action,
       title: this.shortTitle(node.name, action),
@@ -209,7 +211,7 @@ export class NodeTasks {
     };
   }
 
-  #memberItems({ name: node, auxiliary }: NodeView): readonly MenuItem[] {
+  #listMemberItems({ name: node, auxiliary }: NodeView): readonly MenuItem[] {
     if (this.lab.recipe?.canResize !== true || auxiliary !== undefined) return [];
     return [
       {
@@ -235,10 +237,11 @@ export class NodeTasks {
     const nodeView = live?.nodes.find((one) => one.name === node);
     if (live === null || nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView);
+    // Restart and the harmless actions get their own items. The other faults are in the Break menu.
     const directItems = actions
       .filter((action) => action === 'restart' || !isDisruptiveAction(action))
       .map((action) => ({
-        ...this.#actionItem(nodeView, action),
+        ...this.#buildActionItem(nodeView, action),
         lines: formatNodeActionCommands(this.lab.nodeLines, live, nodeView, action),
       }));
     const captureItem = {
@@ -261,7 +264,7 @@ export class NodeTasks {
       run: () => this.callbacks.openBreak(node),
     };
     const changeItems = [
-      ...this.#bringBackItem(node),
+      ...this.#listRejoinItems(node),
       ...directItems,
       ...(actions.some((action) => action !== 'restart' && isDisruptiveAction(action)) ? [breakItem] : []),
     ];
@@ -276,9 +279,9 @@ export class NodeTasks {
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.callbacks.openLogs(node) },
       ...(nodeView.state === 'running' || nodeView.state === 'paused' ? [captureItem] : []),
       ...(nodeView.state === 'running' ? [uploadItem] : []),
-      ...this.#recipeActionsItem(nodeView),
+      ...this.#listRecipeActionItems(nodeView),
       ...changeItems.map((item, index) => ({ ...item, separator: index === 0 })),
-      ...this.#memberItems(nodeView),
+      ...this.#listMemberItems(nodeView),
     ];
   }
 
@@ -288,12 +291,12 @@ export class NodeTasks {
     if (nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView).map((action) => {
       const title = words.of(words.titles[action], node);
-      return { ...this.#actionItem(nodeView, action), title: this.#withEllipsis(title, node, action) };
+      return { ...this.#buildActionItem(nodeView, action), title: this.#withEllipsis(title, node, action) };
     });
     return [
-      ...this.#bringBackItem(node),
+      ...this.#listRejoinItems(node),
       ...actions,
-      ...this.#memberItems(nodeView).map((item) => ({
+      ...this.#listMemberItems(nodeView).map((item) => ({
         ...item,
         title: item.id === 'remove' ? labWords.lab.columns.removeOf(node) : words.asks(words.replaceGo(node)),
       })),

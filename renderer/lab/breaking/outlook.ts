@@ -16,7 +16,8 @@ export interface FaultOutlook {
 
 /**
  * Forecasts what clients experience if a node stops responding. Like the headline, it looks for obstacles: the reasons
- * why clients cannot write.
+ * why clients cannot write. There are three cases: an obstacle exists already, writes continue (perhaps after an
+ * election or a failover), or the loss creates an obstacle.
  */
 export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
   const requirements = listWriteRequirements(view);
@@ -26,10 +27,12 @@ export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
   if (currentObstacles.length > 0) return { mark: 'danger', text: words.already };
   const obstaclesAfterLoss = listObstacles(requirements, [node]);
   if (obstaclesAfterLoss.length === 0) {
+    // The databases that need a new leader. `withoutQuorum` is only set if writes do not depend on the quorum.
     const ledDatabases = view.databases.filter((one) =>
       one.withoutQuorum === undefined ? losesLeader(getQuorum(one), [node]) : getQuorum(one).leader === node,
     );
     const failoverManager = ledDatabases.find((one) => !hasVotes(one))?.promotedBy;
+    // `words.fails` says that the database fails over.
     if (failoverManager !== undefined) return { mark: 'ok', text: words.fails };
     return { mark: 'ok', text: ledDatabases.length > 0 ? words.elects : words.goOn };
   }

@@ -74,6 +74,7 @@ export class CanvasKeys {
       case 'pan':
         callbacks.panBy(...getPanOffset(direction));
         return true;
+      // Home goes to the first node, and End to the last.
       case 'ends':
         return this.#goTo([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));
       case 'shell':

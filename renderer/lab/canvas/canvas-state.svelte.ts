@@ -114,6 +114,7 @@ export class CanvasState {
     const partitionJson = $derived(
       JSON.stringify(lab.view === null ? null : findPartitionPicture(lab.view, lab.faults)),
     );
+    // The partition with its layout. Null if there is no partition to depict, or no layout for it.
     const partition = $derived.by(() => {
       const shape = JSON.parse(partitionJson) as PartitionPicture | null;
       const layout = shape === null ? null : layoutPartition(shape, this.#usableSize);
@@ -222,6 +223,7 @@ export class CanvasState {
       ? (columns - 1) * pitch.width + nodeSize.width
       : this.#usableSize.width / zoom - 2 * sideMargin;
     const neededHeightPx = getBoardHeight(board, { stackWidthPx: nodeSize.width * zoom, boardWidthPx: width * zoom });
+    // The three candidates for the bottom edge: what the content needs, what is reserved, and the screen's edge.
     const preferredBottom =
       this.lowerLayerTop + (neededHeightPx + 8 + nodeSize.height / 2) / zoom - nodeSize.height / 2;
     const reservedBottom = bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical;
@@ -278,6 +280,7 @@ export class CanvasState {
   /** Returns the viewport that shows everything, centred, with a zoom of at most 100 %. */
   fit(): { x: number; y: number; zoom: number } {
     const { bounds, nodeSize } = this.layout;
+    // First find the rectangle around everything in world units, including nodes that the user has dragged away.
     const xs = [...this.positions.values()].map((at) => at.x);
     const ys = [...this.positions.values()].map((at) => at.y);
     const paddedHalfSize = { x: nodeSize.width / 2 + sideMargin, y: nodeSize.height / 2 + 24 };

@@ -123,12 +123,16 @@ export function buildNodeCards(
         return buildCardRole(node, database, replicas.get(key), disagreeingReplicas.has(key));
       });
       const card = { ...buildCard(view, node, roles), domain: domains.get(node.name) ?? '' };
-      const old = before.get(node.name);
-      return [node.name, old !== undefined && JSON.stringify(old) === JSON.stringify(card) ? old : card];
+      const previousCard = before.get(node.name);
+      return [
+        node.name,
+        previousCard !== undefined && JSON.stringify(previousCard) === JSON.stringify(card) ? previousCard : card,
+      ];
     }),
   );
 }
 
+/** Returns the state that the engine reports or, for a running node, whether it responds and has joined the cluster. */
 function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[]): CardState {
   if (node.state === 'unreachable') return 'unknown';
   if (node.state === 'paused') return 'paused';
@@ -138,11 +142,16 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
   if (node.cut) return 'cut';
   // A challenge conceals what Quorate observes inside the nodes.
   if (view.concealed === true) return 'running';
-  if (!node.answers.answers) return node.auxiliary === undefined && isUnlistedNode(view, node) ? 'waiting' : 'silent';
+  const responds = node.answers.answers;
+  if (!responds) {
+    const isAwaitingJoin = node.auxiliary === undefined && isUnlistedNode(view, node);
+    return isAwaitingJoin ? 'waiting' : 'silent';
+  }
   const hasNotJoined = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
   return hasNotJoined && node.client !== true ? 'waiting' : 'running';
 }
 
+/** Describes what happened to a node in this state. A running node only has an incident if its disk is faulty. */
 function describeIncident(node: NodeView, state: CardState): NodeCardModel['incident'] {
   switch (state) {
     case 'running':
@@ -178,6 +187,7 @@ function describeIncident(node: NodeView, state: CardState): NodeCardModel['inci
   }
 }
 
+/** Returns the product's status of a member. A status that is marked as outdated does not count as bad. */
 function findMemberStatus(view: LabView, node: NodeView): CardMember | null {
   const member = view.members.find(({ name }) => name === node.name);
   if (view.databases.length !== 1 || member === undefined || member.status === null || !member.answers) return null;
@@ -190,6 +200,7 @@ function findMemberStatus(view: LabView, node: NodeView): CardMember | null {
   };
 }
 
+/** Returns the position of the node's replica. Null unless the lab has exactly one database, which has no votes. */
 function findReplicationPosition({ databases }: LabView, node: NodeView): CardReplicationPosition | null {
   const [database] = databases;
   const replica = database?.replicas.find((one) => one.node === node.name);
@@ -200,7 +211,7 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardRe
   const term = String(replica.term);
   // How much this replica lacks compared with the others. It is only set while no replica is primary.
   const missingAmount = replica.sync?.lacks;
-  const rank = missingAmount === undefined ? null : formatRank(missingAmount);
+  const comparison = missingAmount === undefined ? null : formatRank(missingAmount);
   const positionText = `${name} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
   let tone: FieldTone = 'plain';
   if (missingAmount !== undefined) tone = missingAmount === 0 ? 'lead' : 'warn';
@@ -208,9 +219,9 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardRe
     counterName: name,
     term,
     logPosition: replica.log,
-    comparison: rank,
+    comparison: comparison,
     tone,
-    label: rank === null ? positionText : `${positionText}. ${compared}: ${rank}`,
+    label: comparison === null ? positionText : `${positionText}. ${compared}: ${comparison}`,
   };
 }
 
@@ -229,6 +240,7 @@ function listBalancerRoutes({ entities }: LabView): readonly CardRoute[] {
   });
 }
 
+/** Builds a node's card. The footer lists the node's services or, if the node is down, when it was last seen. */
 function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<NodeCardModel, 'domain'> {
   const managementNetwork = view.networks.find((network) => network.role === 'mgmt')?.name;
   const address =

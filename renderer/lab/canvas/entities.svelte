@@ -43,6 +43,7 @@
 {#if canvas.board !== null && chipKeys.length > 0}
   {@const { stacks, shared, left, width, bottom } = canvas.board}
   {@const { contentScale, layout } = canvas}
+  <!-- The board starts 8 px below the nodes, which can be drawn taller than the layout assumes. -->
   {@const top =
     canvas.lowerLayerTop +
     (canvas.nodeScreenSize.height * contentScale - layout.nodeSize.height) / 2 +

@@ -49,8 +49,10 @@ export function getBoardReservedHeight(
   objectCount: number,
   nodeCount: number,
 ): { readonly belowCards: number; readonly belowTiles: number } {
+  // Without objects, the space only holds a note.
   if (objectCount === 0) return { belowCards: 56, belowTiles: 56 };
-  return { belowCards: nodeCount > 4 && objectCount > 16 ? 220 : 132, belowTiles: 104 };
+  const isCrowded = nodeCount > 4 && objectCount > 16;
+  return { belowCards: isCrowded ? 220 : 132, belowTiles: 104 };
 }
 
 /**
@@ -62,9 +64,9 @@ export function indexEntitiesByKey(entities: readonly EntityView[]): ReadonlyMap
   const occurrences = new Map<string, number>();
   return new Map(
     entities.map((entity) => {
-      const number = (occurrences.get(getId(entity)) ?? 0) + 1;
-      occurrences.set(getId(entity), number);
-      return [`${getId(entity)} ${String(number)}`, entity];
+      const occurrence = (occurrences.get(getId(entity)) ?? 0) + 1;
+      occurrences.set(getId(entity), occurrence);
+      return [`${getId(entity)} ${String(occurrence)}`, entity];
     }),
   );
 }
@@ -85,6 +87,7 @@ export function buildEntityBoard(
   const shared: EntityChipModel[] = [];
   const sorted = [...indexEntitiesByKey(entities)].toSorted(([, a], [, b]) => getSortRank(a) - getSortRank(b));
   for (const [key, entity] of sorted) {
+    // `on` lists the nodes that have the object, each with the object's state there.
     const { name, kind, on, pending } = entity;
     const chip = { key, name, pending, failed: hasEntityFailed(entity) };
     const stack = sharedKinds.has(kind) ? undefined : stacks[nodes.indexOf(on[0]?.node ?? '')];

@@ -54,6 +54,7 @@
   const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
   const getTransition = (): { duration: number } => ({ duration: reducedMotion.matches ? 0 : 240 });
 
+  // Rebuilds xyflow's nodes when a card, a position or the selection changes.
   $effect(() => {
     const { cards, nodes: selected } = lab;
     const { positions } = canvas;
@@ -81,11 +82,13 @@
     if (!hasUserMovedView) untrack(() => applyViewport(fittedViewport));
   });
 
+  // Makes sure that Tab can always reach one existing node: the selected one, or else the first.
   $effect(() => {
     if (canvas.focused !== null && lab.cards.has(canvas.focused)) return;
     canvas.focused = lab.node ?? lab.cards.keys().next().value ?? null;
   });
 
+  // Tracks the size of the canvas.
   $effect(() => {
     if (element === null) return;
     const observer = new ResizeObserver(([entry]) => {
@@ -104,8 +107,8 @@
   });
 
   /**
-   * Sets the viewport both ways: @xyflow/svelte 1.7.0 draws the bound viewport, but starts the next drag from the last
-   * one passed to `setViewport`.
+   * Sets the viewport in two places, because @xyflow/svelte 1.7.0 draws the bound `viewport`, but starts the next drag
+   * from the viewport that was last passed to `setViewport`.
    */
   function applyViewport(next: Viewport): void {
     viewport = next;
@@ -137,7 +140,8 @@
     const y = at.y * viewport.zoom + viewport.y;
     const half = { x: canvas.nodeScreenSize.width / 2, y: canvas.nodeScreenSize.height / 2 };
     const { width, height } = canvas.screen;
-    if (x - half.x >= 0 && y - half.y >= 0 && x + half.x <= width && y + half.y <= height) return;
+    const isFullyVisible = x - half.x >= 0 && y - half.y >= 0 && x + half.x <= width && y + half.y <= height;
+    if (isFullyVisible) return;
     hasUserMovedView = true;
     void flow.setCenter(at.x, at.y, { zoom: viewport.zoom, ...getTransition() });
   }

@@ -97,7 +97,9 @@ const getTrunkWidth = (rows: number): number => (rows > 1 ? 12 : 0);
 
 /** Returns the distance from the centre of a row to a bus above it. Between rows, buses are closer to each other. */
 export function getBusOffset(form: NodeForm, bus = 0, row = 0): number {
-  return formBox[form].height / 2 + (form === 'card' ? 34 : 22) + bus * (row === 0 ? margin.bus : 10);
+  const gapToFirstBus = form === 'card' ? 34 : 22;
+  const busSpacing = row === 0 ? margin.bus : 10;
+  return formBox[form].height / 2 + gapToFirstBus + bus * busSpacing;
 }
 
 /**
@@ -123,8 +125,9 @@ export function layoutNodes(
     // Two rows are only worth it for more than three nodes, and only if the nodes can then remain full cards.
     if (form !== 'card' || names.length <= 3) continue;
     const columns = Math.ceil(names.length / 2);
-    if (getFitZoom(measureGrid(names.length, form, columns, reserved), screen) >= 0.9)
-      return buildGridLayout(names, form, columns, reserved);
+    const minTwoRowZoom = 0.9;
+    const twoRowZoom = getFitZoom(measureGrid(names.length, form, columns, reserved), screen);
+    if (twoRowZoom >= minTwoRowZoom) return buildGridLayout(names, form, columns, reserved);
   }
   for (const form of allowed) {
     for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.lowerLayerHeightForTiles ?? 0)) {
@@ -154,6 +157,7 @@ interface ReservedSpace {
   readonly hasTunnelArcs: boolean;
 }
 
+/** Returns the size of a grid of `count` nodes in world units, including the space around it. */
 function measureGrid(
   count: number,
   form: NodeForm,
@@ -186,13 +190,15 @@ function findBestColumns(
     const size = measureGrid(count, form, columns, reserved);
     const zoom = getFitZoom(size, screen);
     const rows = Math.ceil(count / columns);
-    const isLarger = zoom > best.zoom + 1e-6;
-    const winsTie = zoom > best.zoom - 1e-6 && rows < best.rows;
+    const roundingTolerance = 1e-6;
+    const isLarger = zoom > best.zoom + roundingTolerance;
+    const winsTie = zoom > best.zoom - roundingTolerance && rows < best.rows;
     if (isLarger || winsTie) best = { columns, zoom, rows };
   }
   return best;
 }
 
+/** Places the nodes row by row. The centre of the first node is the origin. */
 function buildGridLayout(
   names: readonly string[],
   form: NodeForm,
@@ -241,7 +247,10 @@ export function applyCustomPositions(
  * they do not touch.
  */
 export function getArcDepth(form: NodeForm, span: number): number {
-  return (form === 'card' ? 36 : 26) + Math.min(4, Math.max(0, span - 2)) * 12;
+  const baseDepth = form === 'card' ? 36 : 26;
+  // Each column beyond the second lowers the arc by one level, up to four levels.
+  const level = Math.min(4, Math.max(0, span - 2));
+  return baseDepth + level * 12;
 }
 
 /** Returns the height of the arcs below the last row, in world units. */
@@ -249,7 +258,10 @@ export function getLayoutArcHeight(layout: CanvasLayout): number {
   return layout.hasTunnelArcs ? getRowArcHeight(layout.baseForm, Math.min(layout.columns, layout.positions.size)) : 0;
 }
 
-/** Returns the height of the arcs below a row of `columns` nodes, in world units. */
+/**
+ * Returns the height of the arcs below a row of `columns` nodes, in world units. Tunnels between neighbours need no
+ * arc, so a row of two has none.
+ */
 export function getRowArcHeight(form: NodeForm, columns: number): number {
   return columns < 3 ? 0 : getArcDepth(form, columns - 1);
 }

@@ -30,21 +30,22 @@ export function summariseNodeEntities(
   node: string,
   nodeCount: number,
 ): NodeEntitySummary | null {
+  // An object's `on` lists the nodes that have it.
   const onNode = (entitiesView?.entities ?? []).filter(({ on }) => on.some((one) => one.node === node));
-  const specific = onNode.filter(
+  const notableEntities = onNode.filter(
     (one) => one.on.length < nodeCount || nodeCount === 1 || one.pending || hasEntityFailed(one, node),
   );
-  if (specific.length === 0 || entitiesView === null || entitiesView.replicated === true) return null;
-  const abnormal = specific.filter((one) => one.pending || hasEntityFailed(one, node));
+  if (notableEntities.length === 0 || entitiesView === null || entitiesView.replicated === true) return null;
+  const abnormal = notableEntities.filter((one) => one.pending || hasEntityFailed(one, node));
   const problems = abnormal.map((one) => {
     const state = one.on.find((at) => at.node === node)?.state ?? one.state ?? '';
     return `${one.kind} ${one.name} ${state}`.trim();
   });
-  const parts = [formatEntityCounts(specific), ...problems];
+  const parts = [formatEntityCounts(notableEntities), ...problems];
   return {
-    count: specific.length,
-    pending: specific.some(({ pending }) => pending),
-    failed: specific.some((one) => hasEntityFailed(one, node)),
+    count: notableEntities.length,
+    pending: notableEntities.some(({ pending }) => pending),
+    failed: notableEntities.some((one) => hasEntityFailed(one, node)),
     isStale: !entitiesView.answers,
     label: words.holds(parts.join('; '), entitiesView.answers ? null : entitiesView.observedAt),
   };

@@ -16,6 +16,7 @@
    */
   interface Props {
     card: NodeCardModel;
+    /** The node's side of a partition, and the number of its faulty links. */
     tag: FaultTag;
     /** The number that the incident card gives this node's fault, or null if it has none. */
     fault: number | null;
@@ -36,6 +37,7 @@
       ? `${incident.words} for ${formatRoughDuration(elapsedMs)}`
       : `${incident.words} ${formatObservationAge(incident.since, now)}`;
   });
+  /** Shortens `172.28.31.11` to `.11`. */
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
 </script>
 

@@ -109,7 +109,10 @@ const kindsByUrgency: readonly ReplicaKind[] = [
   'none',
 ];
 
-/** Returns the role that needs most attention, or null if there are no roles. */
+/**
+ * Returns the role that needs most attention, or null if there are no roles. A role with a warning comes first, and the
+ * others are ranked by `kindsByUrgency`.
+ */
 export function findMostUrgentRole(roles: readonly CardRole[]): CardRole | null {
   const rank = (role: CardRole): number => (role.tone === 'warn' ? -1 : kindsByUrgency.indexOf(role.kind));
   return [...roles].sort((a, b) => rank(a) - rank(b))[0] ?? null;

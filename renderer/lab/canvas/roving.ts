@@ -19,11 +19,11 @@ export function handleRovingKey(event: KeyboardEvent & { readonly currentTarget:
   if (shortcut !== 'neighbour' && shortcut !== 'ends') return;
   const buttons = [...(event.currentTarget.closest('[role="group"]')?.querySelectorAll('button') ?? [])];
   const step = ['left', 'up'].includes(getArrowDirection(event)) ? -1 : 1;
-  const next =
+  const targetButton =
     shortcut === 'ends'
       ? buttons.at(event.key === 'Home' ? 0 : -1)
       : buttons[buttons.indexOf(event.currentTarget) + step];
   event.preventDefault();
-  next?.focus();
-  next?.click();
+  targetButton?.focus();
+  targetButton?.click();
 }

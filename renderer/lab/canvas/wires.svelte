@@ -49,6 +49,7 @@
     );
   });
   const wires = $derived(buildTunnelWires(canvas.layout, canvas.positions, drawnTunnels));
+  /** E.g. `30 nodes, 2 dead`. */
   const nodeSummary = $derived.by(() => {
     const states = [...lab.cards.values()].map((card) => card.state);
     const abnormalStates = [...new Set(states)].filter((state) => state !== 'running');
@@ -57,17 +58,19 @@
   });
   const downCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
   /** Whether the gaps between the cards have their full width, so that a label fits there. */
-  const hasGaps = $derived(
+  const hasFullWidthGaps = $derived(
     canvas.form === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= formPitch.card.width,
   );
   /** Whether the label of the network and the number of tunnels fit at the two ends of the line. */
   const isBusLong = $derived(canvas.layout.bounds.width * canvas.zoom >= (areNodesCards ? 440 : 560));
   // Whether there is room for a label next to every line.
-  const hasRoomForAllLabels = $derived(hasGaps && lab.faults.sides === null && canvas.layout.rows.length === 1);
+  const hasRoomForAllLabels = $derived(
+    hasFullWidthGaps && lab.faults.sides === null && canvas.layout.rows.length === 1,
+  );
   /** Whether there is room for a label next to this line. */
   const hasRoomForLabel = (wire: TunnelWire): boolean =>
     // "unknown" is wider than the gap between two cards.
-    isArc(wire) ? canvas.zoom > 0.85 : hasGaps && wire.state !== 'unknown';
+    isArc(wire) ? canvas.zoom > 0.85 : hasFullWidthGaps && wire.state !== 'unknown';
   /**
    * Whether a wire is an arc below the row, rather than a straight line. Only an arc has a curve (`C`) in its SVG path.
    */
@@ -117,6 +120,7 @@
 </Lines>
 
 {#each buses as bus, index (bus.network.name)}
+  <!-- The label of a lower bus lies between two buses, where there is less space. -->
   {@const isBetween = index < buses.length - 1}
   {@const place = isBetween ? bus.between : bus.start}
   <span class="label start" style="left:{place.x}px;top:{place.y}px">
@@ -146,7 +150,9 @@
 {/if}
 {#if areNodesCards}
   {#each wires as wire (wire.key)}
-    {#if (wire.state === 'up' ? hasRoomForAllLabels : hasRoomForLabel(wire)) && !isSummarised}
+    <!-- A faulty tunnel is labelled wherever its label fits, but healthy tunnels only if all labels fit. -->
+    {@const doesLabelFit = wire.state === 'up' ? hasRoomForAllLabels : hasRoomForLabel(wire)}
+    {#if doesLabelFit && !isSummarised}
       <span class="wire {wire.state}" class:faded={isDimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
         {getTunnelLabel(wire)}
       </span>

@@ -55,6 +55,7 @@ export function buildNetworkBus(
   busCount = 1,
 ): NetworkBus {
   const areNodesCards = layout.baseForm === 'card' || layout.baseForm === 'small';
+  // Cards get a line above each row. Smaller nodes only get one above the first row.
   const lineYs = (areNodesCards ? layout.rows : layout.rows.slice(0, 1)).map(
     (y, row) => y - getBusOffset(layout.baseForm, index, row) - (layout.linkRouting?.busLift ?? 0),
   );
@@ -75,11 +76,11 @@ export function buildNetworkBus(
         const x = at.x + (layout.linkRouting?.busLineOffsetX ?? 0) + index * dropGap;
         return { node, ring: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(at.y)}` };
       });
-  const first = [...positions.values()][0] ?? { x: left, y: top };
+  const firstNodeCentre = [...positions.values()][0] ?? { x: left, y: top };
   return {
     path,
     start: { x: left, y: top },
-    between: { x: first.x + (layout.linkRouting?.busLineOffsetX ?? 0) + dropGap + 10, y: top },
+    between: { x: firstNodeCentre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + dropGap + 10, y: top },
     drops,
   };
 }
@@ -130,9 +131,10 @@ export function buildTunnelWires(
     ];
   });
   const rank = { up: 0, unknown: 1, half: 2, down: 3 } as const;
-  return wires.sort((x, y) => rank[x.state] - rank[y.state]);
+  return wires.sort((one, other) => rank[one.state] - rank[other.state]);
 }
 
+/** Returns the SVG path and the label position of one tunnel. `from` is the centre of the left node. */
 function routeTunnel(layout: CanvasLayout, from: WorldPoint, to: WorldPoint): { path: string; label: WorldPoint } {
   const columnSpan = (to.x - from.x) / layout.pitch.width;
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
@@ -146,11 +148,12 @@ function routeTunnel(layout: CanvasLayout, from: WorldPoint, to: WorldPoint): { 
   const nodeBottom = from.y + nodeSize.height / 2;
   const arcY = nodeBottom + getArcDepth(layout.baseForm, Math.round(columnSpan));
   const curveWidth = Math.min(108, (to.x - from.x) / 4);
-  const start = from.x + nodeSize.width * 0.33;
-  const end = to.x - nodeSize.width * 0.33;
+  const offsetFromCentre = nodeSize.width * 0.33;
+  const startX = from.x + offsetFromCentre;
+  const endX = to.x - offsetFromCentre;
   // The arc goes down from the left node, curves into a horizontal line, and curves up into the right node.
   const path =
-    `M${coord(start)} ${coord(from.y)}V${coord(nodeBottom)}C${coord(start)} ${coord(arcY)} ${coord(start + curveWidth * 0.45)} ${coord(arcY)} ${coord(start + curveWidth)} ${coord(arcY)}` +
-    `H${coord(end - curveWidth)}C${coord(end - curveWidth * 0.45)} ${coord(arcY)} ${coord(end)} ${coord(arcY)} ${coord(end)} ${coord(nodeBottom)}V${coord(to.y)}`;
-  return { path, label: { x: start + curveWidth + 24, y: arcY } };
+    `M${coord(startX)} ${coord(from.y)}V${coord(nodeBottom)}C${coord(startX)} ${coord(arcY)} ${coord(startX + curveWidth * 0.45)} ${coord(arcY)} ${coord(startX + curveWidth)} ${coord(arcY)}` +
+    `H${coord(endX - curveWidth)}C${coord(endX - curveWidth * 0.45)} ${coord(arcY)} ${coord(endX)} ${coord(arcY)} ${coord(endX)} ${coord(nodeBottom)}V${coord(to.y)}`;
+  return { path, label: { x: startX + curveWidth + 24, y: arcY } };
 }

@@ -35,6 +35,7 @@
   let isOnlyBetweenNodes = $state(initial.link === true);
   let network = $state(initial.network ?? null);
   let filter = $state(initial.filter ?? '');
+  /** The requested duration if the list offers it, and otherwise the default. */
   let seconds = $state(words.durations.find(([one]) => one === initial.seconds)?.[0] ?? captureLimits.seconds.usual);
   let isStarting = $state(false);
   let error = $state.raw<WireError | null>(null);

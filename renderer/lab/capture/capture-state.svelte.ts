@@ -14,7 +14,7 @@ export const captureViews = ['packets', 'sequence', 'traffic'] as const;
  */
 export class CaptureState {
   #capture = $state.raw<CaptureView | null>(null);
-  #starting = $state.raw<string | null>(null);
+  #startingMessage = $state.raw<string | null>(null);
   #isSaving = $state(false);
   /** The initial values of the capture dialog, or null while it is closed. */
   asked = $state.raw<CaptureRequest | null>(null);
@@ -32,7 +32,7 @@ export class CaptureState {
   }
   /** The progress message while a new capture is starting, otherwise null. */
   get starting(): string | null {
-    return this.#starting;
+    return this.#startingMessage;
   }
   get isSaving(): boolean {
     return this.#isSaving;
@@ -43,10 +43,10 @@ export class CaptureState {
    * walkthrough started it. Call it in an `$effect`.
    */
   readonly watch = (): (() => void) => {
-    let isFirst = true;
+    let isInitialUpdate = true;
     return this.lab.client.subscribe('capture', { lab: this.lab.name }, ({ capture, starting }) => {
-      const isNew = !isFirst && capture !== null && capture.id !== untrack(() => this.#capture?.id);
-      [this.#capture, this.#starting, isFirst] = [capture, starting, false];
+      const isNew = !isInitialUpdate && capture !== null && capture.id !== untrack(() => this.#capture?.id);
+      [this.#capture, this.#startingMessage, isInitialUpdate] = [capture, starting, false];
       if (isNew) this.showTab();
     });
   };
@@ -80,11 +80,14 @@ export class CaptureState {
 
   /** Returns the command palette's entries for starting a capture. */
   actions(): readonly PaletteAction[] {
-    const nodes = (this.lab.live?.nodes ?? []).map(({ name }): PaletteAction => {
+    const nodeActions = (this.lab.live?.nodes ?? []).map(({ name }): PaletteAction => {
       return { id: `capture:${name}`, title: words.on(name), group: name, run: () => this.open({ nodes: [name] }) };
     });
-    const also = 'tcpdump wireshark pcap';
-    return [{ id: 'capture', title: words.item, group: this.lab.name, also, run: () => this.open() }, ...nodes];
+    const searchTerms = 'tcpdump wireshark pcap';
+    return [
+      { id: 'capture', title: words.item, group: this.lab.name, also: searchTerms, run: () => this.open() },
+      ...nodeActions,
+    ];
   }
 }
 

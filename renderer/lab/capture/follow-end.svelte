@@ -27,8 +27,10 @@
   }: {
     currentTarget: HTMLElement;
   }): void {
-    if (scrollHeight - scrollTop - clientHeight < 4) follows = true;
-    else if (scrollTop < top) follows = false;
+    const isAtEnd = scrollHeight - scrollTop - clientHeight < 4;
+    const hasScrolledUp = scrollTop < top;
+    if (isAtEnd) follows = true;
+    else if (hasScrolledUp) follows = false;
     top = scrollTop;
   }
 

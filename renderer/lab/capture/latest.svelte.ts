@@ -7,7 +7,7 @@ import { toWireError } from '../../../shared/errors.ts';
 export class LatestResponse<T> {
   #value = $state.raw<T | null>(null);
   #error = $state.raw<string | null>(null);
-  #next: (() => Promise<T>) | null = null;
+  #pendingRequest: (() => Promise<T>) | null = null;
   #isRunning = false;
 
   get value(): T | null {
@@ -19,14 +19,14 @@ export class LatestResponse<T> {
   }
 
   submit(request: () => Promise<T>): void {
-    this.#next = request;
+    this.#pendingRequest = request;
     if (!this.#isRunning) void this.#run();
   }
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    for (let request = this.#next; request !== null; request = this.#next) {
-      this.#next = null;
+    for (let request = this.#pendingRequest; request !== null; request = this.#pendingRequest) {
+      this.#pendingRequest = null;
       try {
         this.#value = await request();
         this.#error = null;

@@ -12,8 +12,8 @@
   }
   let { capture }: Props = $props();
 
-  /** Only the visible rows are fetched and drawn, plus `overscanRows` more at each end. */
   const rowHeightPx = 20;
+  /** Only the visible rows are fetched and drawn, plus this many at each end. */
   const overscanRows = 20;
   const columns = ['number', 'time', 'from', 'to', 'service', 'bytes', 'text'] as const;
   const lab = getLab();

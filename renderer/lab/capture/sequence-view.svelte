@@ -29,8 +29,10 @@
   /** The index of the first row, fixed when the user scrolls up. It is ignored while the diagram follows its end. */
   let pinnedRowIndex = $state<number | null>(null);
 
+  /** `capture.decoded` lists the services whose messages could be decoded. */
   const service = $derived(chosenService ?? capture.decoded[0] ?? null);
-  // `earlier` is the number of rows before the fetched ones, and so the index of the first fetched row.
+  // `parties` are the senders and receivers, each with a column. `earlier` is the number of rows before the fetched
+  // ones, and so the index of the first fetched row.
   const { parties, rows, earlier } = $derived(sequence.value ?? { parties: [], rows: [], earlier: 0 });
   const from = $derived(follows ? null : pinnedRowIndex);
   let rowCount = $state(pageSize);

@@ -9,16 +9,18 @@ export const formatSinceFirstPacket = (micros: number, first: number | null): st
 
 /** Formats the time between two messages, e.g. `+0.3 ms` or `+1.03 s`. */
 export function formatMessageGap(micros: number): string {
+  // From 99.95 ms on, the value would be rounded to 100.0 ms.
   return micros < 99_950 ? `+${(micros / 1000).toFixed(1)} ms` : `+${formatPreciseDuration(micros / 1000)}`;
 }
 
 /** Describes a message that was lost or retransmitted. Returns an empty string if it arrived normally. */
 export function describeMessageFate({ fate, micros, ackedMicros }: MessageRow): string {
   if (fate === null) return '';
-  const later =
+  const acknowledgement =
     ackedMicros === null ? null : `acknowledged after ${formatPreciseDuration((ackedMicros - micros) / 1000)}`;
-  if (fate === 'lost') return later === null ? 'lost in the cut' : `lost in the cut, sent again, ${later}`;
-  return `sent again, ${later ?? 'not acknowledged'}`;
+  if (fate === 'lost')
+    return acknowledgement === null ? 'lost in the cut' : `lost in the cut, sent again, ${acknowledgement}`;
+  return `sent again, ${acknowledgement ?? 'not acknowledged'}`;
 }
 
 /** The texts of the packet capture dialog and the dock's Capture tab. */

@@ -18,15 +18,15 @@
   let script = $state.raw<string | null>(null);
   let error = $state.raw<WireError | null>(null);
   /** The script as it was last copied to the clipboard. */
-  let copied = $state<string | null>(null);
+  let copiedScript = $state<string | null>(null);
 
   $effect(() => lab.client.subscribe('history', { lab: lab.name }, (value) => (history = value)));
   const nodeCount = $derived(lab.live?.nodes.length ?? 0);
   $effect(() => {
     // The script changes when a node is added or removed.
-    if (nodeCount > 0) void load();
+    if (nodeCount > 0) void loadScript();
   });
-  async function load(): Promise<void> {
+  async function loadScript(): Promise<void> {
     try {
       script = (await lab.client.call('lab.script', { lab: lab.name })).script;
       error = null;
@@ -34,13 +34,13 @@
       error = toWireError(thrown);
     }
   }
-  async function copy(): Promise<void> {
+  async function copyScript(): Promise<void> {
     if (script === null) return;
     const written = await navigator.clipboard.writeText(script).then(
       () => true,
       () => false,
     );
-    if (written) copied = script;
+    if (written) copiedScript = script;
     else shell.toasts.show({ mark: 'warn', title: words.noCopy });
   }
 
@@ -62,7 +62,9 @@
         isAtEnd: isAtEnd || (scrollState.isAtEnd && list.scrollTop >= scrollState.top),
       };
     };
-    const observer = new ResizeObserver(() => scrollState.isAtEnd && list.scrollTo({ top: list.scrollHeight }));
+    const observer = new ResizeObserver(() => {
+      if (scrollState.isAtEnd) list.scrollTo({ top: list.scrollHeight });
+    });
     for (const part of [list, ...list.children]) observer.observe(part);
     list.addEventListener('scroll', onScroll);
     return () => observer.disconnect();
@@ -73,8 +75,8 @@
   <header>
     <span class="sub t12 cut" {title}>{title}</span>
     <span class="right">
-      <Button small icon={Copy} disabled={script === null} onclick={() => void copy()}>
-        {script !== null && copied === script ? words.copied : words.copy}
+      <Button small icon={Copy} disabled={script === null} onclick={() => void copyScript()}>
+        {script !== null && copiedScript === script ? words.copied : words.copy}
       </Button>
     </span>
   </header>

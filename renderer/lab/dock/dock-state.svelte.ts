@@ -25,13 +25,15 @@ import { dockWords } from './words.ts';
 
 /**
  * The state of a lab's dock, the panel at the bottom of the screen: its tabs, its shell sessions, and whether typing is
- * broadcast to all shells.
+ * broadcast to all shells. A shell is a terminal on a node, identified by a random key. The field `shell` is something
+ * else: the app's object for dialogs and the theme.
  */
 export class DockState {
   #tabs = $state.raw<DockTabs>(defaultDockTabs);
-  #broadcast = $state(false);
+  #isBroadcasting = $state(false);
   /** The key of the shell whose search bar is open, or null. */
   searchedShellKey = $state<string | null>(null);
+  /** The stored tabs (`#tabs`), plus the optional ones that the lab has now. `left` and `right` are the shown tabs. */
   readonly tabs: DockTabs;
   readonly sessions = new SvelteMap<string, ShellSession>();
   private readonly client: BackendClient;
@@ -57,13 +59,13 @@ export class DockState {
   }
 
   get isBroadcasting(): boolean {
-    return this.#broadcast;
+    return this.#isBroadcasting;
   }
 
   /** Whether the dock needs little height, because it shows only its tab bar or the flight recorder. */
   get isCompact(): boolean {
     const { left, right } = this.tabs;
-    const isRecorder = left === 'recorder' && right === null && !this.#broadcast;
+    const isRecorder = left === 'recorder' && right === null && !this.#isBroadcasting;
     return !this.screen.sizes.dockShown || (isRecorder && !this.screen.isDockMaximised);
   }
 
@@ -106,7 +108,7 @@ export class DockState {
   }
 
   #forwardInput(from: ShellSession, data: string): void {
-    const targets = this.#broadcast ? this.sessions.values() : [from];
+    const targets = this.#isBroadcasting ? this.sessions.values() : [from];
     for (const session of targets) session.write(data);
   }
 
@@ -139,7 +141,7 @@ export class DockState {
 
   show(id: string): void {
     // Showing another kind of tab hides the terminals, so stop broadcasting to them.
-    if (!this.sessions.has(id)) this.#broadcast = false;
+    if (!this.sessions.has(id)) this.#isBroadcasting = false;
     this.#storeTabs(showTab(this.#tabs, id));
   }
   /** Shows the n-th tab, counted from 1. Returns its id. */
@@ -153,10 +155,12 @@ export class DockState {
    * @param nodes the running nodes
    */
   split(nodes: readonly string[]): void {
-    const [firstShell, ...others] = this.#tabs.shells;
+    const [firstShell, ...otherShells] = this.#tabs.shells;
     // `left` and `right` are the ids of the tabs in the dock's two halves, and `right` is null while it is not split.
-    if (this.#tabs.right === null && firstShell?.key === this.#tabs.left && others.length === 0)
-      this.#addShellInBackground(nodes[(nodes.indexOf(firstShell.node) + 1) % nodes.length] ?? firstShell.node);
+    if (this.#tabs.right === null && firstShell?.key === this.#tabs.left && otherShells.length === 0) {
+      const nextNode = nodes[(nodes.indexOf(firstShell.node) + 1) % nodes.length];
+      this.#addShellInBackground(nextNode ?? firstShell.node);
+    }
     this.#storeTabs(toggleSplit(this.#tabs));
   }
   move(key: string, by: -1 | 1): void {
@@ -189,15 +193,15 @@ export class DockState {
     this.#storeTabs(closeShell(this.#tabs, key));
     this.sessions.delete(key);
     session?.dispose();
-    if (this.sessions.size === 0) this.#broadcast = false;
+    if (this.sessions.size === 0) this.#isBroadcasting = false;
   }
 
   /**
    * Starts or stops broadcasting typed input to all terminals. Starting opens a shell on each of `nodes` that has none.
    */
   toggleBroadcast(nodes: readonly string[]): void {
-    this.#broadcast = !this.#broadcast;
-    if (!this.#broadcast) return;
+    this.#isBroadcasting = !this.#isBroadcasting;
+    if (!this.#isBroadcasting) return;
     for (const node of nodes)
       if (!this.#tabs.shells.some((shell) => shell.node === node)) this.#addShellInBackground(node);
     this.#storeTabs(sortShells(this.#tabs));

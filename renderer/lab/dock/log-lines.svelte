@@ -26,6 +26,7 @@
   const words = dockWords.log;
   let list = $state<HTMLElement | null>(null);
   let maxShown = $state(pageSize);
+  /** The index of the marked line, or -1 if there is none. */
   const markedIndex = untrack(() => (marked === null ? -1 : lines.indexOf(marked)));
   /**
    * The lines as they were when the user scrolled up, so that the text does not move while it is read. Null while
@@ -40,17 +41,19 @@
   const availableLines = $derived(
     frozenLines === null ? lines : frozenLines.slice(0, frozenLines.length - hiddenLaterCount),
   );
-  const shown = $derived(availableLines.slice(-maxShown));
-  const nodeWidth = $derived(Math.max(...shown.map(({ node }) => node.length)));
-  const fileWidth = $derived(Math.max(...shown.map(({ file }) => file.length)));
+  const shownLines = $derived(availableLines.slice(-maxShown));
+  const nodeWidth = $derived(Math.max(...shownLines.map(({ node }) => node.length)));
+  const fileWidth = $derived(Math.max(...shownLines.map(({ file }) => file.length)));
 
-  const scrollToEnd = () => frozenLines === null && list?.scrollTo({ top: list.scrollHeight });
+  function scrollToEndIfFollowing(): void {
+    if (frozenLines === null) list?.scrollTo({ top: list.scrollHeight });
+  }
   $effect(() => {
-    void shown;
-    scrollToEnd();
+    void shownLines;
+    scrollToEndIfFollowing();
   });
   $effect(() => {
-    const resizeObserver = new ResizeObserver(scrollToEnd);
+    const resizeObserver = new ResizeObserver(scrollToEndIfFollowing);
     if (list !== null) resizeObserver.observe(list);
     return () => resizeObserver.disconnect();
   });
@@ -70,11 +73,13 @@
   }): void {
     // While a line is marked, scrolling does not resume the following. Only the button does.
     if (markedIndex !== -1) return;
-    if (scrollHeight - scrollTop - clientHeight < 8) frozenLines = null;
+    const isAtEnd = scrollHeight - scrollTop - clientHeight < 8;
+    if (isAtEnd) frozenLines = null;
     else if (scrollTop < lastScrollTop) frozenLines ??= lines;
     lastScrollTop = scrollTop;
   }
 
+  /** Draws one more page at the top, without moving the lines that are in view. */
   async function showEarlier(): Promise<void> {
     const distanceFromEnd = (list?.scrollHeight ?? 0) - (list?.scrollTop ?? 0);
     frozenLines ??= lines;
@@ -117,7 +122,7 @@
   {#if availableLines.length > maxShown}
     <Button small onclick={() => void showEarlier()}>{words.earlier(availableLines.length - maxShown)}</Button>
   {:else if completeFrom !== null}<p class="sub">{words.missing(formatTimeOfDay(completeFrom))}</p>{/if}
-  {#each shown as line (line)}
+  {#each shownLines as line (line)}
     <div class="line {line.level}" class:marked={line === marked} aria-current={line === marked || undefined}>
       <span class="time">{line.untimed ? '' : formatTime(line.at)}</span>
       <span class="node">{line.node}</span>

@@ -38,13 +38,15 @@
    */
   let olderLines = $state.raw<readonly LogLine[] | null>(null);
   const isTooOld = $derived(logs !== null && wanted !== null && findQuotedLine(logs.lines, wanted) === null);
+  // Fetches the older lines: requests a long history of the quoted node's logs, and keeps the lines that precede
+  // `logs`.
   $effect(() => {
     olderLines = null;
     if (!isTooOld || wanted === null) return;
     const log = { node: wanted.node, file: wanted.log?.file ?? null };
     const onBatch = (batch: LogBatch) => {
-      const [first] = filterLogs(logs?.lines ?? [], log);
-      olderLines ??= filterLogs(batch.lines, log).filter(({ at }) => at < (first?.at ?? Infinity));
+      const [oldestLoadedLine] = filterLogs(logs?.lines ?? [], log);
+      olderLines ??= filterLogs(batch.lines, log).filter(({ at }) => at < (oldestLoadedLine?.at ?? Infinity));
       // Only the first batch is needed.
       queueMicrotask(() => stop());
     };
@@ -62,9 +64,11 @@
     ...new Set([...(lab.live?.nodes ?? []).map(({ name }) => name), ...(logs?.lines ?? []).map((line) => line.node)]),
   ]);
   const shownNode = $derived(node !== null && nodes.includes(node) ? node : null);
+  /** The time at which the lines end while a past view is shown. It is extended to include the marked line. */
   const until = $derived(lab.past.shown === null ? null : Math.max(lab.past.shown, marked?.at ?? 0));
   const filter = $derived({ node: shownNode, file, level, text, until, wanted, marked });
   const lines = $derived(filterLogs(allLines, filter));
+  /** The backend's remarks on the logs: those about the shown node, and all failures. */
   const notes = $derived((logs?.notes ?? []).filter((note) => note.node === shownNode || note.failed));
   const isFiltered = $derived(shownNode !== null || file !== null || level !== 'debug' || text.trim() !== '');
   const completeFrom = $derived(logs?.completeFrom ?? null);

@@ -13,7 +13,8 @@ import { isUserInput } from './user-input.ts';
 
 /**
  * The state of a shell session. `opening`: the shell has been requested. `away`: disconnected from the backend, and
- * reconnecting automatically. `failed`: the request failed. The backend reports the other states.
+ * reconnecting automatically. `failed`: the request failed. The backend reports the other states: `open`, `closed`, and
+ * `waiting` while the node is not running.
  */
 export type ShellSessionState = 'opening' | TerminalInfo['state'] | 'away' | 'failed';
 
@@ -136,6 +137,7 @@ export class ShellSession {
   /** Adapts the terminal to the size of its element. */
   fit(): void {
     const size = this.#fitAddon.proposeDimensions();
+    // A hidden or collapsed element has no usable size.
     if (size === undefined || !Number.isFinite(size.cols) || size.cols < 2 || size.rows < 1) return;
     this.terminal.resize(Math.min(1000, size.cols), Math.min(500, size.rows));
   }
@@ -153,7 +155,7 @@ export class ShellSession {
       this.#unwatch = this.client.subscribe(
         'terminal',
         { terminalId: info.terminalId },
-        (next) => this.#applyInfo(next),
+        (updatedInfo) => this.#applyInfo(updatedInfo),
         (error) => this.#handleSubscriptionEnd(error),
       );
       this.#applyInfo(info);
@@ -164,6 +166,7 @@ export class ShellSession {
     }
   }
 
+  /** Takes over the backend's state of the shell, attaches to its stream, and types a command that was waiting. */
   #applyInfo(info: TerminalInfo): void {
     this.#info = info;
     this.#title = info.title;
@@ -185,6 +188,7 @@ export class ShellSession {
     else this.#state = 'closed';
   }
 
+  /** Connects the terminal to the shell's stream, and sends the input that was queued. */
   #attach(terminalId: string): void {
     // The stream starts by replaying the whole screen, so clear the terminal first.
     this.terminal.reset();
@@ -233,6 +237,7 @@ export class ShellSession {
     this.client.call('terminal.resize', { terminalId, cols, rows }).catch(() => undefined);
   }
 
+  /** Switches to xterm's WebGL renderer, unless the terminal is hidden or disposed while the renderer loads. */
   async #useGpu(): Promise<void> {
     if (this.#webgl !== null || !hasGpu()) return;
     const { WebglAddon } = await import('@xterm/addon-webgl');

@@ -24,6 +24,7 @@
 
   let container = $state<HTMLElement | null>(null);
 
+  // Mounts and fits the terminal when the panel's size changes, at most once per frame. A hidden panel has no width.
   $effect(() => {
     const element = container;
     if (element === null) return;

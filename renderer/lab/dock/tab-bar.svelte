@@ -31,7 +31,7 @@
 
   /**
    * The width that each element needs, in CSS pixels. `named` and `icons` are the widths of a fixed tab with and
-   * without its title.
+   * without its title. `button` is the button after the tabs, and `more` that of the overflow menu.
    */
   const widthsPx = { shell: 112, named: 112, icons: 40, button: 92, more: 48 } as const;
   const icons: Readonly<Record<string, typeof List>> = {
@@ -75,6 +75,12 @@
     void tick().then(() => document.getElementById(`tab-${id}`)?.focus());
   }
 
+  /** Closes a shell's tab on a click with the middle mouse button. */
+  function closeOnMiddleClick(event: MouseEvent, id: string): void {
+    const isMiddleButton = event.button === 1;
+    if (isMiddleButton && dock.sessions.has(id)) void dock.close(id);
+  }
+
   function onkeydown(event: KeyboardEvent, id: string): void {
     const shortcut = findShortcut('tab', event);
     const step = event.key === 'ArrowRight' ? 1 : -1;
@@ -116,7 +122,7 @@
             .filter(Boolean)
             .join(' · ')}
           onclick={() => onShow(id, true)}
-          onauxclick={(event) => event.button === 1 && session !== undefined && void dock.close(id)}
+          onauxclick={(event) => closeOnMiddleClick(event, id)}
           onkeydown={(event) => onkeydown(event, id)}
         >
           <Icon icon={session !== undefined ? shellIcon : (icons[id] ?? FileText)} size={14} />

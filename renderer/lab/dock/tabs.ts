@@ -57,7 +57,10 @@ export function listTabIds(tabs: DockTabs): readonly string[] {
 /** Returns a tab's title, e.g. `node-1`, or `node-1 (2)` for a second shell on the same node. */
 export function getTabTitle(tabs: DockTabs, key: string): string {
   const shell = tabs.shells.find((one) => one.key === key);
-  if (shell === undefined) return dockWords[[...permanentTabs, ...optionalTabs].find((tab) => tab === key) ?? 'logs'];
+  if (shell === undefined) {
+    const fixedTab = [...permanentTabs, ...optionalTabs].find((tab) => tab === key);
+    return dockWords[fixedTab ?? 'logs'];
+  }
   const shellsOnNode = tabs.shells.filter((one) => one.node === shell.node);
   const index = shellsOnNode.indexOf(shell);
   return index === 0 ? shell.node : `${shell.node} (${String(index + 1)})`;
@@ -96,8 +99,8 @@ export function closeShell(tabs: DockTabs, key: string): DockTabs {
 }
 
 /**
- * Splits the dock and shows the next shell at the right, or unsplits it. The right half only gets another kind of tab
- * if there is no shell for it.
+ * Splits the dock, or unsplits it if it is split. The right half shows the first of these that exists: the next shell,
+ * the previous shell, or a fixed tab that is not at the left.
  */
 export function toggleSplit(tabs: DockTabs): DockTabs {
   if (tabs.right !== null) return { ...tabs, right: null };

@@ -18,24 +18,33 @@ export interface RoutingSpace {
 /** A path from the edge of one node to the edge of another. Each segment is horizontal or vertical. */
 export type OrthogonalPath = readonly WorldPoint[];
 
-/** The distance between two horizontal lines, which leaves room for their labels. */
+/**
+ * The distance between two lanes, which leaves room for their labels. A lane is a level below the nodes on which a line
+ * runs horizontally.
+ */
 const lanePitchPx = 22;
 
 /**
  * The points at which a line can leave a node, as fractions of its width from its centre. They avoid the centre, where
  * the line to the network starts, and 0.33, where tunnels start.
  */
-const insets = [0.24, 0.14, 0.06, 0.42];
+const exitFractions = [0.24, 0.14, 0.06, 0.42];
 
-/** Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them. */
+/**
+ * Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them.
+ * There are four shapes: stacked (one node is above the other), bracket (U-shaped), step (down, across and down) and
+ * corner (L-shaped). A number that is multiplied by `scale` is a distance in CSS pixels.
+ * @param from the centre of the first node
+ * @param to the centre of the second node
+ */
 export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: RoutingSpace): readonly OrthogonalPath[] {
   // The helpers expect `from` to be the upper node.
   if (from.y > to.y) return listCandidatePaths(to, from, space).map((path) => path.toReversed());
   const { nodeSize } = space;
   const xDirection = to.x < from.x ? -1 : 1;
-  const ends = insets.map((inset) => ({
-    start: from.x + xDirection * inset * nodeSize.width,
-    end: to.x - xDirection * inset * nodeSize.width,
+  const ends = exitFractions.map((fraction) => ({
+    start: from.x + xDirection * fraction * nodeSize.width,
+    end: to.x - xDirection * fraction * nodeSize.width,
   }));
   return [
     ...(Math.abs(to.x - from.x) < nodeSize.width ? listStackedPaths(from, to, space) : []),
@@ -65,8 +74,9 @@ function listBracketPaths(
     { x: to.x, y: to.y + side * halfHeight },
   ];
   const firstLaneY = to.y + halfHeight + (to.y >= lastRowY ? arcHeight : 0) + 14 * scale;
+  const fitsAboveRow = heightAboveRow >= 26 * scale;
   return [
-    ...(heightAboveRow >= 26 * scale ? [bracket(-1, from.y - halfHeight - heightAboveRow / 2 - scale)] : []),
+    ...(fitsAboveRow ? [bracket(-1, from.y - halfHeight - heightAboveRow / 2 - scale)] : []),
     // Between rows of compact nodes there is space for a line, but not for a label.
     ...(to.y < lastRowY ? [bracket(1, to.y + halfHeight + 7 * scale)] : []),
     ...[0, 1, 2, 3].map((lane) => bracket(1, firstLaneY + lane * lanePitchPx * scale)),
@@ -74,13 +84,13 @@ function listBracketPaths(
 }
 
 /**
- * Lists the paths that go down from the upper node and enter the lower one from above.
- * @param edge the x coordinate of the lower node's side that faces the upper one
+ * Lists the paths that go down from the upper node and enter the lower node from above.
+ * @param facingEdgeX the x coordinate of the lower node's side that faces the upper node
  */
 function listStepPaths(
   from: WorldPoint,
   to: WorldPoint,
-  edge: number,
+  facingEdgeX: number,
   { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   const start = { x: from.x, y: from.y + nodeSize.height / 2 };
@@ -88,17 +98,17 @@ function listStepPaths(
   const gap = end.y - start.y;
   if (gap <= 0) return [];
   const clearance = Math.min(gap / 2, 14 * scale);
-  const [upper, lower] = [start.y + clearance, end.y - clearance];
-  const passingX = edge + Math.sign(edge - to.x) * 6 * scale;
+  const [upperY, lowerY] = [start.y + clearance, end.y - clearance];
+  const passingX = facingEdgeX + Math.sign(facingEdgeX - to.x) * 6 * scale;
   return [
-    ...[upper, lower].map((y) => [start, { x: start.x, y }, { x: end.x, y }, end]),
+    ...[upperY, lowerY].map((y) => [start, { x: start.x, y }, { x: end.x, y }, end]),
     // This path runs beside the lower node's column, to pass the rows in between.
     [
       start,
-      { x: start.x, y: upper },
-      { x: passingX, y: upper },
-      { x: passingX, y: lower },
-      { x: end.x, y: lower },
+      { x: start.x, y: upperY },
+      { x: passingX, y: upperY },
+      { x: passingX, y: lowerY },
+      { x: end.x, y: lowerY },
       end,
     ],
   ];
@@ -138,14 +148,18 @@ function listCornerPaths(
   { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   if (Math.abs(to.x - from.x) < nodeSize.width) return [];
-  const corner = (leaves: WorldPoint, enters: WorldPoint): readonly OrthogonalPath[] => {
-    const [xDirection, yDirection] = [Math.sign(enters.x - leaves.x), Math.sign(enters.y - leaves.y)];
+  // The line starts and ends off-centre, on the halves of the two nodes that face each other.
+  const corner = (sourceCentre: WorldPoint, targetCentre: WorldPoint): readonly OrthogonalPath[] => {
+    const [xDirection, yDirection] = [
+      Math.sign(targetCentre.x - sourceCentre.x),
+      Math.sign(targetCentre.y - sourceCentre.y),
+    ];
     const start = {
-      x: leaves.x + xDirection * 0.22 * nodeSize.width,
-      y: leaves.y + (yDirection * nodeSize.height) / 2,
+      x: sourceCentre.x + xDirection * 0.22 * nodeSize.width,
+      y: sourceCentre.y + (yDirection * nodeSize.height) / 2,
     };
-    const y = enters.y + yDirection * 0.3 * nodeSize.height;
-    const end = { x: enters.x - (xDirection * nodeSize.width) / 2, y };
+    const y = targetCentre.y + yDirection * 0.3 * nodeSize.height;
+    const end = { x: targetCentre.x - (xDirection * nodeSize.width) / 2, y };
     const isFirstSegmentTooShort = (y - start.y) * yDirection < 12 * scale;
     return isFirstSegmentTooShort ? [] : [[start, { x: start.x, y }, end]];
   };

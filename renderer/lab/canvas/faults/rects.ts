@@ -26,7 +26,9 @@ export function getBoundingRect(points: readonly WorldPoint[], margin: BoxSize =
   };
 }
 
-/** Whether two rectangles overlap. Rectangles that only touch do not. */
+/**
+ * Whether two rectangles overlap by more than half a unit. Rectangles that only touch, give or take rounding, do not.
+ */
 export function isOverlapping(a: WorldRect, b: WorldRect): boolean {
   return a.left < b.right - 0.5 && b.left < a.right - 0.5 && a.top < b.bottom - 0.5 && b.top < a.bottom - 0.5;
 }

@@ -55,11 +55,11 @@ export function routeFaultLines<Link extends LinkToRoute>(
     texts: [...texts],
     lines: [],
   };
-  const placed = links.flatMap((link) => {
+  const linksWithEnds = links.flatMap((link) => {
     const [from, to] = [positions.get(link.from), positions.get(link.to)];
     return from === undefined || to === undefined ? [] : [{ link, from, to }];
   });
-  const routes = placed
+  const routes = linksWithEnds
     .toSorted((a, b) => getLength([a.from, a.to]) - getLength([b.from, b.to]))
     .map(({ link, from, to }): FaultLineRoute<Link> => {
       const candidates = listCandidatePaths(from, to, space).map((points) => {
@@ -118,15 +118,16 @@ function findLabelSpot(
   );
   const obstacles = [...nodes, ...texts, ...lines, ...arrowheads];
   for (const hasText of [true, false]) {
-    const free = spots.find((at) => {
+    const freeSpot = spots.find((at) => {
       const rect = getLabelRect(at, hasText ? text : '', scale);
       return !obstacles.some((other) => isOverlapping(rect, other));
     });
-    if (free !== undefined) return { ...free, hasText };
+    if (freeSpot !== undefined) return { ...freeSpot, hasText };
   }
   return null;
 }
 
+/** Returns the length of a path in CSS pixels, plus the penalties from `costs`. `scale` is world units per pixel. */
 function getPathCost(
   path: OrthogonalPath,
   label: FaultLineRoute<unknown>['label'],
@@ -146,10 +147,8 @@ function getPathCost(
   let labelCost = 0;
   if (label === null) labelCost = costs.noLabel;
   else if (!label.hasText) labelCost = costs.labelWithoutText;
-  return collisionCosts.reduce(
-    (sum, cost) => sum + cost,
-    labelCost + (getLength(path) + depth * costs.perPixelBelowNodes) / scale,
-  );
+  const lengthCost = (getLength(path) + depth * costs.perPixelBelowNodes) / scale;
+  return collisionCosts.reduce((sum, cost) => sum + cost, labelCost + lengthCost);
 }
 
 /**
@@ -162,13 +161,14 @@ export function buildFaultLinePaths(
   isBothWays: boolean,
   size: number,
 ): { line: string; heads: string } {
-  const head = ([tip, before]: OrthogonalPath): string => {
+  // Builds a triangle at the first point of a path. (dx, dy) leads from its tip to the middle of its base.
+  const buildArrowhead = ([tip, before]: OrthogonalPath): string => {
     if (tip === undefined || before === undefined) return '';
     const [dx, dy] = [Math.sign(before.x - tip.x) * size, Math.sign(before.y - tip.y) * size];
     return `M${tip.x} ${tip.y}l${dx - dy * 0.6} ${dy - dx * 0.6}l${dy * 1.2} ${dx * 1.2}Z`;
   };
   return {
     line: `M${path.map(({ x, y }) => `${x} ${y}`).join('L')}`,
-    heads: head(path.toReversed()) + (isBothWays ? head(path) : ''),
+    heads: buildArrowhead(path.toReversed()) + (isBothWays ? buildArrowhead(path) : ''),
   };
 }

@@ -24,7 +24,10 @@
     return logical === undefined ? [] : buildPortPills({ layout, positions, lowerLayerTop, isRunning }, logical);
   });
   const isStale = $derived(logical?.nb.answers === false);
-  /** The number of characters of the summary that fit next to the button. */
+  /**
+   * The number of characters of the summary that fit, at 8 px each. The rest of the width is for the button and, with
+   * stale data, for the note that says so.
+   */
   const maxSummaryChars = $derived((canvas.screen.width - (isStale ? 320 : 220)) / 8);
   const summary = $derived(logical === undefined ? '' : summariseLogicalNetwork(logical, maxSummaryChars));
 </script>

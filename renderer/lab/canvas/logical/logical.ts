@@ -90,6 +90,7 @@ export function buildPortPills(
             isOff: isOff(port),
           }));
     return pills.map((pill, index): PortPillModel => {
+      // The pills are centred below their node.
       const x = at.x + (index - (pills.length - 1) / 2) * getPortPillPitch(layout);
       return { ...pill, key: `${node} ${index}`, place: { x, y }, path: `M${x} ${at.y}V${y}` };
     });
@@ -109,6 +110,8 @@ export function summariseLogicalNetwork({ switches, routers }: LogicalView, maxC
     [switches, networkWords.switches],
     [routers, networkWords.routers],
   ] as const;
+  // Lists at most `maxNames` names of each kind. An object is shown by its alias if it has one, and not if it is
+  // unnamed.
   const formatWithNames = (maxNames: number) =>
     kinds
       .filter(([objects]) => objects.length > 0)
@@ -121,7 +124,8 @@ export function summariseLogicalNetwork({ switches, routers }: LogicalView, maxC
         return names.length === 0 ? formatCount(objects.length) : `${formatCount(objects.length)}: ${list}`;
       })
       .join(' · ');
-  return [8, 7, 6, 5, 4, 3, 2, 1].map(formatWithNames).find((text) => text.length <= maxChars) ?? formatWithNames(0);
+  const longestFirst = [8, 7, 6, 5, 4, 3, 2, 1].map(formatWithNames);
+  return longestFirst.find((text) => text.length <= maxChars) ?? formatWithNames(0);
 }
 
 /**

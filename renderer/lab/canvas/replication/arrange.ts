@@ -56,6 +56,7 @@ export function layoutReplicationNodes(
     buildRowLayout(names, links, form, screen, surroundings),
   ]);
   const getFitZoom = ({ bounds }: CanvasLayout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
+  // A layout fits if its labels stay readable, and its nodes keep their minimum width (give or take rounding).
   const fits = (layout: CanvasLayout) =>
     getFitZoom(layout) >= minZoomForLinkLabels &&
     layout.spacePerNode.width * Math.min(1, getFitZoom(layout)) >= getMinPitch(layout.baseForm) - 1e-6;
@@ -78,25 +79,28 @@ function assignTreeGridPositions(
   names: readonly string[],
   links: readonly ReplicationEnds[],
 ): ReadonlyMap<string, WorldPoint> | null {
-  const sources = new Map(links.map(({ from, to }) => [to, from]));
-  const hasNodeWithSeveralSources = sources.size < links.length;
+  const sourceByNode = new Map(links.map(({ from, to }) => [to, from]));
+  const hasNodeWithSeveralSources = sourceByNode.size < links.length;
   if (hasNodeWithSeveralSources || links.some(({ from }) => from === null)) return null;
   const gridPositions = new Map<string, WorldPoint>();
   let leafCount = 0;
   // Places a node in column `x` and its replicas to its right, and returns the node's row. Each leaf takes a new row.
-  const place = (name: string, x: number): number => {
-    const replicaRows = names.filter((other) => sources.get(other) === name).map((replica) => place(replica, x + 1));
+  const placeSubtree = (name: string, x: number): number => {
+    const replicaRows = names
+      .filter((other) => sourceByNode.get(other) === name)
+      .map((replica) => placeSubtree(replica, x + 1));
     const isLeaf = replicaRows.length === 0;
     const y = isLeaf ? leafCount : (Math.min(...replicaRows) + Math.max(...replicaRows)) / 2;
     if (isLeaf) leafCount += 1;
     gridPositions.set(name, { x, y });
     return y;
   };
-  for (const name of names) if (!sources.has(name)) place(name, 0);
-  // Nodes in a replication cycle are not reached from any root, so they have no cell.
+  for (const name of names) if (!sourceByNode.has(name)) placeSubtree(name, 0);
+  // Nodes in a replication cycle are not reached from any root, so they get no position.
   return gridPositions.size < names.length ? null : gridPositions;
 }
 
+/** Converts the columns and rows of the tree into a layout in world units. A tree has nothing but nodes and links. */
 function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: Form, screen: BoxSize): CanvasLayout {
   const columns = Math.max(...[...gridPositions.values()].map(({ x }) => x)) + 1;
   const box = { width: getNodeWidth(form, columns, treeGap, screen), height: formBox[form].height };
@@ -125,6 +129,7 @@ function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: F
   };
 }
 
+/** Spreads the nodes over one row. The arrows and the buses are above it, and the tunnels and the lower layer below. */
 function buildRowLayout(
   names: readonly string[],
   links: readonly ReplicationEnds[],

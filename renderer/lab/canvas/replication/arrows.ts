@@ -40,9 +40,11 @@ export function assignArrowLanes(
   // The narrowest spans get the lowest lanes. A lane of -1 is not assigned yet.
   const narrowestFirst = spans.toSorted((a, b) => a.right - a.left - (b.right - b.left));
   for (const span of narrowestFirst) {
-    const taken = spans.filter(({ left, right }) => left <= span.right && span.left <= right).map(({ lane }) => lane);
+    const takenLanes = spans
+      .filter(({ left, right }) => left <= span.right && span.left <= right)
+      .map(({ lane }) => lane);
     span.lane = 0;
-    while (taken.includes(span.lane)) span.lane += 1;
+    while (takenLanes.includes(span.lane)) span.lane += 1;
   }
   return new Map(spans.map(({ source, lane }) => [source, lane]));
 }
@@ -65,6 +67,7 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
     const from = link.from === null ? undefined : positions.get(link.from);
     const to = positions.get(link.to);
     if (to === undefined) return [];
+    // In a tree, the arrow runs right to a vertical trunk, along the trunk, and then right into the replica.
     if (shape === 'tree' && from !== undefined && to.x - from.x >= box.width + treeGap / 2) {
       const tip = { x: to.x - half.x, y: to.y };
       const trunkX = Math.max(from.x + half.x + 16, tip.x - treeGap + 16);
@@ -84,6 +87,7 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
     // Without a known source, draw a short arrow that comes from above.
     if (from === undefined)
       return [{ link, points: [{ x: tip.x, y: tip.y - labelClearance - arrowLabelHeightPx }, tip], label }];
+    // The arrow runs up from the source to its lane, along the lane, and then down into the replica.
     const start = { x: from.x + startOffsetX, y: from.y - half.y };
     const y = Math.min(start.y, tip.y) - labelClearance - arrowLabelSpace - (lanes.get(link.from ?? '') ?? 0) * laneGap;
     return [{ link, points: [start, { x: start.x, y }, { x: tip.x, y }, tip], label }];
@@ -96,6 +100,7 @@ export function buildArrowPaths(
   size: number,
 ): { line: string; head: string } {
   const { x, y } = points.at(-1) ?? { x: 0, y: 0 };
+  // An arrow with a label `across` it points right. Any other arrow points down.
   const [dx, dy] = label.is === 'across' ? [size, 0] : [0, size];
   const end = { x: x - dx, y: y - dy };
   return {

@@ -48,10 +48,12 @@ export interface ReplicationLink extends ReplicationEnds {
 /**
  * Lists the replication links of a view: which node replicates from which, in all databases with a primary and
  * standbys. An unresponsive replica keeps its last known source.
+ * It first groups the streams by their two ends, and then describes each group by its worst stream. A replica's `sync`
+ * says where it replicates from.
  */
 export function listReplicationLinks(view: LabView): readonly ReplicationLink[] {
   const databases = view.databases.filter((database) => !hasVotes(database));
-  const byKey = new Map<string, ReplicationEnds & { readonly streams: ReplicationStream[] }>();
+  const streamGroups = new Map<string, ReplicationEnds & { readonly streams: ReplicationStream[] }>();
   for (const database of databases) {
     for (const replica of database.replicas) {
       const { sync, node: to } = replica;
@@ -59,15 +61,15 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
       const source = findSourceNode(sync, database, view);
       const from = source === to || !view.nodes.some(({ name }) => name === source) ? null : source;
       const key = words.ends(from, to);
-      const streams = byKey.get(key)?.streams ?? [];
-      byKey.set(key, {
+      const streams = streamGroups.get(key)?.streams ?? [];
+      streamGroups.set(key, {
         from,
         to,
         streams: [...streams, { database, replica, sync, ...getStreamState(replica, database) }],
       });
     }
   }
-  return [...byKey].flatMap(([key, { from, to, streams }]): ReplicationLink[] => {
+  return [...streamGroups].flatMap(([key, { from, to, streams }]): ReplicationLink[] => {
     const [worst] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
     if (worst === undefined) return [];
     const { state } = worst;
@@ -81,7 +83,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
       : [worst.database.short, worstDetail].filter((part) => part !== '').join(': ');
     const description = [head, detail, worst.why].filter((part) => part !== '').join(', ');
     const synchronous = state === 'up' && worst.sync.synchronous === true;
-    const isOdd = state === 'up' && isPausedOrImpaired(worst);
+    const isDegraded = state === 'up' && isPausedOrImpaired(worst);
     return [
       {
         key,
@@ -90,7 +92,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
         streams,
         state,
         synchronous,
-        isDegraded: isOdd,
+        isDegraded: isDegraded,
         head,
         detail,
         label: words.spoken(from, to, description),
@@ -123,6 +125,7 @@ function findSourceNode(
   return nodes.length === 1 ? (nodes[0] ?? null) : null;
 }
 
+/** Returns whether a replica's stream works. If the replica is out of sync but still connected, it is `ignored`. */
 function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<ReplicationStream, 'state' | 'why'> {
   const { kind, node, sync } = replica;
   if (kind === 'gone' || kind === 'stopped') return { state: 'down', why: words.ended(node) };
@@ -143,6 +146,7 @@ function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<Repl
 const isPausedOrImpaired = ({ sync, replica }: ReplicationStream): boolean =>
   sync.paused === true || replica.impaired !== undefined;
 
+/** Ranks a stream from 0 (up, without lag) to 5 (down). */
 function getSeverity(stream: ReplicationStream): number {
   const { state, sync } = stream;
   if (state !== 'up') return { unknown: 3, ignored: 4, down: 5 }[state];

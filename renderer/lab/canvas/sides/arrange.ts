@@ -49,6 +49,7 @@ export function layoutPartition(picture: PartitionPicture, screen: BoxSize): Can
   return null;
 }
 
+/** The centres of the nodes, and the zones around them. A ring has no zones. */
 interface Placement {
   readonly positions: ReadonlyMap<string, WorldPoint>;
   readonly zones: readonly PartitionZone[];
@@ -61,6 +62,8 @@ function placeSides(
   form: NodeForm,
   screen: BoxSize,
 ): Placement | null {
+  // First give each zone the width that its columns of nodes need. Then place the zones from left to right, and
+  // centre the nodes in each.
   const footer = screen.height >= 400 ? sideFooterHeights.whole : sideFooterHeights.short;
   const [top, bottom] = [12, screen.height - 4];
   const innerHeight = bottom - top - spacing.titleHeight - footer;
@@ -94,8 +97,10 @@ function placeSides(
     const rows = Math.ceil(nodes.length / columns);
     const rowStep = Math.min(rowPitch[form] * 1.3, innerHeight / rows);
     nodes.forEach((name, index) => {
-      const x = (left + right) / 2 + ((index % columns) - (columns - 1) / 2) * columnPitch;
-      const y = top + spacing.titleHeight + innerHeight / 2 + (Math.floor(index / columns) - (rows - 1) / 2) * rowStep;
+      const columnsFromCentre = (index % columns) - (columns - 1) / 2;
+      const rowsFromCentre = Math.floor(index / columns) - (rows - 1) / 2;
+      const x = (left + right) / 2 + columnsFromCentre * columnPitch;
+      const y = top + spacing.titleHeight + innerHeight / 2 + rowsFromCentre * rowStep;
       positions.set(name, { x: Math.round(x), y: Math.round(y) });
     });
     return { side, nodes, left, right, top, bottom, footer };

@@ -40,8 +40,10 @@ export function buildPartitionNetworkPath(
 /** Builds the SVG path of a straight arrow from the centre of one node to the edge of another. */
 export function buildStraightArrowPath(from: WorldPoint, to: WorldPoint, box: BoxSize): string {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
+  // The fraction of the line that lies within the target node's box.
   const hiddenFraction = Math.min(box.width / 2 / Math.abs(dx), box.height / 2 / Math.abs(dy));
   const tip = { x: to.x - dx * hiddenFraction, y: to.y - dy * hiddenFraction };
+  // A barb is one of the arrowhead's two short strokes. `turn` is its angle to the line, in radians.
   const barb = (turn: number) => {
     const angle = Math.atan2(dy, dx) + turn;
     return `M${tip.x} ${tip.y}l${-5 * Math.cos(angle)} ${-5 * Math.sin(angle)}`;

@@ -18,6 +18,7 @@
   const lab = getLab();
   const canvas = getCanvas();
 
+  /** The pairs of members whose link is not cut. Each pair is listed once. */
   const workingPairs = $derived.by(() => {
     const cuts = new Set(
       lab.faults.all.filter(isWholeCut).flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]),
@@ -44,6 +45,7 @@
     const writeForecasts = members.map((node) => forecastPartitionSide(view, database, [node]).writes);
     // The mark `todo` means that the forecast is unknown, and `danger` that writes fail.
     if (writeForecasts.some(({ mark }) => mark === 'todo')) return '';
+    // `isLater` means that writes only work after something that is still to happen, such as an election.
     const writers = members.filter(
       (_node, at) => writeForecasts[at]?.mark !== 'danger' && writeForecasts[at]?.isLater !== true,
     );

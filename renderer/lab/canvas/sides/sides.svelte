@@ -12,7 +12,8 @@
 
   /**
    * Depicts a partition in the Cluster view: a frame for each side, the cuts between the sides, and either the
-   * replication arrows or the network.
+   * replication arrows or the network. A zone is the area of one side or, if its `side` is null, of the nodes that
+   * reach both sides.
    */
   interface Props {
     zones: readonly PartitionZone[];
