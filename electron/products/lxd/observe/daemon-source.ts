@@ -88,7 +88,7 @@ export class DaemonSource extends PolledSource {
   version: string | null = null;
   readonly #dqlite: DqliteSource;
   readonly #events: LifecycleEvents;
-  #hasNoListener = false;
+  #absent = false;
   #versionAttempts = 0;
   /** Whether the local database has been read from its file since the daemon stopped responding. */
   #hasReadFile = false;
@@ -127,7 +127,7 @@ export class DaemonSource extends PolledSource {
 
   /** Whether nothing listens on the daemon's socket. */
   get absent(): boolean {
-    return this.#hasNoListener;
+    return this.#absent;
   }
 
   /**
@@ -271,7 +271,7 @@ export class DaemonSource extends PolledSource {
   #markResponsive(): void {
     this.recordResponse();
     if (this.#isReady) this.#servedAt = this.lastAnswerAt;
-    this.#hasNoListener = false;
+    this.#absent = false;
     this.#hasReadFile = false;
   }
 
@@ -306,8 +306,8 @@ export class DaemonSource extends PolledSource {
     const absent = error.reason === 'no-listener';
     // Read the file again when the daemon changes between stopped and hanging, because it may have been edited before a
     // start.
-    if (absent !== this.#hasNoListener) this.#hasReadFile = false;
-    this.#hasNoListener = absent;
+    if (absent !== this.#absent) this.#hasReadFile = false;
+    this.#absent = absent;
     this.#isReady = false;
     if (absent) this.#waitsForUpgrade = false;
     this.#report();

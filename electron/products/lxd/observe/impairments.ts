@@ -206,13 +206,13 @@ export function parseSecondsSinceHeartbeat(message: string): number | null {
 }
 
 /**
- * Marks the impaired replicas in the database view, so that their votes do not count. If no member serves requests, or
- * the quorum is lost or unknown, every fault takes the vote away. Otherwise the `effect` of the fault decides:
+ * Marks the impaired replicas in the database view, so that their votes do not count. If no member serves requests,
+ * every fault takes the vote away. Otherwise the `effect` of the fault decides:
  * - `now`: the vote does not count.
- * - `clients`, `none`: the vote counts. These two also apply without a quorum, as long as a member serves requests.
+ * - `clients`, `none`: the vote counts.
  * - `later`, or no effect: the voter is only suspected. A working API proves that there is a majority, so as many
- *   suspected voters keep their votes as that majority needs.
- * A leader whose fault only takes effect `later` keeps its vote, because it leads until then.
+ *   suspected voters keep their votes as that majority needs. A leader whose fault only takes effect `later` keeps its
+ *   vote too. If the quorum is already lost or unknown, no suspected voter keeps its vote.
  * @param isAnyMemberServing whether the product's API responds on some node
  */
 export function applyMemberFaults(

@@ -156,8 +156,9 @@ class LxdWatch implements ProductWatch {
   }
 
   /**
-   * Builds the lab's observations. `reported` is the database as its servers report it, and `database` is the same with
-   * the impaired replicas marked. The probes, the members, the entities (instances, pools etc.) and the warnings follow.
+   * Builds the observations of the lab. `reported` is the database as its servers report it, and `database` is the same
+   * with the impaired replicas marked. The probes, the members, the entities (instances, pools etc.) and the warnings
+   * are derived from these.
    */
   current(hasPersisted: HasPersisted): Observations {
     const servers = this.#listServers();

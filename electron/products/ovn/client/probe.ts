@@ -166,7 +166,8 @@ export function createOvsdbProbe(
             runAttempt,
           );
       } catch (error) {
-        // The server's listener settings can explain these two errors. They are read here, because `explain` cannot wait.
+        // The listener settings of the server can explain these two errors. They are read here, because `explain` is
+        // synchronous.
         // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
         const server = lab.nodes.findByName(node);

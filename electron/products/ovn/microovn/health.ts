@@ -47,7 +47,7 @@ export function microovnJoinedStep(node: string, demo: boolean): Step {
   };
 }
 
-/** The commands with which a user would wait for a node. They are only shown in the command history. */
+/** The commands with which a script waits until a node has its daemon, its chassis and any demo port. */
 const buildWaitCommands = (node: string, demo: boolean): readonly NodeCommand[] => [
   on(node, 'microovn', 'waitready', '--timeout', '60'),
   on(node, 'microovn.ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
