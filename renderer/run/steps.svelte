@@ -61,7 +61,6 @@
   });
 
   /** `at` is the number of the current step, counted from 1, and `all` is the number of steps. */
-
   const progress = $derived(getRunProgress(run));
   const currentStep = $derived(run.steps[progress.at - 1]);
   const isCancelling = $derived(run.state === 'running' && cancellingRunId === run.id);

@@ -19,8 +19,14 @@ import { OpenAtticError } from './refusal.ts';
 import { forwardToOwner, forwardedByHeader } from './relay.ts';
 import { readFullHostName } from './this-host.ts';
 
-/** The port of this program, the management agent of a host: Quorate's re-creation of openATTIC's REST API. */
+/**
+ * This program is the management agent of a host: Quorate's re-creation of openATTIC's REST API. All hosts share one
+ * database with the inventory of hosts, disks, pools and volumes. Any host can list these, but only the host that owns
+ * a pool or volume changes it.
+ * The agent serves the API on this port, and its status on a Unix socket.
+ */
 export const port = 8080;
+/** Captures the kind of object and an optional name, e.g. in `/openattic/api/volumes/data-1`. */
 const apiPathPattern = /^\/openattic\/api\/(hosts|disks|pools|volumes)(?:\/([\w-]+))?$/;
 /** The socket on which Quorate reads this host's status. */
 const statusSocket = '/run/openattic.sock';
@@ -31,6 +37,7 @@ interface AgentResponse {
   readonly body: unknown;
 }
 
+/** Authenticates a request by its API token, and then lists, creates or deletes objects. */
 async function handleRequest(request: IncomingMessage): Promise<AgentResponse> {
   const [, kind = '', name] = apiPathPattern.exec(request.url ?? '') ?? [];
   const body = await readBody(request);
@@ -66,16 +73,18 @@ async function createOrDeleteObject(
   { kind, name, body, token }: ChangeRequest,
 ): Promise<AgentResponse> {
   const { method = '' } = request;
-  const createRequest =
-    method === 'POST' && name === undefined ? parseCreateObjectRequest(kind, parseBody(body)) : null;
-  if (createRequest === null && (method !== 'DELETE' || name === undefined))
-    throw new OpenAtticError(405, 'Use GET, POST or DELETE.');
+  const isCreate = method === 'POST' && name === undefined;
+  const isDelete = method === 'DELETE' && name !== undefined;
+  // Null for a delete request, which always has a `name`.
+  const createRequest = isCreate ? parseCreateObjectRequest(kind, parseBody(body)) : null;
+  if (createRequest === null && !isDelete) throw new OpenAtticError(405, 'Use GET, POST or DELETE.');
   const owner =
     createRequest === null
       ? await getObjectHost(session, kind, name ?? '')
       : await getNewObjectHost(session, createRequest);
   const ownName = readFullHostName();
   if (owner !== ownName) {
+    // A request is forwarded at most once, so that it cannot loop.
     const forwardingHost = request.headers[forwardedByHeader];
     if (forwardingHost !== undefined)
       throw new OpenAtticError(409, `${ownName} does not own this object, although ${String(forwardingHost)} says so.`);
@@ -95,6 +104,7 @@ async function createOrDeleteObject(
   }
   if (createRequest === null) await removeStorageObject(session, kind, name ?? '');
   else await createStorageObject(session, kind, createRequest);
+  // `by` lists the hosts that have handled the request.
   return { status: createRequest === null ? 200 : 201, body: { done: `${method} ${request.url}`, by: [ownName] } };
 }
 
@@ -126,7 +136,10 @@ function toErrorResponse(error: unknown): AgentResponse {
   return { status: 500, body: { error: error instanceof Error ? error.message : String(error), hint: null } };
 }
 
-/** The host's name and the shared inventory, or why the database cannot be reached. */
+/**
+ * Returns the host's name, its DRBD mirrors, and either the shared inventory or the reason why the database cannot be
+ * reached.
+ */
 async function readHostStatus(): Promise<unknown> {
   return { name: hostname(), isSetUp: isSetUp(), mirrors: readOwnMirrors(), ...(await databaseStatus()) };
 }

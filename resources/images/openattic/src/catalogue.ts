@@ -52,7 +52,7 @@ export const inventoryQuery = `SELECT json_build_object(
 /** A session with the shared database. */
 export type SharedDatabaseSession = Pick<pg.Client, 'query'>;
 
-/** Opens a session for one piece of work. @throws Refusal if there is no connection */
+/** Opens a session for one piece of work. @throws OpenAtticError if there is no connection */
 export async function withDatabase<T>(
   login: DatabaseLogin,
   work: (session: SharedDatabaseSession) => Promise<T>,

@@ -12,7 +12,7 @@ export interface DatabaseLogin {
   readonly port: number;
 }
 
-/** Parses the text of `database.ini`. @throws Refusal if a key is missing */
+/** Parses the text of `database.ini`. @throws OpenAtticError if a key is missing */
 export function parseDatabaseIni(text: string): DatabaseLogin {
   // Matches lines like `host = localhost`.
   const values = new Map(
@@ -32,7 +32,7 @@ export function parseDatabaseIni(text: string): DatabaseLogin {
   };
 }
 
-/** Reads this host's database login. @throws Refusal if the file cannot be read */
+/** Reads this host's database login. @throws OpenAtticError if the file cannot be read */
 export function readDatabaseLogin(): DatabaseLogin {
   try {
     return parseDatabaseIni(readFileSync(databaseIniPath, 'utf8'));

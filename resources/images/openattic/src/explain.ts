@@ -13,7 +13,10 @@ export function explainConnection(error: unknown, login: DatabaseLogin): OpenAtt
   return new OpenAtticError(503, text, chooseHint(code, message, login));
 }
 
-/** Chooses the hint by the error code of Node.js or the SQLSTATE (PostgreSQL 17 documentation, appendix A). */
+/**
+ * Chooses the hint by the error code of Node.js or the SQLSTATE (PostgreSQL 17 documentation, appendix A): 28000 is an
+ * invalid authorisation, 28P01 a wrong password, 3D000 an unknown database, and 25006 a read-only transaction.
+ */
 function chooseHint(code: string, message: string, { host, name }: DatabaseLogin): string | null {
   if (code === 'ECONNREFUSED')
     return `PostgreSQL on ${host} does not run, or only listens on localhost: see listen_addresses in postgresql.conf there (step 3).`;

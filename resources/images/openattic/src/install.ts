@@ -26,20 +26,23 @@ const diskMegs = 16;
  * @param report prints each thing that was done
  */
 export async function installHost(report: (line: string) => void): Promise<void> {
-  const name = readFullHostName();
+  const hostName = readFullHostName();
   const configuredLogin = readDatabaseLogin();
   const login = isLocalDatabase(configuredLogin) ? makeDatabase(configuredLogin, report) : configuredLogin;
   await withDatabase(login, async (session) => {
     if (isLocalDatabase(login)) await session.query(sharedDatabaseSchema);
-    await refuseOtherVersions(session, name);
-    await registerHost(session, name);
-    report(`Registered ${name} (${ownAddress()})`);
+    await refuseOtherVersions(session, hostName);
+    await registerHost(session, hostName);
+    report(`Registered ${hostName} (${ownAddress()})`);
   });
   // So that psql and other clients on this host need no password.
   writeFileSync('/root/.pgpass', `*:*:*:${login.user}:${login.password}\n`, { mode: 0o600 });
 }
 
-/** Starts the local PostgreSQL, and creates the role and the database if they are missing. */
+/**
+ * Starts the local PostgreSQL, and creates the role and the database if they are missing. If the role is new or the
+ * login has no password, a password is generated and written to `database.ini`. Returns the login with its password.
+ */
 function makeDatabase(login: DatabaseLogin, report: (line: string) => void): DatabaseLogin {
   const { name, user } = login;
   if (!existsSync(`${postgresDataDir}/PG_VERSION`)) {
@@ -88,13 +91,14 @@ function isPostgresRunning(): boolean {
   }
 }
 
-async function refuseOtherVersions(session: SharedDatabaseSession, name: string): Promise<void> {
+/** Throws if the database has no tables yet, or if another host has a different version of openATTIC. */
+async function refuseOtherVersions(session: SharedDatabaseSession, hostName: string): Promise<void> {
   const { rows } = await session.query<{ exists: boolean }>("SELECT to_regclass('host') IS NOT NULL AS exists");
   if (rows[0]?.exists !== true)
     throw new OpenAtticError(409, 'The database is empty.', 'Run `oaconfig install` on the first host first (step 1).');
   const ownVersion = readOpenAtticVersion();
   const mismatchedHost = (await readInventory(session)).hosts.find(
-    (host) => host.name !== name && host.version !== ownVersion,
+    (host) => host.name !== hostName && host.version !== ownVersion,
   );
   if (mismatchedHost === undefined) return;
   throw new OpenAtticError(
@@ -104,15 +108,16 @@ async function refuseOtherVersions(session: SharedDatabaseSession, name: string)
   );
 }
 
-async function registerHost(session: SharedDatabaseSession, name: string): Promise<void> {
+/** Records this host and its one disk in the database, and creates the API token if there is none yet. */
+async function registerHost(session: SharedDatabaseSession, hostName: string): Promise<void> {
   await session.query(
     'INSERT INTO host VALUES ($1, $2, $3) ON CONFLICT (name) DO UPDATE SET address = excluded.address, version = excluded.version',
-    [name, ownAddress(), readOpenAtticVersion()],
+    [hostName, ownAddress(), readOpenAtticVersion()],
   );
-  const serial = createHash('sha256').update(name).digest('hex').slice(0, 8);
+  const serial = createHash('sha256').update(hostName).digest('hex').slice(0, 8);
   makeDisk(serial, diskMegs);
   await session.query('INSERT INTO disk VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING', [
-    ...[serial, name, `disk-${serial}`, diskMegs, 'sparse file'],
+    ...[serial, hostName, `disk-${serial}`, diskMegs, 'sparse file'],
   ]);
   await session.query("INSERT INTO token SELECT $1, 'admin' WHERE NOT EXISTS (SELECT FROM token)", [
     randomBytes(20).toString('hex'),

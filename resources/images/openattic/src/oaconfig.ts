@@ -31,6 +31,7 @@ function printTable(rows: readonly (readonly string[])[]): void {
     );
 }
 
+/** The table columns for each kind of object: the heading, and the field that the column shows. */
 const columns: { readonly [K in keyof Inventory]: readonly (readonly [string, string])[] } = {
   hosts: [
     ['HOST', 'name'],
@@ -105,6 +106,7 @@ async function requestChange(method: string, path: string, body: unknown): Promi
   );
 }
 
+/** Runs one of the command lines in `usage`. Any other line fails with the usage as its message. */
 async function run([verb = '', action, ...rest]: readonly string[]): Promise<void> {
   if (verb === 'install' && action === undefined) return installHost(print);
   if (verb === 'token') return print(await readToken());
@@ -112,6 +114,7 @@ async function run([verb = '', action, ...rest]: readonly string[]): Promise<voi
     const login = readDatabaseLogin();
     print(`${readFullHostName()}, version ${readOpenAtticVersion()}, database on ${login.host}`);
     const inventory = await withDatabase(login, readInventory);
+    // E.g. `2 hosts` or `1 pool`. A kind is a plural, whose last letter is dropped for a count of one.
     const counts = Object.entries(inventory).map(([kind, objects]: readonly [string, readonly unknown[]]) =>
       objects.length === 1 ? `1 ${kind.slice(0, -1)}` : `${objects.length} ${kind}`,
     );
@@ -124,8 +127,10 @@ async function run([verb = '', action, ...rest]: readonly string[]): Promise<voi
       print(`Removed ${name}`),
     );
   if (verb === 'pools' || verb === 'volumes') {
+    // A pool belongs to a host, and a volume to a pool.
+    const ownerKey = verb === 'pools' ? 'host' : 'pool';
     if (action === 'create' && rest.length === 3)
-      return requestChange('POST', verb, { name, megs: Number(megs), [verb === 'pools' ? 'host' : 'pool']: owner });
+      return requestChange('POST', verb, { name, megs: Number(megs), [ownerKey]: owner });
     if (action === 'delete' && rest.length === 1)
       return requestChange('DELETE', `${verb}/${encodeURIComponent(name)}`, undefined);
   }

@@ -6,7 +6,10 @@ import { storage } from './storage.ts';
 export type StorageObjectKind = 'pools' | 'volumes';
 export const storageObjectKinds: readonly StorageObjectKind[] = ['pools', 'volumes'];
 
-/** A request to create an object. `host` is the owner of a pool, `pool` that of a volume. */
+/**
+ * A request to create a pool or volume of `megs` MiB. A request for a pool names its owner in `host`, and a request for
+ * a volume names its owner in `pool`.
+ */
 export interface CreateObjectRequest {
   readonly name: string;
   readonly megs: number;
@@ -14,7 +17,7 @@ export interface CreateObjectRequest {
   readonly pool?: string;
 }
 
-/** Validates the body of a request to create a pool or volume. @throws Refusal with the reason */
+/** Validates the body of a request to create a pool or volume. @throws OpenAtticError with the reason */
 export function parseCreateObjectRequest(kind: StorageObjectKind, body: unknown): CreateObjectRequest {
   const { name, megs, host, pool } = (typeof body === 'object' && body !== null ? body : {}) as Record<string, unknown>;
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(name))
@@ -22,12 +25,12 @@ export function parseCreateObjectRequest(kind: StorageObjectKind, body: unknown)
   if (typeof megs !== 'number' || !Number.isInteger(megs) || megs < 1 || megs > 1_000_000)
     throw new OpenAtticError(400, '"megs" must be a whole number from 1 to 1000000.');
   const owner = kind === 'pools' ? host : pool;
-  const key = kind === 'pools' ? 'host' : 'pool';
-  if (typeof owner !== 'string' || owner === '') throw new OpenAtticError(400, `"${key}" is missing.`);
-  return { name, megs, [key]: owner };
+  const ownerKey = kind === 'pools' ? 'host' : 'pool';
+  if (typeof owner !== 'string' || owner === '') throw new OpenAtticError(400, `"${ownerKey}" is missing.`);
+  return { name, megs, [ownerKey]: owner };
 }
 
-/** The host that carries out a request for a new object. @throws Refusal if there is none */
+/** Returns the host that must carry out a request for a new object. @throws OpenAtticError if there is none */
 export async function getNewObjectHost(session: SharedDatabaseSession, request: CreateObjectRequest): Promise<string> {
   const { host, pool } = request;
   const { rows } =
@@ -39,7 +42,7 @@ export async function getNewObjectHost(session: SharedDatabaseSession, request: 
   throw new OpenAtticError(404, pool === undefined ? `There is no host "${host}".` : `There is no pool "${pool}".`);
 }
 
-/** The host of an existing object. @throws Refusal if there is none */
+/** Returns the host of an existing object. @throws OpenAtticError if there is none */
 export async function getObjectHost(
   session: SharedDatabaseSession,
   kind: StorageObjectKind,
@@ -58,7 +61,7 @@ export async function getObjectHost(
 /**
  * Creates an object on this host: first its row, then its storage. If the storage cannot be created, the row is rolled
  * back.
- * @throws Refusal
+ * @throws OpenAtticError if the name is taken, or the pool has too little space
  */
 export function createStorageObject(
   session: SharedDatabaseSession,
@@ -86,7 +89,7 @@ export function createStorageObject(
   });
 }
 
-/** Deletes an object of this host. @throws Refusal */
+/** Deletes an object of this host. @throws OpenAtticError for a pool that still has volumes */
 export function removeStorageObject(
   session: SharedDatabaseSession,
   kind: StorageObjectKind,
@@ -107,7 +110,10 @@ export function removeStorageObject(
   });
 }
 
-/** Removes a host from the database, with everything it owns. Its files are not touched. @throws Refusal */
+/**
+ * Removes a host from the database, with everything it owns. Its files are not touched.
+ * @throws OpenAtticError if there is no such host
+ */
 export function removeHost(session: SharedDatabaseSession, name: string): Promise<void> {
   return inTransaction(session, async () => {
     await session.query('DELETE FROM volume USING pool WHERE volume.pool = pool.name AND pool.host = $1', [name]);
@@ -118,6 +124,7 @@ export function removeHost(session: SharedDatabaseSession, name: string): Promis
   });
 }
 
+/** Inserts a row, and explains the error if its name, the first of `values`, is taken. */
 async function insertUnique(session: SharedDatabaseSession, query: string, values: readonly unknown[]): Promise<void> {
   try {
     await session.query(query, [...values]);

@@ -19,7 +19,7 @@ export interface ForwardedRequest {
 /**
  * Forwards a request to the openATTIC host that owns the object. A successful response lists the hosts that handled it
  * in `by`, to which this host adds itself.
- * @throws Refusal if the owner does not respond
+ * @throws OpenAtticError if the owner does not respond
  */
 export function forwardToOwner(
   request: ForwardedRequest,

@@ -53,7 +53,7 @@ function removeDisk(pool: string): void {
   rmSync(diskFile(`pool-${pool}`));
 }
 
-/** Runs a program and returns its output. @throws Refusal with the program's own message */
+/** Runs a program and returns its output. @throws OpenAtticError with the program's own message */
 function run(program: string, ...args: readonly string[]): string {
   const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: 'utf8', timeout: 30_000 });
   if (status !== 0) throw new OpenAtticError(409, `${program} failed: ${error?.message ?? stderr.trim()}`);

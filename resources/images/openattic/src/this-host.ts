@@ -8,7 +8,10 @@ export const readOpenAtticVersion = (): string => readFileSync('/usr/share/opena
 
 const namesHint = 'Set a full name in /etc/hosts, e.g. "172.28.31.11 openattic01.yourdomain.com openattic01" (step 1).';
 
-/** Returns this host's fully qualified name, under which it owns its objects. @throws Refusal */
+/**
+ * Returns this host's fully qualified name, under which it owns its objects.
+ * @throws OpenAtticError if the name is unknown or invalid
+ */
 export function readFullHostName(): string {
   let name: string;
   try {
@@ -22,7 +25,7 @@ export function readFullHostName(): string {
 /**
  * Validates a host name as openATTIC does: it needs a domain, and its short form must have fewer than 16 characters and
  * not only digits.
- * @throws Refusal
+ * @throws OpenAtticError if the name breaks one of these rules
  */
 export function validateHostName(name: string): string {
   const [shortName = '', domain] = name.split('.');
@@ -32,7 +35,7 @@ export function validateHostName(name: string): string {
   return name;
 }
 
-/** The address at which other hosts reach this one. @throws Refusal */
+/** Returns the address at which other hosts reach this one. @throws OpenAtticError if the host has no network */
 export function ownAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   const external = addresses.find(({ family, internal }) => family === 'IPv4' && !internal);

@@ -21,8 +21,10 @@ const IDLE_TIMEOUT_MS = 15_000;
 
 /**
  * This member's connection to MicroOVN's cluster database: a session with one server that is connected to a majority.
- * The session is replaced if the server becomes unresponsive or loses its majority, or if a preferred server becomes
- * available.
+ * While there is no session, a *search* tries the servers in order of preference until one accepts. A session is
+ * closed, which starts a new search, in three cases: its server becomes unresponsive, its server loses the majority, or
+ * `reselect` is called because a better server may be available.
+ * `snapshot` here means the current contents of the database, not a snapshot of a lab.
  */
 export class ClusterDatabase {
   #session: DatabaseSession | null = null;
@@ -34,6 +36,7 @@ export class ClusterDatabase {
   /** The number of transactions that await a response. */
   #pendingTransactions = 0;
   #isReselectPending = false;
+  /** Ends the search's delay between two rounds early. Null while there is no such delay. */
   #skipSearchDelay: (() => void) | null = null;
   readonly #listeners = new Set<() => void>();
   readonly #changeQueue = new SerialQueue();
@@ -71,8 +74,8 @@ export class ClusterDatabase {
   }
 
   /**
-   * Reconnects in order to pick a preferred server. Called when the node's own server may have started. Pending
-   * transactions finish first, because their outcome would otherwise be unknown.
+   * Starts a new search, in order to switch to this node's own server. Called when that server may have started.
+   * Pending transactions finish first, because closing the session would leave their outcome unknown.
    */
   reselect(): void {
     if (this.usesLocalServer) return;
@@ -98,13 +101,13 @@ export class ClusterDatabase {
   }
 
   /**
-   * Waits until the contents fulfil a condition.
-   * @param select returns `null` until they do
+   * Waits until the contents fulfil a condition, and returns what `select` picks from them.
+   * @param select returns `null` while the condition is not fulfilled
    * @throws DaemonApiError 500 with `timeoutMessage` at the timeout
    */
   waitFor<T>(select: (snapshot: ClusterContents) => T | null, timeoutMs: number, timeoutMessage: string): Promise<T> {
     return new Promise((resolve, reject) => {
-      const check = (): boolean => {
+      const resolveIfFulfilled = (): boolean => {
         const value = this.snapshot === null ? null : select(this.snapshot);
         if (value === null) return false;
         clearTimeout(timer);
@@ -112,12 +115,12 @@ export class ClusterDatabase {
         resolve(value);
         return true;
       };
-      const unsubscribe = this.onChange(check);
+      const unsubscribe = this.onChange(resolveIfFulfilled);
       const timer = setTimeout(() => {
         unsubscribe();
         reject(new DaemonApiError(500, timeoutMessage));
       }, timeoutMs);
-      check();
+      resolveIfFulfilled();
     });
   }
 
@@ -150,8 +153,9 @@ export class ClusterDatabase {
   }
 
   /**
-   * Changes members or their services with optimistic concurrency: if the contents have changed in the meantime, the
-   * change is planned again.
+   * Changes members or their services with optimistic concurrency. The transaction requires that the generation is
+   * still the one that `plan` saw. If another member has changed the contents in the meantime, this waits for the new
+   * contents and calls `plan` again.
    * @param plan returns the operations for the current contents, or throws to refuse the change
    */
   change(plan: (snapshot: ClusterContents) => readonly OvsdbOperation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
@@ -183,7 +187,7 @@ export class ClusterDatabase {
     this.#searching = true;
     for (let delayMs = 20; !this.#stopped; delayMs = Math.min(delayMs * 2, 1000)) {
       for (const source of this.sources()) {
-        // A session can close immediately, in which case the search continues.
+        // A new session can close immediately, which resets `#session`. In that case the search continues.
         if ((await this.#tryConnect(source)) && this.#session !== null) {
           this.#searching = false;
           return;
@@ -223,6 +227,10 @@ export class ClusterDatabase {
     return true;
   }
 
+  /**
+   * Takes over the session's new contents, or closes the session if its server has lost the majority. Events of earlier
+   * sessions are ignored.
+   */
   #onSessionChange(session: DatabaseSession): void {
     if (this.#session !== session) return;
     if (!session.isConnected) {

@@ -28,6 +28,9 @@ import { writeDaemonLog } from './log.ts';
 /**
  * Formation is how a node becomes a member of a MicroOVN cluster: by a bootstrap or a join. While it runs, the file
  * `paths.unfinished` exists, so that the next daemon can roll back after a crash.
+ * A member's *identity* is its name, its addresses (`encapIp` is the one for tunnels), and two key pairs: its own
+ * (`server`), and the one that all members share (`cluster`). The `authority` is the CA for OVN's certificates. A
+ * member's services are recorded as `planned` until they run.
  */
 type BootstrapControlRequest = Extract<ControlRequest, { action: 'bootstrap' }>;
 type JoinControlRequest = Extract<ControlRequest, { action: 'join' }>;
@@ -44,8 +47,10 @@ export class FormationError extends Error {
 }
 
 /**
- * Forms a new MicroOVN cluster with this node as its first member.
- * @throws DaemonApiError for bad input, before anything was changed; FormationError if the node has to be reset
+ * Forms a new MicroOVN cluster with this node as its first member. It stores a new identity, and then does three things
+ * in parallel: starts the services, listens for other members, and creates the cluster database.
+ * @throws DaemonApiError for bad input, before anything was changed
+ * @throws FormationError if the node has to be reset
  */
 export async function bootstrapMicroOvnCluster(
   paths: MicroOvnPaths,
@@ -77,6 +82,7 @@ export async function bootstrapMicroOvnCluster(
       newMember.listen(),
       (async () => {
         await server.create(address);
+        // Connect to the new server at once.
         database.reselect();
         const certificate = identity.server.certificate;
         const firstMember = { name, address, certificate, encapIp: identity.encapIp, planned: services };
@@ -93,9 +99,11 @@ export async function bootstrapMicroOvnCluster(
 }
 
 /**
- * Joins an existing MicroOVN cluster with a token.
- * @throws DaemonApiError if no member accepted this node, before anything was changed; FormationError if the node has
- *   to be reset
+ * Joins an existing MicroOVN cluster with a token. It first requests admission from an existing member, which adds this
+ * node's record. Then it stores its identity, starts the assigned services, and announces itself in the cluster
+ * database.
+ * @throws DaemonApiError if no member accepted this node, before anything was changed
+ * @throws FormationError if the node has to be reset
  */
 export async function joinMicroOvnCluster(
   paths: MicroOvnPaths,
@@ -138,8 +146,8 @@ export async function joinMicroOvnCluster(
   let memberToCleanUp: NodeMember | null = null;
   try {
     const identity: MemberIdentity = { name, address, encapIp, server: serverKeyPair, cluster: response.cluster };
-    // Save the truststore before the identity: a daemon that crashes in between needs to know the other members to undo
-    // the join.
+    // Save the truststore (the list of known members) before the identity: a daemon that crashes in between needs to
+    // know the other members to undo the join.
     saveTruststore(paths, response.members);
     saveIdentity(paths, identity);
     const newMember = new NodeMember(paths, identity, settings);
@@ -166,6 +174,7 @@ async function awaitAll(work: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason;
 }
 
+/** Records the planned services as running, and removes the marker of the unfinished formation. */
 async function finishFormation(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
   const { name } = member.identity;
   const plan = () => [updateMember(name, { services: toOvsdbSet(services), planned: toOvsdbSet([]) })];
@@ -178,13 +187,13 @@ async function finishFormation(member: NodeMember, services: readonly MicroOvnSe
  * Sends the join request to one member after another, until one accepts it. A refusal (a status below 500) is final, so
  * the remaining members are not tried.
  */
-async function requestAdmission(token: JoinToken, client: KeyPair, body: JoinRequest): Promise<JoinResponse> {
+async function requestAdmission(token: JoinToken, clientKeyPair: KeyPair, body: JoinRequest): Promise<JoinResponse> {
   const addresses = token.join_addresses;
   let lastError = '';
   for (const address of addresses) {
     try {
       const call = { method: 'POST', path: '/core/internal/cluster', connectTimeoutMs: CONNECT_TIMEOUT_MS } as const;
-      const pinned = { fingerprint: token.fingerprint, client };
+      const pinned = { fingerprint: token.fingerprint, client: clientKeyPair };
       return (await callPeer(address, pinned, {
         ...call,
         body,
@@ -201,9 +210,9 @@ async function requestAdmission(token: JoinToken, client: KeyPair, body: JoinReq
 function checkNameAndAddress({ name, address }: ControlRequest): void {
   const problem = findMemberNameProblem(name);
   if (problem !== null) throw new DaemonApiError(400, `Cluster member name "${name}" is not a valid FQDN: ${problem}`);
-  const bare = bareAddress(address);
+  const ipAddress = bareAddress(address);
   const interfaceAddresses = Object.values(networkInterfaces()).flat();
-  if (!interfaceAddresses.some((entry) => entry?.address === bare))
+  if (!interfaceAddresses.some((entry) => entry?.address === ipAddress))
     throw new DaemonApiError(400, `Address "${address}" is not one of this system's`);
 }
 
@@ -213,12 +222,14 @@ function checkNameAndAddress({ name, address }: ControlRequest): void {
  */
 function defaultEncapsulation(address: string): string {
   const underlay = process.env['QUORATE_UNDERLAY'];
+  // The variable has an address with a prefix length, such as `/24`, which is removed.
   return underlay === undefined || underlay === '' ? bareAddress(address) : underlay.replace(/\/\d+$/, '');
 }
 
 /**
- * Resets the node if the daemon crashed during a bootstrap or join, so that it can be tried again. Leaves the
- * cluster if the other members respond.
+ * Resets the node if the daemon crashed during a bootstrap or join, so that it can be tried again. After a join, it
+ * first tries to remove this node from the cluster: as a member if its identity was saved, and otherwise through a
+ * request to another member.
  */
 export async function rollBackUnfinished(paths: MicroOvnPaths, settings: MemberSettings): Promise<void> {
   const unfinished = readFlatYaml(paths.unfinished);

@@ -17,15 +17,17 @@ const MAX_MISSED_ROUNDS = 2;
 const PENDING_TIMEOUT_MS = 60_000;
 
 /**
- * The heartbeat of the MicroOVN cluster. Each round probes all members, assigns their database roles, and deletes
- * expired tokens. It runs on the member whose server leads the database: a regular round every 10 s, and an extra round
- * when a member joins, starts or leaves.
+ * The heartbeat of the MicroOVN cluster, which keeps the members' database roles (voter, stand-by, spare) up to date.
+ * It runs on the member whose server leads the cluster database.
+ * Each *round* probes all members, removes Raft servers that must not vote, and then records the new roles and deletes
+ * expired tokens. A *regular* round runs every 10 s. An extra round runs when a member joins, starts or leaves, and
+ * does not count as missed for a member that does not respond.
  * A member's `assignment` is the role that it should have. Its `role` is the one in effect, which is `PENDING` for a
- * new member.
+ * new member. Each member applies its own assignment, and then updates its `role`.
  */
 export class Heartbeat {
   readonly #missedRoundsByMember = new Map<string, number>();
-  /** Addresses of the Raft servers that did not belong to a voter in the previous regular round. */
+  /** The strays of the previous regular round. A stray is the address of a Raft server that belongs to no voter. */
   #previousStrays: ReadonlySet<string> = new Set();
   #membershipSignature = '';
   #running = false;
@@ -36,7 +38,7 @@ export class Heartbeat {
 
   constructor(private readonly member: LocalMember) {
     member.database.onChange(() => this.#onDatabaseChange());
-    this.#regularTimer = setInterval(() => void this.#run(true), INTERVAL_MS);
+    this.#regularTimer = setInterval(() => void this.#run(/* isRegularRound */ true), INTERVAL_MS);
     this.#regularTimer.unref();
   }
 
@@ -57,9 +59,10 @@ export class Heartbeat {
     const signature = snapshot.members.map(({ name, started, leaving }) => `${name} ${started} ${leaving}`).join(',');
     if (signature === this.#membershipSignature) return;
     this.#membershipSignature = signature;
-    void this.#run(false);
+    void this.#run(/* isRegularRound */ false);
   }
 
+  /** Runs a round. If one is already running, another one follows it instead of running concurrently. */
   async #run(isRegularRound: boolean): Promise<void> {
     this.#isRoundRequested = true;
     if (this.#running) return;
@@ -100,56 +103,67 @@ export class Heartbeat {
 
   #scheduleRetry(): void {
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
-    this.#retryTimer = setTimeout(() => void this.#run(false), RETRY_DELAY_MS);
+    this.#retryTimer = setTimeout(() => void this.#run(/* isRegularRound */ false), RETRY_DELAY_MS);
     this.#retryTimer.unref();
   }
 
+  /**
+   * Whether a member responded in this round, or has missed too few rounds to count as offline. A new member must have
+   * responded.
+   */
   #isOnline(member: ClusterMemberRow, responded: ReadonlySet<string>): boolean {
     if (responded.has(member.name)) return true;
     return member.role !== 'PENDING' && (this.#missedRoundsByMember.get(member.name) ?? 0) < MAX_MISSED_ROUNDS;
   }
 
   /**
-   * Assigns the roles as if leaving members that respond were already gone. While a member is leaving, only members
-   * that responded in this round count as online.
+   * Computes the role that each member should have. A member that is leaving and still responds is treated as already
+   * gone. While there is such a member, only members that responded in this round count as online.
    */
   #assignRoles(snapshot: ClusterContents, responded: ReadonlySet<string>): ReadonlyMap<string, AssignedMemberRole> {
     const staying = snapshot.members.filter(({ name, leaving }) => !leaving || !responded.has(name));
     const isMemberLeaving = staying.length < snapshot.members.length;
     const candidates = staying.map((member): RoleCandidate => ({
       name: member.name,
+      // A new member that is still applying its first assignment counts as having that role.
       role: member.role === 'PENDING' ? (member.assignment ?? 'PENDING') : member.role,
       online: isMemberLeaving ? responded.has(member.name) : this.#isOnline(member, responded),
     }));
     return assignRoles(candidates, this.member.identity.name);
   }
 
-  /** Returns the database operations that record the result of a round. */
+  /**
+   * Returns the database operations that record the result of a round: the heartbeat times, the new assignments, and
+   * the deletion of new members that never responded.
+   */
   #planUpdates(snapshot: ClusterContents, responded: ReadonlySet<string>, ownName: string): readonly OvsdbOperation[] {
     const now = Date.now();
     const roles = this.#assignRoles(snapshot, responded);
     const updates = snapshot.members.flatMap((member) => {
-      if (member.role === 'PENDING' && !responded.has(member.name) && member.joined < now - PENDING_TIMEOUT_MS)
-        return [deleteMember(member.name)];
+      const hasJoinTimedOut =
+        member.role === 'PENDING' && !responded.has(member.name) && member.joined < now - PENDING_TIMEOUT_MS;
+      if (hasJoinTimedOut) return [deleteMember(member.name)];
       const assignment = roles.get(member.name);
-      const row: { [column: string]: string | number } = {};
-      if (responded.has(member.name)) row['last_heartbeat'] = now;
-      if (assignment !== undefined && assignment !== member.assignment) row['assignment'] = assignment;
-      // In three cases the role takes effect without any action by the member: the leader already votes, a new spare
-      // has no replica, and an offline voter has already been removed from Raft.
-      const takesEffectAtOnce =
-        (assignment === 'voter' && member.name === ownName) ||
-        (assignment === 'spare' && member.role === 'PENDING' && member.assignment === null) ||
-        (assignment !== 'voter' && member.role === 'voter' && !responded.has(member.name));
-      if (assignment !== undefined && takesEffectAtOnce && member.role !== assignment) row['role'] = assignment;
-      return Object.keys(row).length === 0 ? [] : [updateMember(member.name, row)];
+      const changedColumns: { [column: string]: string | number } = {};
+      if (responded.has(member.name)) changedColumns['last_heartbeat'] = now;
+      if (assignment !== undefined && assignment !== member.assignment) changedColumns['assignment'] = assignment;
+      // In three cases the role takes effect without any action by the member.
+      const isLeaderThatAlreadyVotes = assignment === 'voter' && member.name === ownName;
+      const isNewSpareWithoutReplica =
+        assignment === 'spare' && member.role === 'PENDING' && member.assignment === null;
+      const isVoterRemovedFromRaft = assignment !== 'voter' && member.role === 'voter' && !responded.has(member.name);
+      const takesEffectAtOnce = isLeaderThatAlreadyVotes || isNewSpareWithoutReplica || isVoterRemovedFromRaft;
+      if (assignment !== undefined && takesEffectAtOnce && member.role !== assignment)
+        changedColumns['role'] = assignment;
+      return Object.keys(changedColumns).length === 0 ? [] : [updateMember(member.name, changedColumns)];
     });
     return [purgeTokens(now), ...updates];
   }
 
   /**
-   * Removes the Raft servers of offline members that lose their vote. A regular round also removes servers that belong
-   * to no voter, and makes a voter rejoin if its server was removed by hand.
+   * Removes the Raft servers of offline members that lose their vote.
+   * A regular round also compares Raft's servers with the voters. It removes servers that belong to no voter, and makes
+   * a voter rejoin if its server was removed by hand.
    */
   async #removeServers(
     snapshot: ClusterContents,
@@ -165,10 +179,10 @@ export class Heartbeat {
       }
     }
     if (!isRegularRound) return;
-    const servers = await server.listRaftAddresses();
+    const serverAddresses = await server.listRaftAddresses();
     const voters = snapshot.members.filter((other) => other.assignment === 'voter' || other.role === 'voter');
     const voterAddresses = new Set(voters.map((other) => toRaftAddress(other.address)));
-    const strays = servers.filter((address) => !voterAddresses.has(address));
+    const strays = serverAddresses.filter((address) => !voterAddresses.has(address));
     // Remove a stray server only when it is seen in two rounds in a row.
     for (const address of strays) {
       if (!this.#previousStrays.has(address)) continue;
@@ -178,7 +192,7 @@ export class Heartbeat {
     this.#previousStrays = new Set(strays);
     const votersWithoutServer = voters.filter(
       ({ name, role, address }) =>
-        role === 'voter' && roles.get(name) === 'voter' && !servers.includes(toRaftAddress(address)),
+        role === 'voter' && roles.get(name) === 'voter' && !serverAddresses.includes(toRaftAddress(address)),
     );
     // Such a member keeps its assignment as a voter, so recording it as a spare makes it join Raft again.
     if (votersWithoutServer.length > 0)

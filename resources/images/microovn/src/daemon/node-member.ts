@@ -26,16 +26,23 @@ const RENEW_DAYS = 10;
 
 /**
  * This node as a member of the MicroOVN cluster. It owns the connection to the cluster database, the OVN services, the
- * certificates and the background tasks. The service `central` consists of the OVN databases and northd. The
- * "environment" is the file `ovn.env`, which tells OVN's clients the addresses of those databases.
+ * certificates (`pki`) and the background tasks. It changes services on request, and follows each change of the
+ * database.
+ * Terms:
+ * - The service `central` consists of the OVN databases and northd.
+ * - The *environment* is the file `ovn.env`, which tells OVN's clients the addresses of those databases.
+ * - The *authority* is the cluster's CA, which signs the certificates of the OVN daemons.
+ * - A *snapshot* is the current contents of the cluster database.
  */
 export class NodeMember implements LocalMember {
   readonly server: ClusterServer;
   readonly services: OvnServices;
   readonly pki: Pki;
   readonly database: ClusterDatabase;
+  /** For calls to other members: the fingerprint that their certificate must have, and this member's own key pair. */
   readonly #pinned: PinnedCertificates;
   readonly #heartbeat: Heartbeat;
+  /** Applies the database role that the leader's heartbeat assigns to this member. */
   readonly #roleKeeper: RoleKeeper;
   /** Serialises changes to this node's services, certificates and environment. */
   readonly #workQueue = new SerialQueue();
@@ -81,7 +88,8 @@ export class NodeMember implements LocalMember {
     const server = createServer(options, createRestListener(buildPeerRoutes(this)));
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(new Error(`listen ${address}: ${error.message}`)));
-      server.listen(Number(address.slice(address.lastIndexOf(':') + 1)), bareAddress(address), resolve);
+      const port = Number(address.slice(address.lastIndexOf(':') + 1));
+      server.listen(port, bareAddress(address), resolve);
     });
     this.#listener = server;
   }
@@ -98,7 +106,7 @@ export class NodeMember implements LocalMember {
     return member;
   }
 
-  /** Whether the cluster has removed this member while it was away. */
+  /** Whether the cluster has removed this member while it was unreachable. */
   get wasRemovedByForce(): boolean {
     const { snapshot } = this.database;
     return snapshot !== null && !this.#leaving && !snapshot.members.some(({ name }) => name === this.identity.name);
@@ -226,11 +234,11 @@ export class NodeMember implements LocalMember {
       }
     };
     const snapshot = this.database.snapshot;
-    const ownRecord = snapshot?.members.find((member) => member.name === this.identity.name);
-    const ownServices = ownRecord === undefined ? [] : [...ownRecord.services, ...ownRecord.planned];
+    const ownRow = snapshot?.members.find((member) => member.name === this.identity.name);
+    const ownServices = ownRow === undefined ? [] : [...ownRow.services, ...ownRow.planned];
     for (const service of ['chassis', 'central', 'switch'] as const) {
       if (!ownServices.includes(service)) continue;
-      if (ownRecord?.services.includes(service) === true) {
+      if (ownRow?.services.includes(service) === true) {
         await runLoggingFailure(`disable ${service}`, () => this.disable(service, /* allowLastCentral */ false));
       } else {
         // An unfinished join has only planned this service, so there is no record to change.
@@ -251,7 +259,11 @@ export class NodeMember implements LocalMember {
     this.#listener?.closeAllConnections();
   }
 
-  /** Called after each change of the database. Updates the trusted members, the certificates and the environment. */
+  /**
+   * Called after each change of the database. Updates the trusted members at once, and queues an update of the
+   * certificates and the environment. At most one such update is queued, because it reads the newest contents when it
+   * runs.
+   */
   #onDatabaseChange(): void {
     const snapshot = this.database.snapshot;
     if (snapshot === null || this.#leaving) return;
@@ -262,16 +274,18 @@ export class NodeMember implements LocalMember {
       this.#isUpdateQueued = false;
       const current = this.database.snapshot;
       if (current === null || this.#leaving) return;
-      const ownRecord = current.members.find((member) => member.name === this.identity.name);
-      // Do not change services during a bootstrap or join.
-      if (ownRecord === undefined || ownRecord.planned.length > 0) return;
+      const ownRow = current.members.find((member) => member.name === this.identity.name);
+      // A member with `planned` services is still in its bootstrap or join, which must not be disturbed.
+      if (ownRow === undefined || ownRow.planned.length > 0) return;
       const authority = getClusterAuthority(current);
-      if (!this.pki.trusts(authority.certificate))
-        this.pki.adopt(listRequiredCertificates(ownRecord.services), authority);
+      if (!this.pki.trusts(authority.certificate)) this.pki.adopt(listRequiredCertificates(ownRow.services), authority);
       await this.#updateEnvironment(current);
     }).catch((error: unknown) => writeDaemonLog(`environment: ${describeThrownValue(error)}`));
   }
 
+  /**
+   * Writes the environment and, if it has changed, reconfigures the running services. Returns whether it has changed.
+   */
   async #updateEnvironment(snapshot: ClusterContents): Promise<boolean> {
     const centrals = listAnnouncedAddresses(snapshot);
     if (!this.services.writeEnvironment(centrals)) return false;

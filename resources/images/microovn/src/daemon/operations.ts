@@ -24,6 +24,7 @@ export interface NewMember {
 /** Builds the operation that adds a member in the role `PENDING`. @param snapshot `null` in a new database */
 export function insertMember(member: NewMember, snapshot: ClusterContents | null): OvsdbOperation {
   const { name, address, certificate, encapIp, planned } = member;
+  // Positions start at 0, so the last position of an empty cluster is -1.
   const lastPosition = Math.max(-1, ...(snapshot?.members ?? []).map((other) => other.position));
   const row = {
     name,
@@ -94,7 +95,10 @@ export function purgeTokens(now: number): OvsdbOperation {
   return { op: 'delete', table: 'Token', where };
 }
 
-/** Uses up a token. Fails with kind `wait` if another node has used it in the meantime. */
+/**
+ * Builds the operations that use up a token. The `wait` operation asserts that the token still exists, so the
+ * transaction fails if another node has used the token in the meantime.
+ */
 export function consumeJoinToken(name: string, secretHash: string): readonly OvsdbOperation[] {
   const where = [['secret_hash', '==', secretHash]];
   return [

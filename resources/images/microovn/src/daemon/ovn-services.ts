@@ -15,6 +15,7 @@ import { pollUntil } from './until.ts';
 import type { KeyPair } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
+/** The two OVN databases: each one's name, its runit unit, and its ports for Raft and for clients. */
 const databases = {
   nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, client: NB_PORT },
   sb: { name: 'OVN_Southbound', unit: 'ovn-ovsdb-server-sb', raftPort: 6644, client: SB_PORT },
@@ -38,6 +39,9 @@ const CONNECT_TIMEOUT_MS = 60_000;
 /**
  * Starts, stops and configures the services of this MicroOVN member: `central` (the OVN databases and northd),
  * `chassis` (ovn-controller) and `switch` (Open vSwitch). Its methods must not be called concurrently.
+ * Each service consists of one or more *units*, which runit supervises. The *centrals* are the addresses of the members
+ * that run `central`. OVN's clients find them in the *environment*, the file `ovn.env`, and ovn-controller finds them
+ * in Open vSwitch's setting `ovn-remote`.
  */
 export class OvnServices {
   readonly #localAddress: string;
@@ -53,8 +57,10 @@ export class OvnServices {
   }
 
   /**
-   * Starts services, in parallel if possible, and returns when they are ready.
+   * Starts services, and returns when they are ready. It issues their certificates, sets up the databases and Open
+   * vSwitch in parallel, and then starts the databases' clients.
    * @param centrals addresses without port of the members that already run `central`
+   * @param authority the CA that signs the certificates
    */
   async start(services: readonly MicroOvnService[], centrals: readonly string[], authority: KeyPair): Promise<void> {
     const hasCentral = services.includes('central');
@@ -62,10 +68,11 @@ export class OvnServices {
     // Open vSwitch needs no certificates, so it starts while they are issued.
     if (hasSwitch) await supervisor.start('switch-database', 'switch');
     this.pki.issue(listRequiredCertificates(services), authority);
-    const listRemotes = () => [
+    // The current centrals, including this member if it is about to become one.
+    const listCurrentCentrals = () => [
       ...new Set([...(this.announced() ?? centrals), ...(hasCentral ? [this.#localAddress] : [])]),
     ];
-    this.writeEnvironment(listRemotes());
+    this.writeEnvironment(listCurrentCentrals());
     const setUpSwitch = async () => {
       if (!hasSwitch && !hasChassis) return;
       await pollUntil('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
@@ -74,10 +81,10 @@ export class OvnServices {
     const results = await Promise.allSettled([hasCentral ? this.#startDatabases(centrals) : null, setUpSwitch()]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     // The clients start last: a refused connection costs them a second, and a changed address restarts ovn-northd.
-    const finalRemotes = listRemotes();
-    this.writeEnvironment(finalRemotes);
+    const finalCentrals = listCurrentCentrals();
+    this.writeEnvironment(finalCentrals);
     if (hasCentral) await supervisor.start('ovn-northd');
-    await this.setRemote(finalRemotes);
+    await this.setRemote(finalCentrals);
     if (hasChassis) await supervisor.start('chassis');
     writeDaemonLog('services: all are started');
   }
@@ -126,6 +133,7 @@ export class OvnServices {
     if (services.includes('switch')) await runLoggingFailure('ovn-remote', () => this.setRemote(centrals));
     if (services.includes('central')) await runLoggingFailure('northd', () => supervisor.restart('ovn-northd'));
     if (services.includes('chassis')) {
+      // Make ovn-controller forget what it knows of the old Southbound cluster, so that it accepts a new one.
       await runLoggingFailure('controller', () =>
         this.#sendControlCommand('ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), this.paths.ovnRun, [
           'sb-cluster-state-reset',
@@ -138,6 +146,7 @@ export class OvnServices {
   async setRemote(centrals: readonly string[]): Promise<void> {
     if (!supervisor.isEnabled('switch-database')) return;
     const remote = buildOvsdbRemotes(centrals, SB_PORT);
+    // An insert does not overwrite an existing key, so delete the old value first.
     const mutations = [
       ['external_ids', 'delete', 'ovn-remote'],
       ['external_ids', 'insert', ['map', remote === '' ? [] : [['ovn-remote', remote]]]],
@@ -152,9 +161,9 @@ export class OvnServices {
    * @param centrals addresses without port of the members to try in turn
    */
   async activeSchema(database: OvnDatabase, centrals: readonly string[]): Promise<string> {
-    const { name, client } = databases[database];
+    const { name, client: clientPort } = databases[database];
     for (const central of centrals) {
-      const server = `ssl:${bracketIpv6(central)}:${client}`;
+      const server = `ssl:${bracketIpv6(central)}:${clientPort}`;
       try {
         const args = ['--timeout=5', ...this.pki.getTlsOptions('client'), 'get-schema-version', server, name];
         return (await runSystemProgram('ovsdb-client', args)).trim();
@@ -168,19 +177,19 @@ export class OvnServices {
 
   /**
    * Configures Open vSwitch for OVN.
-   * @param withBridge also creates the bridge br-int. Otherwise ovn-controller creates it, but then fails to connect at
-   *   first and loses a second
+   * @param withBridge whether to create the bridge br-int too. If ovn-controller has to create the bridge itself, its
+   *   first connection to the bridge fails, which costs a second.
    */
   async #configureSwitch(withBridge: boolean): Promise<void> {
     const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';
-    const ids = {
+    const externalIds = {
       'system-id': this.member.name,
       hostname: this.member.name,
       'ovn-encap-type': 'geneve',
       'ovn-encap-ip': this.member.encapIp,
       'ovn-bridge-datapath-type': datapath,
     };
-    const settings = Object.entries(ids).map(([key, value]) => `external_ids:${key}="${value}"`);
+    const settings = Object.entries(externalIds).map(([key, value]) => `external_ids:${key}="${value}"`);
     const addBridgeCommand = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
     const args = ['set', 'Open_vSwitch', '.', ...settings, ...(withBridge ? addBridgeCommand.split(' ') : [])];
     // The server may have created the socket without listening on it yet.
@@ -224,6 +233,10 @@ export class OvnServices {
     await runSystemProgram('ovsdb-tool', [timer, 'create-cluster', file, contents, toRaftAddress(this.#localAddress)]);
   }
 
+  /**
+   * Stops northd and the databases, which first leave their Raft clusters if other members remain. The database files
+   * are renamed to backups.
+   */
   async #stopCentral(hasOtherCentrals: boolean): Promise<void> {
     await supervisor.stop('ovn-northd');
     if (hasOtherCentrals) {
@@ -248,7 +261,10 @@ export class OvnServices {
     }
   }
 
-  /** Lets a daemon shut down cleanly, so that it removes what it has created. */
+  /**
+   * Tells a daemon to exit cleanly, so that it removes what it has created, and then stops its unit.
+   * @param args further arguments of the control command `exit`
+   */
   async #shutDown(unit: supervisor.Unit, daemon: string, pidFile: string, args: readonly string[]): Promise<void> {
     try {
       await supervisor.disableRestart(unit);
@@ -260,6 +276,7 @@ export class OvnServices {
     await supervisor.stop(unit);
   }
 
+  /** Sends a command to a daemon's control socket, `DAEMON.PID.ctl` in `folder`, as `ovs-appctl` would. */
   async #sendControlCommand(
     daemon: string,
     pidFile: string,

@@ -27,6 +27,7 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
   const getServiceParam = (input: RestInput) => input.params['name'] as MicroOvnService;
   return {
     'GET /core/1.0/ready': membersOnly(() => Promise.resolve(null)),
+    // A joining node is not a member yet. The secret of its join token authorises it.
     'POST /core/internal/cluster': (input) =>
       acceptJoin(member, parseJoinRequest(input.body), getPeerCertificate(input)),
     // A node whose join has failed removes itself with this request. It must present the certificate in the record that
@@ -40,6 +41,7 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
         return [deleteMember(record.name)];
       });
     },
+    // Another member was told to remove this one, so this member hands over its vote and leaves.
     'POST /core/internal/hooks/pre-remove': membersOnly(async (input) => {
       await transferVote(member);
       await member.leave();
@@ -59,8 +61,9 @@ export function buildPeerRoutes(member: LocalMember): Readonly<Record<string, Re
 }
 
 /**
- * Reissues all certificates of this member with a new CA.
- * @param authority certificate of the new CA. Waits until the database of this member has it
+ * Reissues all certificates of this member with a new CA. It first waits until this member's view of the cluster
+ * database has that CA.
+ * @param authority the certificate of the new CA
  */
 export async function reissueAllCertificates(member: LocalMember, authority: string): Promise<PeerReissueResponse> {
   const snapshot = await member.database.waitFor(

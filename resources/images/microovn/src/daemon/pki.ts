@@ -31,10 +31,11 @@ export function listRequiredCertificates(services: readonly MicroOvnService[]): 
 }
 
 /**
- * The certificates of this member's OVN daemons in `data/pki`. A certificate must be written before its key. The
- * daemons reload changed files automatically, but Open vSwitch watches only the key, and reads the certificate when the
- * key has changed. If the key changed first, the new pair would never be loaded (lib/stream-ssl.c,
- * stream_ssl_set_key_and_cert, OVS 3.5.0).
+ * The certificates of this member's OVN daemons, in the folder `data/pki`. An `authority` parameter is the CA that
+ * signs them: its key pair, or only its certificate.
+ * The daemons reload changed files automatically. Open vSwitch watches only the key, and reads the certificate when the
+ * key has changed (lib/stream-ssl.c, stream_ssl_set_key_and_cert, OVS 3.5.0). So a certificate must be written before
+ * its key, or the new pair would never be loaded.
  * @see https://github.com/openvswitch/ovs-issues/issues/365
  */
 export class Pki {
@@ -89,11 +90,14 @@ export class Pki {
   }
 
   /**
-   * Reissues the certificates that are not from this CA. Does not replace a pair twice, because a daemon that
-   * reads it at the same time could load a key and a certificate that do not match.
+   * Switches to a CA. If the CA is new, all certificates are reissued. If it is already in use, only invalid ones are.
+   * Valid pairs are left alone, because a daemon that reads a pair during its replacement could load a key and a
+   * certificate that do not match.
    */
   adopt(names: readonly CertificateName[], authority: KeyPair): void {
-    const outdatedNames = this.trusts(authority.certificate) ? this.listStale(names, authority.certificate, 0) : names;
+    const outdatedNames = this.trusts(authority.certificate)
+      ? this.listStale(names, authority.certificate, /* days */ 0)
+      : names;
     if (outdatedNames.length > 0) this.issue(outdatedNames, authority);
   }
 

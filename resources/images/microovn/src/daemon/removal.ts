@@ -9,14 +9,15 @@ const VOTE_TRANSFER_TIMEOUT_MS = 20_000;
 const PROBE_TIMEOUT_MS = 2000;
 
 /**
- * Waits until the cluster database no longer needs this member's vote. In a cluster of two, the remaining member has to
- * become the voter. In a cluster of three, one of the remaining two has to give up its vote, because a cluster of two
- * has only one voter. The leader assigns the roles as if this member were already gone, and this function waits until
- * they are in effect.
+ * Prepares this member to leave, by waiting until the cluster database no longer needs its vote.
+ * The member marks itself as `leaving`. The leader then assigns the roles as if this member were already gone, and this
+ * function waits until those roles are in effect. For example, if one member remains, it has to become the voter. If
+ * two remain, one of them has to give up its vote, because a cluster of two has only one voter.
  * @throws DaemonApiError `Found no voters to transfer leadership to` if no other member can take over, in which case
  *   this member stays
  */
 export async function transferVote(member: LocalMember): Promise<void> {
+  // Only a Raft server has a vote.
   if (member.server.mode !== 'raft') return;
   const { name } = member.identity;
   const { database } = member;
@@ -53,18 +54,20 @@ const NO_VOTERS_MESSAGE = 'Found no voters to transfer leadership to';
  */
 function isVoteTransferred({ members }: ClusterContents, name: string, previousHeartbeat: number): boolean {
   const staying = members.filter((other) => other.name !== name && !other.leaving);
-  return (
-    members.some((other) => other.name === name && other.lastHeartbeat !== previousHeartbeat) &&
-    staying.some(({ role }) => role === 'voter') &&
-    staying.every(({ role, assignment }) => (role === 'voter') === (assignment === 'voter'))
-  );
+  const hasLeaderReassigned = members.some((other) => other.name === name && other.lastHeartbeat !== previousHeartbeat);
+  const hasRemainingVoter = staying.some(({ role }) => role === 'voter');
+  // `assignment` is the role that the leader wants, and `role` is the one in effect.
+  const areVotesAsAssigned = staying.every(({ role, assignment }) => (role === 'voter') === (assignment === 'voter'));
+  return hasLeaderReassigned && hasRemainingVoter && areVotesAsAssigned;
 }
 
 /**
- * Removes a member, which can be this one. A member that was removed by force while it was unreachable also uses this
- * to reset itself.
- * @param force also remove a member that does not respond. Its record and its vote are removed, but not its OVN servers
- *   and its chassis
+ * Removes a member from the MicroOVN cluster. There are three cases:
+ * - This node was already removed by force while it was unreachable. It can only remove itself, which cleans it up.
+ * - The member is this node, which transfers its vote and leaves.
+ * - The member is another node, which is asked to do the same.
+ * @param force whether to remove the member even if that fails. For an unresponsive member, its record and its vote are
+ *   then removed, but not its OVN servers and its chassis.
  * @returns whether this node has left
  */
 export async function removeMember(member: LocalMember, name: string, force: boolean): Promise<boolean> {
@@ -101,6 +104,7 @@ export async function removeMember(member: LocalMember, name: string, force: boo
     await member.database.change(() => [deleteMember(name)]);
     if (target.role === 'voter' && member.server.mode === 'raft') await member.server.kickMember(target.address);
   }
+  // Wait until this node sees that the record is gone.
   await member.database.waitFor(
     (current) => (current.members.some((other) => other.name === name) ? null : true),
     10_000,

@@ -37,6 +37,10 @@ interface Route {
   readonly handler: RestHandler;
 }
 
+/**
+ * Finds the route that matches a request, calls its handler, and sends the result or the error as JSON. A route's
+ * segment such as `:name` matches any segment, and captures it as a parameter.
+ */
 async function handleRequest(
   routeTable: readonly Route[],
   request: IncomingMessage,

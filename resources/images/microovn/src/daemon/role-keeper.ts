@@ -11,8 +11,11 @@ const POLL_INTERVAL_MS = 1000;
 const CONTACT_TIMEOUT_MS = 5000;
 
 /**
- * Applies the database role (voter, stand-by or spare) that the leader assigned to this MicroOVN member, and records it
- * once it is in effect.
+ * Applies the database role that the leader has assigned to this MicroOVN member (its `assignment`), and records it as
+ * the member's `role` once it is in effect.
+ * Each role needs a different mode of the node's database server: a voter runs a Raft server, a stand-by runs a relay
+ * of the voters, and a spare runs no server. `database.reselect()` makes the member's connection switch to the best
+ * server after such a change.
  */
 export class RoleKeeper {
   #running = false;
@@ -28,7 +31,9 @@ export class RoleKeeper {
     this.#pollTimer = setInterval(() => {
       const { database, server } = this.member;
       if (!database.usesLocalServer && server.mode === 'raft')
-        void server.isConnected().then((isConnected) => isConnected && !this.#stopped && database.reselect());
+        void server.isConnected().then((isConnected) => {
+          if (isConnected && !this.#stopped) database.reselect();
+        });
     }, POLL_INTERVAL_MS);
     this.#pollTimer.unref();
   }
@@ -39,6 +44,7 @@ export class RoleKeeper {
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
   }
 
+  /** Applies the current assignment, if there is one. A call during a run causes one more run afterwards. */
   async #run(): Promise<void> {
     this.#isRunRequested = true;
     if (this.#running) return;
@@ -60,8 +66,8 @@ export class RoleKeeper {
 
   async #applyRole(role: AssignedMemberRole, ownRecord: ClusterMemberRow, snapshot: ClusterContents): Promise<void> {
     const { server, database } = this.member;
-    const voters = snapshot.members.filter((other) => other.role === 'voter' && other.name !== ownRecord.name);
-    const voterAddresses = voters.map(({ address }) => address);
+    const otherVoters = snapshot.members.filter((other) => other.role === 'voter' && other.name !== ownRecord.name);
+    const voterAddresses = otherVoters.map(({ address }) => address);
     switch (role) {
       case 'voter': {
         const isVotingAlready = server.mode === 'raft' && (ownRecord.role === 'voter' || (await server.isConnected()));
@@ -90,8 +96,8 @@ export class RoleKeeper {
   }
 
   /**
-   * Gives up the vote. First waits for the server to connect, because a connected server must leave Raft properly: one
-   * of two voters cannot continue alone. A server that does not connect was removed while it was offline, and is only
+   * Gives up the vote. A server that is connected to its cluster must leave Raft properly, because one of two voters
+   * cannot continue alone. A server that does not connect in time was removed while it was offline, and is only
    * stopped.
    */
   async #giveUpVote(): Promise<void> {

@@ -34,11 +34,11 @@ export function assignRoles(
     leader,
   );
   // A voter that loses its vote while offline becomes a spare, not a stand-by.
-  const nonVoters = eligible.filter(
+  const standByCandidates = eligible.filter(
     (member) => !voters.includes(member) && (member.online || member.role === 'stand-by'),
   );
   const standBys = chooseMembers(
-    nonVoters,
+    standByCandidates,
     hasEnoughForAllVoters ? STAND_BYS : 0,
     ['stand-by', 'voter', 'spare', 'PENDING'],
     leader,
@@ -50,13 +50,17 @@ export function assignRoles(
   return new Map(eligible.map((member) => [member.name, getRole(member)]));
 }
 
-/** Chooses `count` members: the leader first, then online ones, then by their current role and their order. */
+/**
+ * Chooses the best `count` members. The leader comes first, and online members come before offline ones. Ties are
+ * broken by the position of the current role in `preference`, and then by the order in `members`.
+ */
 function chooseMembers(
   members: readonly RoleCandidate[],
   count: number,
   preference: readonly MemberRole[],
   leader: string,
 ): readonly RoleCandidate[] {
+  // Lower is better. Each weight is larger than everything after it.
   const rank = (member: RoleCandidate) =>
     (member.name === leader ? 0 : 1000) + (member.online ? 0 : 100) + preference.indexOf(member.role);
   return [...members].sort((a, b) => rank(a) - rank(b)).slice(0, count);

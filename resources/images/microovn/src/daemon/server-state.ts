@@ -60,9 +60,9 @@ export interface ServerSockets {
 const STEP_DOWN_TIMEOUT_MS = 2000;
 
 /**
- * Removes a server from the Raft cluster of its database, and waits until the others have confirmed it. A leader steps
- * down first. Otherwise it would send its request before there is a new leader, and repeat it only after an election
- * timer of 16 s (ovsdb/raft.c, raft_leave).
+ * Removes a server from the Raft cluster of its database, and waits until the others have confirmed it.
+ * A leader steps down first. Otherwise the server would send its request to leave before there is a new leader, and
+ * repeat the request only after an election timer of 16 s (ovsdb/raft.c, raft_leave).
  */
 export async function leaveRaft(
   { control, socket }: ServerSockets,

@@ -7,8 +7,8 @@ import { getRestartDelayMs } from './restart-delay.ts';
 import { pollUntil } from './until.ts';
 
 /**
- * The runit services that the daemon starts and stops. They have the names of MicroOVN's units, if there are
- * such units.
+ * A unit is a runit service that the MicroOVN daemon starts and stops. Units are named after MicroOVN's systemd units
+ * where those exist. runit does not start a unit whose folder has a file `down`.
  */
 export type Unit =
   | 'cluster'

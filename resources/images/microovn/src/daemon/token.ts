@@ -82,6 +82,7 @@ function findBase64ErrorOffset(text: string): number | null {
 function describeJsonError(json: string): string {
   const first = json.trimStart()[0];
   if (first === undefined) return 'unexpected end of JSON input';
+  // A JSON value starts with a brace, a bracket, a quote, a number, or `true`, `false` or `null`.
   if (!/[{["\-0-9tfn]/.test(first)) return `invalid character '${first}' looking for beginning of value`;
   return 'unexpected end of JSON input';
 }

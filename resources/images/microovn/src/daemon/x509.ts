@@ -42,8 +42,9 @@ const TLS_CLIENT_OID = '1.3.6.1.5.5.7.3.2';
 const attributeOids = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
 
 /**
- * Creates an ECDSA P-256 key and its certificate (RFC 5280). `node:crypto` cannot create certificates, and an `openssl`
- * process takes 20 ms for each. With MicroOVN's P-384, every signature of a handshake would take ten times as long.
+ * Creates an ECDSA P-256 key and its certificate (RFC 5280). The certificate is encoded by hand, in ASN.1 DER, because
+ * `node:crypto` cannot create certificates and an `openssl` process takes 20 ms for each.
+ * MicroOVN uses P-384, with which every signature of a handshake would take ten times as long.
  * @throws Error if OVN's TLS does not support the issuer's type of key
  */
 export function issueCertificate(request: CertificateRequest): KeyPair {
@@ -62,6 +63,7 @@ export function issueCertificate(request: CertificateRequest): KeyPair {
     derSequence(derTime(from), derTime(new Date(from.getTime() + request.days * 86_400_000))),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
+    // The extensions are the field with tag 3.
     der(derTag.explicit(3), derSequence(...encodeExtensions(request))),
   );
   const signedCertificate = derSequence(body, algorithm.identifier, derBitString(sign(algorithm.digest, body, signer)));
@@ -96,27 +98,36 @@ function encodeName(name: DistinguishedName): Uint8Array {
   );
 }
 
+/**
+ * Encodes the X.509 extensions that say what a certificate may be used for, and its alternative names. A reader must
+ * reject a certificate that has a critical extension which it does not understand.
+ */
 function encodeExtensions(request: CertificateRequest): readonly Uint8Array[] {
-  const critical = der(derTag.boolean, Buffer.from([0xff]));
+  const derTrue = der(derTag.boolean, Buffer.from([0xff]));
   const encodeExtension = (id: string, value: Uint8Array, isCritical: boolean) =>
-    derSequence(derOid(id), ...(isCritical ? [critical] : []), der(derTag.octetString, value));
+    derSequence(derOid(id), ...(isCritical ? [derTrue] : []), der(derTag.octetString, value));
+  const [critical, notCritical] = [true, false];
   const names = request.alternativeNames ?? [];
-  const alternative =
-    names.length === 0 ? [] : [encodeExtension(ALTERNATIVE_NAME_OID, derSequence(...names.map(generalName)), false)];
+  const alternativeNameExtensions =
+    names.length === 0
+      ? []
+      : [encodeExtension(ALTERNATIVE_NAME_OID, derSequence(...names.map(generalName)), notCritical)];
   if (request.isCa === true) {
     return [
-      encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(der(derTag.boolean, Buffer.from([0xff]))), true),
-      // The bits of digitalSignature, keyCertSign and cRLSign.
-      encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x86]), 1), true),
-      ...alternative,
+      // The basic constraint `cA` is true.
+      encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(derTrue), critical),
+      // The bits of digitalSignature, keyCertSign and cRLSign. The second argument is the number of unused bits at the
+      // end.
+      encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x86]), 1), critical),
+      ...alternativeNameExtensions,
     ];
   }
   return [
-    encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(), true),
+    encodeExtension(BASIC_CONSTRAINTS_OID, derSequence(), critical),
     // Only the bit of digitalSignature.
-    encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x80]), 7), true),
-    encodeExtension(EXTENDED_KEY_USAGE_OID, derSequence(derOid(TLS_SERVER_OID), derOid(TLS_CLIENT_OID)), false),
-    ...alternative,
+    encodeExtension(KEY_USAGE_OID, derBitString(Buffer.from([0x80]), 7), critical),
+    encodeExtension(EXTENDED_KEY_USAGE_OID, derSequence(derOid(TLS_SERVER_OID), derOid(TLS_CLIENT_OID)), notCritical),
+    ...alternativeNameExtensions,
   ];
 }
 
@@ -126,6 +137,10 @@ function generalName(name: string): Uint8Array {
   return der(derTag.implicit(2), Buffer.from(name, 'ascii'));
 }
 
+/**
+ * Returns the encoded algorithm for signing with a key, and the name of its digest: ecdsa-with-SHA384,
+ * sha384WithRSAEncryption, or Ed25519, which needs no separate digest.
+ */
 function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: string | null } {
   switch (key.asymmetricKeyType) {
     case 'ec':
@@ -219,5 +234,5 @@ export function listCertificateDnsNames(certificate: X509Certificate): readonly 
   return (certificate.subjectAltName ?? '')
     .split(', ')
     .filter((name) => name.startsWith('DNS:'))
-    .map((name) => name.slice(4));
+    .map((name) => name.slice('DNS:'.length));
 }
