@@ -22,21 +22,22 @@ export type BackendDialer = () => Promise<Transport>;
 const retryDelaysMs = [250, 500, 1000, 2000] as const;
 
 /**
- * The page's one RPC client for the backend. It reconnects if the connection is lost, and then subscribes to all topics
- * again, so that the screens get current values. Calls before the first connection wait for it. Later calls without a
- * connection reject with `door/closed`.
+ * The page's one RPC client for the backend. If the connection is lost, it reconnects and subscribes to all topics
+ * again, so that the screens get current values.
+ * Calls made before the first connection attempt has ended wait for that attempt. Later calls without a connection
+ * reject with `door/closed`, the error code for an unreachable backend.
  */
 export class BackendConnection implements BackendClient {
   #state = $state.raw<ConnectionState>('connecting');
-  #refusal = $state.raw('');
+  #refusalMessage = $state.raw('');
   /** The client of the current connection, or null while there is none. */
   #client: BackendClient | null = null;
-  #attempts = 0;
+  #failedAttempts = 0;
   /**
-   * The number of consecutive refusals. A single one can also mean that the backend was starting, or that a network
+   * The number of consecutive refusals. A single refusal can also mean that the backend was starting, or that a network
    * changed.
    */
-  #refusals = 0;
+  #refusalCount = 0;
   #isClosed = false;
   #retryTimer: ReturnType<typeof setTimeout> | undefined;
   /** For each active subscription, the function that opens it on the current connection. */
@@ -55,7 +56,7 @@ export class BackendConnection implements BackendClient {
 
   /** Why the backend does not accept this page. Reactive. */
   get refusal(): string {
-    return this.#refusal;
+    return this.#refusalMessage;
   }
 
   /** Tries to reconnect immediately, without waiting for the retry delay. */
@@ -71,6 +72,10 @@ export class BackendConnection implements BackendClient {
     return this.#client.call(name, input, signal);
   }
 
+  /**
+   * Subscribes to a topic, now if there is a connection, and again after each reconnect. Returns the function that
+   * unsubscribes.
+   */
   subscribe<N extends TopicName>(
     name: N,
     input: TopicInput<N>,
@@ -115,10 +120,15 @@ export class BackendConnection implements BackendClient {
     this.#subscriptionOpeners = this.#subscriptionOpeners.filter((other) => other !== open);
   }
 
+  /**
+   * Makes one connection attempt. On success it reopens the subscriptions, and on failure it schedules the next
+   * attempt.
+   */
   async #open(): Promise<void> {
     try {
       const transport = await this.dial();
       if (this.#isClosed) return transport.close();
+      // Wrap `onClose`, so that a lost connection first informs the RPC client and then schedules a reconnect.
       const reconnectingTransport: Transport = {
         ...transport,
         onClose: (listener) =>
@@ -129,25 +139,25 @@ export class BackendConnection implements BackendClient {
           }),
       };
       this.#client = new RpcClient(reconnectingTransport);
-      this.#attempts = 0;
-      this.#refusals = 0;
+      this.#failedAttempts = 0;
+      this.#refusalCount = 0;
       this.#setState('open');
       for (const open of this.#subscriptionOpeners) open();
     } catch (error) {
       if (this.#isClosed) return;
       const isRefused = error instanceof LabError && error.code === 'auth/refused';
-      if (isRefused) this.#refusal = error.message;
+      if (isRefused) this.#refusalMessage = error.message;
       this.#scheduleReconnect(isRefused ? 'refused' : 'away');
     }
   }
 
   #scheduleReconnect(state: 'away' | 'refused'): void {
     this.#setState(state);
-    this.#refusals = state === 'refused' ? this.#refusals + 1 : 0;
+    this.#refusalCount = state === 'refused' ? this.#refusalCount + 1 : 0;
     // If the token is refused several times in a row, it will not become valid.
-    if (this.#refusals > retryDelaysMs.length) return;
-    const delayMs = retryDelaysMs[Math.min(this.#attempts, retryDelaysMs.length - 1)];
-    this.#attempts += 1;
+    if (this.#refusalCount > retryDelaysMs.length) return;
+    const delayMs = retryDelaysMs[Math.min(this.#failedAttempts, retryDelaysMs.length - 1)];
+    this.#failedAttempts += 1;
     this.#retryTimer = setTimeout(() => void this.#open(), delayMs);
   }
 

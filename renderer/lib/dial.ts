@@ -46,11 +46,12 @@ export function takeToken(
 const retryDelaysMs = [50, 100, 200, 400];
 
 /**
- * Connects with a WebSocket to the same origin. The token is sent as a sub-protocol, so that it is not in the address
- * or in logs.
+ * Returns a dialer that connects with a WebSocket to the same origin, with a few retries. The token is sent as a
+ * sub-protocol, so that it is not in the address or in logs. The dialer throws `door/closed` if the backend is
+ * unreachable, and `auth/refused` if it rejects the token.
  */
 export function dialSocket(origin: string, token: string): BackendDialer {
-  const open = () =>
+  const tryOpenSocket = () =>
     new Promise<Transport | null>((resolve) => {
       const socket = new WebSocket(origin.replace(/^http/, 'ws') + '/rpc', ['quorate', `token.${token}`]);
       socket.binaryType = 'arraybuffer';
@@ -58,10 +59,11 @@ export function dialSocket(origin: string, token: string): BackendDialer {
       socket.onclose = () => resolve(null);
     });
   return async () => {
-    let transport = await open();
+    let transport = await tryOpenSocket();
     for (const delayMs of retryDelaysMs) {
       if (transport !== null) break;
-      transport = await new Promise((resolve) => setTimeout(resolve, delayMs)).then(open);
+      const delay = new Promise((resolve) => setTimeout(resolve, delayMs));
+      transport = await delay.then(tryOpenSocket);
     }
     if (transport !== null) return transport;
     // Browsers do not say why a socket was refused. If the page itself can still be loaded, the backend is running, so

@@ -12,9 +12,9 @@ export interface FuzzyMatch {
 export const fuzzyScores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
 
 /**
- * Finds a lower-case search word in a text: as a whole word, as the start of one, inside one, as some of its letters
- * (`dstry`), or as initials. Letters that are scattered over several words do not count, since they would find `help`
- * in "Use the light theme".
+ * Finds a lower-case search word in a text. From best to worst, it matches as a whole word, as the start of a word,
+ * inside a word, or as an abbreviation: some letters of one word (`dstry`), or initials. Letters that are scattered
+ * over several words do not count, since they would find `help` in "Use the light theme".
  */
 export function findFuzzyMatch(word: string, text: string): FuzzyMatch | null {
   const lower = text.toLowerCase();
@@ -45,17 +45,23 @@ function matchSubstring(word: string, text: string): FuzzyMatch | null {
   return best;
 }
 
-/** Matches the word as some letters of one word, beginning with its first, or as the initials of the text. */
+/**
+ * Matches the search word as an abbreviation: either of one word of the text, starting with its first letter (`dstry`
+ * for `destroy`), or of the text's initials (`an` for `add node`).
+ */
 function matchAbbreviation(word: string, text: string): FuzzyMatch | null {
-  const parts = [...text.matchAll(/\S+/g)];
-  for (const { 0: part, index } of parts) {
+  const textWords = [...text.matchAll(/\S+/g)];
+  for (const { 0: textWord, index: wordStart } of textWords) {
     // Each letter is searched after the position of the previous letter. A letter that is not found gets -1.
     const positions: number[] = [];
-    for (const letter of word) positions.push(part.indexOf(letter, (positions.at(-1) ?? -1) + 1));
+    for (const letter of word) {
+      const previousPosition = positions.at(-1) ?? -1;
+      positions.push(textWord.indexOf(letter, previousPosition + 1));
+    }
     if (positions[0] === 0 && !positions.includes(-1))
-      return { score: fuzzyScores.letters, at: positions.map((position) => index + position) };
+      return { score: fuzzyScores.letters, at: positions.map((position) => wordStart + position) };
   }
-  const initials = parts.map(([part]) => part.charAt(0)).join('');
+  const initials = textWords.map(([textWord]) => textWord.charAt(0)).join('');
   if (!initials.startsWith(word)) return null;
-  return { score: fuzzyScores.letters, at: parts.slice(0, word.length).map(({ index }) => index) };
+  return { score: fuzzyScores.letters, at: textWords.slice(0, word.length).map(({ index }) => index) };
 }

@@ -89,11 +89,11 @@ export function findShortcut<S extends KeyScope>(scope: S, event: KeyPress): Key
 export function formatShortcut<S extends KeyScope>(scope: S, name: KeyName<S>): string {
   const { chords = [], label } = getBindings(scope)[name] ?? {};
   if (label !== undefined) return label;
-  const parts = chords.map(parseChord);
+  const parsedChords = chords.map(parseChord);
   // Arrows and single characters share the modifiers of the first chord, which are shown once.
-  if (parts.every(({ key }) => key.startsWith('Arrow') || key.length === 1))
-    return `${parts[0]?.held ?? ''}${parts.map(({ key }) => getKeyDisplayName(key)).join(' ')}`;
-  return parts.map(({ held, key }) => `${held}${getKeyDisplayName(key)}`).join(', ');
+  if (parsedChords.every(({ key }) => key.startsWith('Arrow') || key.length === 1))
+    return `${parsedChords[0]?.held ?? ''}${parsedChords.map(({ key }) => getKeyDisplayName(key)).join(' ')}`;
+  return parsedChords.map(({ held, key }) => `${held}${getKeyDisplayName(key)}`).join(', ');
 }
 
 /**
@@ -105,11 +105,13 @@ export function handlesPlainKeys(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest(selector) !== null;
 }
 
+/** Whether a key event has the chord's key and its modifiers (`held`). */
 function isPressed(chord: string, event: KeyPress): boolean {
   const { held, key } = parseChord(chord);
   if (event.code !== key && event.key.toLowerCase() !== key.toLowerCase()) return false;
   // Shift is ignored for a plain character, because the keyboard layout decides which characters need it.
   const isCharacter = held === '' && key.length === 1;
+  // `Cmd+` needs the Cmd key. `Ctrl+` accepts either Ctrl or Cmd, and any other chord allows neither.
   const matchesCtrlOrCmd = held.includes('Cmd')
     ? event.metaKey
     : (event.ctrlKey || event.metaKey) === held.includes('Ctrl');

@@ -49,8 +49,8 @@ export class LabTasks {
   }
 
   /**
-   * Destroys a lab after a confirmation that lists all its objects, then goes to the run's page, which ends with the
-   * receipt.
+   * Destroys a lab after a confirmation that lists all its objects. Then goes to the run's page, which ends with a list
+   * of what was removed.
    */
   async destroy(lab: string): Promise<void> {
     const answer = await this.shell.questions.choose(await buildDestroyQuestion(this.shell, lab));
@@ -75,14 +75,18 @@ function buildStopQuestion(lab: string, summary: LabSummary | undefined): Confir
   };
 }
 
+/**
+ * Builds the confirmation that lists what a destroy removes. If the lab may have snapshots, it has a checkbox
+ * (`option`) that keeps them. While that is checked, the option's own facts and note are shown.
+ */
 async function buildDestroyQuestion(shell: Shell, lab: string): Promise<ConfirmationQuestion> {
-  const [view, terminals, snapshots] = await Promise.all([
+  const [view, terminals, snapshotsText] = await Promise.all([
     fetchCurrentLabView(shell.client, lab),
     shell.client.call('terminal.list', { lab }).catch(() => []),
     describeSnapshots(shell.client, lab),
   ]);
   const summary = shell.stores.lab(lab);
-  const owner = summary === undefined ? null : getForeignOwner(summary);
+  const foreignOwner = summary === undefined ? null : getForeignOwner(summary);
   const containers = formatContainerNames(lab, view?.nodes ?? summary?.nodes ?? []);
   const networks = view?.networks.map((network) => network.name) ?? [];
   const openTerminalCount = terminals.filter((terminal) => terminal.state !== 'closed').length;
@@ -93,16 +97,16 @@ async function buildDestroyQuestion(shell: Shell, lab: string): Promise<Confirma
   ];
   return {
     title: words.ask.destroy(lab),
-    lead: owner === null ? words.ask.destroyLead : words.ask.destroyOthers(owner),
-    facts: snapshots === null ? removedObjects : [...removedObjects, [words.ask.snapshots, snapshots]],
+    lead: foreignOwner === null ? words.ask.destroyLead : words.ask.destroyOthers(foreignOwner),
+    facts: snapshotsText === null ? removedObjects : [...removedObjects, [words.ask.snapshots, snapshotsText]],
     note: words.ask.imageKept,
-    ...(snapshots === null
+    ...(snapshotsText === null
       ? {}
       : {
           option: {
             title: words.ask.keepSnapshots(lab),
             facts: removedObjects,
-            note: words.ask.snapshotsKept(snapshots),
+            note: words.ask.snapshotsKept(snapshotsText),
           },
         }),
     keep: words.common.cancel,

@@ -35,12 +35,12 @@ export function listCommonMemberFacts(members: readonly MemberView[]): readonly 
 
 /**
  * Lists the facts to show below one member: those that differ between members, except ids. With three or more members,
- * a fact counts as an id if it is different for every member, and so says nothing about its state.
+ * a fact counts as an id if every member has a different value. Such a fact says nothing about the member's state.
  */
 export function listDistinctMemberFacts(member: MemberView, members: readonly MemberView[]): readonly string[] {
   const sharedFacts = listCommonMemberFacts(members);
   const isId = (label: string): boolean =>
-    members.length > 2 && new Set(members.map((one) => getFactValue(one, label))).size === members.length;
+    members.length > 2 && new Set(members.map((other) => getFactValue(other, label))).size === members.length;
   const { facts = [], ...memberWithoutFacts } = member;
   return listFacts({ ...memberWithoutFacts, facts: facts.filter(({ label }) => !isId(label)) }).filter(
     (fact) => !sharedFacts.includes(fact),

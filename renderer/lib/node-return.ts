@@ -37,8 +37,8 @@ export async function confirmNodeReturn(
   if (view === undefined) return { to: 'cancel' };
   const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
   const splitBrain = findRemedySecondPrimaryRisk(view, remedy, actions);
-  // The remedy can carry its own caution, for the case that several primaries are down. Bringing back only one of those
-  // primaries is a risk if that primary is the older one.
+  // The remedy can carry its own caution. That happens if several primaries are down, where bringing back the older
+  // primary alone is a risk.
   const caution = splitBrain?.caution ?? remedy.caution;
   if (caution === undefined) return { to: 'go', asked: false };
   const safeRemedy = splitBrain?.safe ?? null;
@@ -52,6 +52,7 @@ export async function confirmNodeReturn(
   return answer === 'yes' ? { to: 'go', asked: true } : { to: 'cancel' };
 }
 
+/** Builds the confirmation. `keep` is the cancel button, `go` the risky button, and `instead` the safe alternative. */
 function buildQuestion(
   title: string,
   caution: SecondPrimaryRisk['caution'],

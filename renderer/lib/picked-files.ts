@@ -45,9 +45,10 @@ export async function listDroppedFiles(
   { items }: DataTransfer,
   isLeftOut: (name: string) => boolean = () => false,
 ): Promise<PickedEntry[]> {
+  // An item that has no entry in the file system, such as a dragged image, is taken as a plain file.
   const roots = [...items].flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? []);
   const picked: PickedEntry[] = [];
-  const add = async (entry: FileSystemEntry, path: string): Promise<void> => {
+  const addRecursively = async (entry: FileSystemEntry, path: string): Promise<void> => {
     if (picked.length >= maxFiles) throw new Error(words.files.tooMany(maxFiles));
     if (entry.isFile) {
       const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
@@ -55,12 +56,12 @@ export async function listDroppedFiles(
       return;
     }
     picked.push({ path, file: null });
-    for (const inner of await readFolderEntries(entry as FileSystemDirectoryEntry))
-      if (!isLeftOut(inner.name)) await add(inner, `${path}/${inner.name}`);
+    for (const child of await readFolderEntries(entry as FileSystemDirectoryEntry))
+      if (!isLeftOut(child.name)) await addRecursively(child, `${path}/${child.name}`);
   };
   for (const root of roots) {
     if (root instanceof File) picked.push({ path: root.name, file: root });
-    else await add(root, root.name);
+    else await addRecursively(root, root.name);
   }
   return picked;
 }

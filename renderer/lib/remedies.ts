@@ -13,10 +13,19 @@ type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
 export class RemedyRunner {
   constructor(private readonly shell: Shell) {}
 
+  /**
+   * Applies a remedy, in one of three ways:
+   * - Showing snapshots, healing, and starting, resuming or reconnecting nodes happen at once.
+   * - Finishing a deploy first releases the lab from a failed run.
+   * - Any other remedy releases the lab too, and is then handed to the lab's screen.
+   */
   async apply(lab: string, remedy: Remedy): Promise<void> {
     const { shell } = this;
     if (remedy.do === 'snapshots') return shell.router.go(resultsRoute(lab, snapshotsResultId));
-    if (remedy.do === 'heal') return void (await shell.attempt(shell.client.call('links.heal', { lab })));
+    if (remedy.do === 'heal') {
+      await shell.attempt(shell.client.call('links.heal', { lab }));
+      return;
+    }
     if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringUp(lab, remedy);
     const failedRun = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
     if (failedRun !== undefined && !(await this.#endFailedRun(failedRun))) return;
@@ -64,8 +73,8 @@ export class RemedyRunner {
    */
   async #endFailedRun({ id, lab }: RunView): Promise<boolean> {
     const { shell } = this;
-    const kept = await shell.attempt(shell.client.call('run.keep', { runId: id }).then(() => true));
-    if (kept === true) shell.dismissRun(lab);
-    return kept === true;
+    const wasKept = await shell.attempt(shell.client.call('run.keep', { runId: id }).then(() => true));
+    if (wasKept === true) shell.dismissRun(lab);
+    return wasKept === true;
   }
 }

@@ -9,9 +9,10 @@ const needsConfirmation = (remedy: Extract<Remedy, { nodes: unknown }>): boolean
   remedy.caution !== undefined || remedy.do === 'restart' || remedy.do === 'kill';
 
 /**
- * Whether an action runs without opening its dialog. The remedy must bring back an old primary (`backAs` is its new
- * role) and have no settings. The action must also have a `force` setting, since it then refuses to erase writes unless
- * forced.
+ * Whether an action runs without opening its dialog. All of these must hold:
+ * - The remedy brings back an old primary (`backAs` is its new role).
+ * - The remedy has no settings.
+ * - The action has a `force` parameter. Such an action refuses to erase writes unless forced, so running it is safe.
  */
 export const canRunWithoutDialog = (
   { action, backAs, settings }: Extract<Remedy, { do: 'action' }>,

@@ -32,21 +32,23 @@ export function resultsRoute(lab: string | null, result?: string): ResultsRoute 
 export function parseRoute(hash: string): Route {
   if (hash.startsWith('#/link?')) return readLink(new URLSearchParams(hash.slice('#/link?'.length)));
   // Matches `#/results`, `#/results/ID`, `#/lab/LAB/results` and `#/lab/LAB/results/ID`.
-  const results = /^#(?:\/lab\/([^/]+))?\/results(?:\/([^/]+))?$/.exec(hash);
-  if (results !== null) return readResults(results[1], results[2]);
+  const resultsMatch = /^#(?:\/lab\/([^/]+))?\/results(?:\/([^/]+))?$/.exec(hash);
+  if (resultsMatch !== null) return readResults(resultsMatch[1], resultsMatch[2]);
   const [, page, encodedId] = /^#\/(lab|run)\/([^/]+)$/.exec(hash) ?? [];
   if (page === undefined || encodedId === undefined) return { page: 'home' };
-  const value = tryDecode(encodedId);
-  if (value === null) return { page: 'home' };
-  return page === 'lab' ? { page, lab: value } : { page: 'run', runId: value };
+  const id = tryDecode(encodedId);
+  if (id === null) return { page: 'home' };
+  return page === 'lab' ? { page, lab: id } : { page: 'run', runId: id };
 }
 
+/** Builds the route to Results from two URL-encoded parts: the lab's name and the result's id. */
 function readResults(...parts: readonly (string | undefined)[]): Route {
   // A part is undefined if it is missing, and null if it cannot be decoded.
   const [lab, result] = parts.map((part) => (part === undefined ? undefined : tryDecode(part)));
   return lab === null || result === null ? { page: 'home' } : resultsRoute(lab ?? null, result);
 }
 
+/** Parses a deploy link's query, e.g. `recipe=postgres&name=demo&nodes=3`. An invalid number of nodes is ignored. */
 function readLink(params: URLSearchParams): Route {
   const recipe = params.get('recipe');
   if (recipe === null) return { page: 'home' };
@@ -65,8 +67,9 @@ function readLink(params: URLSearchParams): Route {
 export function formatRouteHash(route: Exclude<Route, { page: 'link' }>): string {
   if (route.page === 'home') return '#/';
   if (route.page === 'run') return `#/run/${encodeURIComponent(route.runId)}`;
-  const results = ['results', ...(route.result === undefined ? [] : [route.result])];
-  const parts = route.page === 'results' ? results : ['lab', route.lab, ...(route.view === undefined ? [] : results)];
+  const resultsSegments = ['results', ...(route.result === undefined ? [] : [route.result])];
+  let parts = resultsSegments;
+  if (route.page === 'lab') parts = ['lab', route.lab, ...(route.view === undefined ? [] : resultsSegments)];
   return `#/${parts.map(encodeURIComponent).join('/')}`;
 }
 

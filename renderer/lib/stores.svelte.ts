@@ -21,7 +21,7 @@ export class BackendStores {
   #recipes = $state.raw<readonly RecipeCard[] | null>(null);
   #images = $state.raw<Readonly<Record<string, ImageState | WireError>>>({});
   /** The recipes, each with the latest state of its image. An image that failed to build has an error as its state. */
-  readonly #cards = $derived(
+  readonly #recipesWithImageState = $derived(
     this.#recipes?.map((card): RecipeCard => {
       const image = this.#images[card.kind] ?? card.image;
       return typeof image === 'string' ? { ...card, image } : { ...card, image: 'to-build', imageError: image };
@@ -41,7 +41,8 @@ export class BackendStores {
     client.subscribe('results', {}, (value) => (this.#results = value));
     client.subscribe('walkthroughs', {}, (value) => (this.#walkthroughs = value));
     client.subscribe('damaged', {}, (files) => {
-      // The files of the first value were damaged before the page was opened, so they are not announced.
+      // Announce only newly damaged files. The first update lists files that were damaged before the page was opened,
+      // so all of those count as known.
       const knownFiles = this.#damaged ?? files;
       this.#damaged = files;
       for (const file of files) if (!knownFiles.some(({ path }) => path === file.path)) this.#onDamaged(file);
@@ -91,7 +92,7 @@ export class BackendStores {
   }
 
   get recipes(): readonly RecipeCard[] | null {
-    return this.#cards;
+    return this.#recipesWithImageState;
   }
 
   get recipesError(): WireError | null {
@@ -103,7 +104,7 @@ export class BackendStores {
   }
 
   recipe(kind: string): RecipeCard | undefined {
-    return this.#cards?.find((recipe) => recipe.kind === kind);
+    return this.#recipesWithImageState?.find((recipe) => recipe.kind === kind);
   }
 
   async recheckEngine(): Promise<void> {

@@ -8,14 +8,15 @@ const retryDelaysMs = [0, 50, 100, 200, 400, 800, 1600, 3200];
  * Reloads each style sheet that failed to load. Resolves when all are loaded, or after the last attempt.
  * Browsers cancel requests if a network of this machine is added or removed (Chromium 156: `ERR_NETWORK_CHANGED`),
  * which happens when a lab starts.
- * The browser's own attempt has finished by now, because modules only run after all style sheets have loaded or failed
- * (HTML standard, "The end" of parsing).
+ * The browser's own attempt has finished by the time of this call, because modules only run after all style sheets have
+ * loaded or failed (HTML standard, "The end" of parsing).
  */
 export async function loadStyles(document: Document): Promise<void> {
   const links = [...document.querySelectorAll<HTMLLinkElement>('link[rel="stylesheet"]')];
   await Promise.all(links.map(reloadIfFailed));
 }
 
+/** Replaces a link that has not loaded with a clone, which makes the browser request the style sheet again. */
 async function reloadIfFailed(link: HTMLLinkElement): Promise<void> {
   let currentLink = link;
   let isLoaded = hasLoaded(link);

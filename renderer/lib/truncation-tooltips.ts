@@ -20,7 +20,7 @@ export function installTruncationTooltips(page: Document): void {
     target.title = tooltip;
     restoreTitle = () => {
       restoreTitle = undefined;
-      // The app has set another title in the meantime.
+      // Leave the title alone if the app has set another one in the meantime.
       if (target.title !== tooltip) return;
       if (originalTitle === null) target.removeAttribute('title');
       else target.title = originalTitle;

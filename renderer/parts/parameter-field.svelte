@@ -18,7 +18,11 @@
     onValue: (value: Setting) => void;
   }
   let { parameter, value, error, fix, suggestion, grants = [], onValue }: Props = $props();
+  /** A corrected value can be entered only into a number or a single line of text. `lines` marks a multi-line text. */
   const canApplySuggestion = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
+  /**
+   * Whether the number can be typed with a unit, such as `1G`. It then needs a text input instead of a number input.
+   */
   const hasUnits = $derived(parameter.type === 'integer' && findMeasure(parameter.unit) !== null);
 </script>
 

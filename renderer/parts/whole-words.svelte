@@ -10,8 +10,8 @@
   Renders a text so that a long word moves to the next line whole if possible, otherwise breaks after an underscore, and
   only then anywhere.
 -->
-{#each text.split(' ') as word, at (at)}{at > 0 ? ' ' : ''}<span>
-    {#each word.split(/(?<=_)/) as part, place (place)}{#if place > 0}<wbr />{/if}{part}{/each}
+{#each text.split(' ') as word, wordIndex (wordIndex)}{wordIndex > 0 ? ' ' : ''}<span>
+    {#each word.split(/(?<=_)/) as part, partIndex (partIndex)}{#if partIndex > 0}<wbr />{/if}{part}{/each}
   </span>{/each}
 
 <style>

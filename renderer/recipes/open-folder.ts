@@ -12,27 +12,29 @@ export async function chooseRecipeFolder(shell: Shell): Promise<void> {
   const picked = await pickFiles('folder');
   const [first] = picked;
   if (first?.file == null) return;
-  const path = shell.desktop?.pathOf(first.file) ?? '';
-  // The desktop app knows the file's absolute path. Remove the part below the chosen folder to get the folder's own
-  // path.
+  const absolutePath = shell.desktop?.pathOf(first.file) ?? '';
+  // Only the desktop app knows a file's absolute path. In a browser it is empty, and the files' contents are sent
+  // instead. The folder's path is the absolute path without the part below the folder, e.g. `/home/me/etcd/recipe.yaml`
+  // without `/recipe.yaml`.
   const suffixLength = first.path.length - first.path.indexOf('/');
-  openReview(shell, path === '' ? await readContents(picked) : { path: path.slice(0, -suffixLength) });
+  openReview(shell, absolutePath === '' ? await readContents(picked) : { path: absolutePath.slice(0, -suffixLength) });
 }
 
 /**
  * Opens the review dialog for a recipe folder that was dropped on the page.
- * @param list lists the dropped files. It is called synchronously, unless the desktop app knows the folder's path
+ * @param listDropped lists the dropped files. It is called synchronously, unless the desktop app knows the folder's
+ *   path
  */
 export async function openDroppedRecipe(
   shell: Shell,
   folder: File | undefined,
-  list: () => Promise<readonly PickedEntry[]>,
+  listDropped: () => Promise<readonly PickedEntry[]>,
 ): Promise<void> {
   const path = folder === undefined ? '' : (shell.desktop?.pathOf(folder) ?? '');
   if (path !== '') return openReview(shell, { path });
   // The first entry is the dropped folder itself. Only the entries inside it belong to the recipe.
-  const picked = await list();
-  openReview(shell, await readContents(picked.filter((one) => one.path.startsWith(`${picked[0]?.path}/`))));
+  const picked = await listDropped();
+  openReview(shell, await readContents(picked.filter((entry) => entry.path.startsWith(`${picked[0]?.path}/`))));
 }
 
 /**
@@ -51,11 +53,11 @@ const openReview = (shell: Shell, source: RecipeSource): void =>
 /** Reads the folder's files for upload to the backend, because a browser does not reveal paths. */
 async function readContents(picked: readonly PickedEntry[]): Promise<RecipeSource> {
   // Each path starts with the name of the chosen folder, which is removed. Entries for folders have no `file`.
-  const recipeFiles = picked.flatMap(({ path, file }) =>
-    file === null || path.split('/').slice(1).some(isIgnoredRecipeFile)
-      ? []
-      : { path: path.slice(path.indexOf('/') + 1), file },
-  );
+  const recipeFiles = picked.flatMap(({ path, file }) => {
+    const namesBelowFolder = path.split('/').slice(1);
+    if (file === null || namesBelowFolder.some(isIgnoredRecipeFile)) return [];
+    return { path: path.slice(path.indexOf('/') + 1), file };
+  });
   if (recipeFiles.length > folderLimits.files) throw new Error(words.files.tooMany(folderLimits.files));
   if (sumPickedBytes(recipeFiles) > folderLimits.uploadBytes)
     throw new Error(words.recipe.tooLarge(folderLimits.uploadBytes / 1024));

@@ -13,8 +13,10 @@
   import Review from './review.svelte';
 
   /**
-   * The dialog in which the user reviews a recipe folder's privileges and files, and approves or adds it. If the recipe
-   * is invalid, it lists the validation errors instead.
+   * The dialog in which the user reviews a recipe folder's privileges and files. Its `purpose` is to `add` the recipe
+   * to the list, to `approve` it for an operation, or only to `show` it.
+   * On opening, it asks the backend to inspect the folder. The inspection has a `review` if the recipe is valid.
+   * Otherwise the dialog lists the validation errors, and offers to check again.
    */
   interface Props {
     /** The recipe to review, and why. It is read once, so another review needs a new instance of this component. */
@@ -29,7 +31,7 @@
   let inspection = $state.raw<RecipeReadResult | null>(null);
   let error = $state.raw<WireError | null>(null);
   let isBusy = $state(false);
-  let allowsHost = $state(false);
+  let allowsHostPrivileges = $state(false);
   let trustsFolder = $state(false);
   let cancelButton = $state<HTMLButtonElement | null>(null);
 
@@ -44,7 +46,8 @@
     if (!needsDecision) return text.title(review.title);
     return purpose === 'add' ? text.addQuestion(review.title) : text.runQuestion(review.title);
   });
-  const lead = $derived.by(() => {
+  /** The sentence below the title, as props to spread, because the dialog may have no such sentence. */
+  const leadProp = $derived.by(() => {
     if (inspection === null) return {};
     if (review === null) return { lead: text.mistakes(inspection.problems.length) };
     if (review.origin === 'shipped') return { lead: text.shipped };
@@ -54,6 +57,7 @@
 
   const close = (isApproved = false) => shell.recipeDialogs.close(request, isApproved);
 
+  /** Runs a backend call while the buttons are busy, and records its error. */
   async function attempt(work: () => Promise<void>): Promise<void> {
     isBusy = true;
     error = null;
@@ -71,7 +75,7 @@
 
   const approve = ({ hash, title: name }: RecipeReview) =>
     attempt(async () => {
-      const allow = allowsHost ? hostPrivileges : [];
+      const allow = allowsHostPrivileges ? hostPrivileges : [];
       await shell.client.call('recipe.approve', { hash, add: purpose === 'add', trustFolder: trustsFolder, allow });
       close(true);
       if (purpose !== 'add') return;
@@ -80,11 +84,11 @@
     });
 </script>
 
-<Dialog open {title} {...lead} width={820} onClose={() => close()} focus={() => cancelButton}>
+<Dialog open {title} {...leadProp} width={820} onClose={() => close()} focus={() => cancelButton}>
   {#if review !== null}
     <Review {review}>
       {#if needsDecision && hostPrivileges.length > 0}
-        <label><input type="checkbox" bind:checked={allowsHost} />{text.allowHost(hostPrivileges)}</label>
+        <label><input type="checkbox" bind:checked={allowsHostPrivileges} />{text.allowHost(hostPrivileges)}</label>
       {/if}
       {#if inspection?.warnings.length}
         <h3>{text.warnings}</h3>
@@ -105,16 +109,17 @@
       {needsDecision ? words.common.cancel : words.common.close}
     </Button>
     {#if review !== null && needsDecision}
-      {@const shown = review}
+      {@const shownReview = review}
+      {@const addTitle = review.approved ? text.addGo : text.approveAndAdd}
       <!-- Ignore the second click of a double-click, which was meant for the button that was here before. -->
       <Button
-        kind={allowsHost ? 'danger-primary' : 'primary'}
+        kind={allowsHostPrivileges ? 'danger-primary' : 'primary'}
         busy={isBusy}
         onclick={({ detail: clickCount }) => {
-          if (clickCount < 2) void approve(shown);
+          if (clickCount < 2) void approve(shownReview);
         }}
       >
-        {purpose === 'approve' ? text.approve : review.approved ? text.addGo : text.approveAndAdd}
+        {purpose === 'approve' ? text.approve : addTitle}
       </Button>
     {:else if review === null && 'path' in source}
       <Button kind="primary" busy={isBusy} onclick={() => void inspect()}>{text.checkAgain}</Button>

@@ -66,7 +66,7 @@ export function isDrillMeasuring({ at, outcome, stoppedAt }: DrillView): boolean
  * Lists a drill's events in order. While the drill is measuring, the events that are still expected follow:
  * - `leader`: a new leader, if the broken node was the leader
  * - `first-write`: the first successful write, if a write has failed
- * - `calm`: the confirmation that writes never stopped, if no write has failed
+ * - `calm`: the cluster becoming stable, if no write has failed
  */
 export function listLapRows(drill: DrillView): readonly LapRow[] {
   const pastRows = drill.laps.map(({ id, title, ms }): LapRow => ({

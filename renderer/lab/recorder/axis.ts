@@ -46,6 +46,7 @@ export function formatAxisTimes(times: readonly number[], clock: (at: number) =>
 
 /** Estimates half the width of a label in CSS pixels, allowing for wide fonts. */
 export const getMarkHalfWidth = (mark: Pick<RecorderMark, 'words' | 'number'>): number =>
+  // Half a character is about 3.3 pixels wide. The rest is padding, and the badge of a fault's number.
   mark.words.length * 3.3 + (mark.number === undefined ? 6 : 16);
 
 /**
@@ -65,14 +66,15 @@ export function selectFittingMarks<T extends RecorderMark>(
   position: (at: number) => number,
   width: number,
 ): readonly T[] {
-  const taken: [number, number][] = [];
+  const occupiedRanges: [number, number][] = [];
   const selected = new Set<T>();
+  // The sort is stable, so later marks stay first among those of equal danger.
   const byPriority = [...marks].reverse().sort((a, b) => Number(b.danger) - Number(a.danger));
   for (const mark of byPriority) {
     const x = getMarkCentre(mark, position, width);
-    const half = getMarkHalfWidth(mark);
-    if (taken.some(([left, right]) => x + half > left && x - half < right)) continue;
-    taken.push([x - half, x + half]);
+    const halfWidth = getMarkHalfWidth(mark);
+    if (occupiedRanges.some(([left, right]) => x + halfWidth > left && x - halfWidth < right)) continue;
+    occupiedRanges.push([x - halfWidth, x + halfWidth]);
     selected.add(mark);
   }
   return marks.filter((mark) => selected.has(mark));

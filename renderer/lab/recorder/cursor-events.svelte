@@ -19,6 +19,10 @@
   const maxEvents = 6;
 </script>
 
+<!--
+  The popup is centred on the cursor, within the recorder. `--names` and `--zoom` are the widths of the columns beside
+  the timeline.
+-->
 <div
   class="under"
   style="left:clamp(8px, calc(var(--names) + (100% - var(--names) - var(--zoom)) * {x.toFixed(

@@ -10,11 +10,11 @@ const words = labWords.recorder;
 const snapshotResumeMs = 15_000;
 
 /**
- * A bar: one period in a lane, which is a row of the flight recorder's timeline.
- * `lead`: a database had the same leader, or an address stayed on the same node.
- * `gap`: there was no such node, or several.
- * `held`: a gap caused only by a snapshot.
- * `fault`: the same links were faulty.
+ * A bar: one period in a lane, which is a row of the flight recorder's timeline. Its kinds are:
+ * - `lead`: a database had the same leader, or an address stayed on the same node
+ * - `gap`: there was no such node, or there were several
+ * - `held`: a gap caused only by a snapshot
+ * - `fault`: the same links were faulty
  */
 export interface LaneBar {
   readonly kind: 'lead' | 'gap' | 'held' | 'fault';
@@ -77,11 +77,11 @@ function listGatewaySubjects(
 ): readonly LaneSubject[] {
   if (gateways.length === 0) return [];
   // The gateways of a cloud all lead to the same network, so name them after their routers.
-  const aliases = new Map(routers.map(({ name, alias }) => [name, alias]));
-  const owners = new Map(ports.map(({ name, parent }) => [name, aliases.get(parent)]));
+  const aliasByRouter = new Map(routers.map(({ name, alias }) => [name, alias]));
+  const routerAliasByPort = new Map(ports.map(({ name, parent }) => [name, aliasByRouter.get(parent)]));
   const subjects = gateways.map(({ port }) => ({
     id: `gateway ${port}`,
-    title: words.gateway(owners.get(port) ?? port),
+    title: words.gateway(routerAliasByPort.get(port) ?? port),
   }));
   // An `on` event reports where a gateway is. It is a move only if the gateway was on a node before.
   const moves = events.filter(({ action, attributes }) => action === 'on' && attributes['was'] !== '');
@@ -91,8 +91,9 @@ function listGatewaySubjects(
 }
 
 /**
- * Builds the bars of each lane from the events. A lane is empty until the first event of its subject. Every bar ends
- * when the recorder stops or starts, because nothing is observed in between.
+ * Builds the bars of each lane by replaying the events of its subject. An event that changes the subject's state closes
+ * the open bar (the bar without an end) and starts a new one. A lane is empty until its first event. Every bar also
+ * ends when the recorder stops or starts, because nothing is observed in between.
  * @param isSaving whether the servers have yet to respond again after a snapshot paused them
  */
 export function buildRecorderLanes(
@@ -101,14 +102,15 @@ export function buildRecorderLanes(
   isSaving = false,
 ): readonly RecorderLane[] {
   const snapshots = listSnapshotRuns(events);
-  // A gap is due to a snapshot if it starts during the snapshot and ends soon after. An ongoing gap counts while
-  // `isSaving`.
+  // A gap is due to a snapshot if it starts during the snapshot and ends soon after it. A gap that is still open counts
+  // only while `isSaving`.
   const isSnapshotGap = (bar: LaneBar) =>
     bar.kind === 'gap' &&
-    snapshots.some(
-      ({ from, to }) =>
-        bar.from >= from && bar.from <= to && (bar.to ?? (isSaving ? to : Infinity)) <= to + snapshotResumeMs,
-    );
+    snapshots.some((snapshot) => {
+      const startsDuringSnapshot = bar.from >= snapshot.from && bar.from <= snapshot.to;
+      const assumedEnd = isSaving ? snapshot.to : Infinity;
+      return startsDuringSnapshot && (bar.to ?? assumedEnd) <= snapshot.to + snapshotResumeMs;
+    });
   return subjects.map(({ id, title, noPrimaryLabel }) => {
     const bars: LaneBar[] = [];
     const closeOpenBar = (at: number): void => {
@@ -148,29 +150,32 @@ export function buildRecorderLanes(
  */
 function findStartedBar(event: LabEvent, noPrimaryLabel: string | undefined): LaneBar | null {
   const { type, action, attributes } = event;
-  const bar = (kind: LaneBar['kind'], label: string): LaneBar => ({
+  const buildBar = (kind: LaneBar['kind'], label: string): LaneBar => ({
     kind,
     from: Date.parse(event.timestamp),
     to: null,
     label,
   });
-  if (type === 'link') return action === 'heal' ? null : bar('fault', event.actor_name);
+  if (type === 'link') return action === 'heal' ? null : buildBar('fault', event.actor_name);
   if (type === 'entity') {
-    // The event `on` lists the entity's nodes in the attribute `is`. Other events list them in the attribute `on`, and
-    // use `is` for the entity's state.
+    // An entity is an address or a gateway. An event with the action `on` has the entity's nodes in the attribute `is`.
+    // Any other event has them in the attribute `on`. The nodes are separated by commas.
     const listedNodes = attributes[action === 'on' ? 'is' : 'on'];
     const nodes = action === 'removed' ? '' : listedNodes;
     if (nodes === undefined) return null;
-    return nodes === '' ? bar('gap', words.onNoNode) : bar(nodes.includes(',') ? 'gap' : 'lead', nodes);
+    if (nodes === '') return buildBar('gap', words.onNoNode);
+    const isOnSeveralNodes = nodes.includes(',');
+    return buildBar(isOnSeveralNodes ? 'gap' : 'lead', nodes);
   }
   if (type !== 'database') return null;
   if (action === 'leader' || action === 'active') {
     const term = attributes['term'] ?? '';
     const node = attributes['node'] ?? '';
-    return bar('lead', term === '' ? node : words.inTerm(node, term));
+    return buildBar('lead', term === '' ? node : words.inTerm(node, term));
   }
-  if (action === 'quorum') return bar('lead', words.quorum);
-  if (action === 'split') return bar('gap', words.split(attributes['nodes'] ?? ''));
+  if (action === 'quorum') return buildBar('lead', words.quorum);
+  if (action === 'split') return buildBar('gap', words.split(attributes['nodes'] ?? ''));
+  // `words.nobody` has a label for each action that leaves a database without a leader, such as `no-leader`.
   const label = (action === 'none-active' ? noPrimaryLabel : undefined) ?? words.nobody[action];
-  return label === undefined ? null : bar('gap', label);
+  return label === undefined ? null : buildBar('gap', label);
 }

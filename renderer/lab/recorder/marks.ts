@@ -12,7 +12,8 @@ const words = labWords.recorder;
 /** If an unresponsive node responds again within this time, both events share one label. */
 const briefSilenceMs = 10_000;
 
-const badActions = new Set([
+/** The actions of events that are bad news, and so get a red label. */
+const dangerActions = new Set([
   'die',
   'stop',
   'kill',
@@ -65,6 +66,8 @@ export function describeLabEvent(
   if (type === 'terminal') return words.entered(name, attribute('command'));
   if (type === 'database' && action === 'leader') return words.leads(name, attribute('node'), term);
   if (type === 'database' && action === 'split') return words.splits(name, attribute('nodes'));
+  // `active` and `none-active` are about the primary. Use the product's own term for that role if the database is
+  // known.
   const database = type === 'database' ? databases.find(({ id }) => id === event.actor_id) : undefined;
   if (database !== undefined && action === 'active')
     return `${name}: ${getRolePhrases(database).areActive([attribute('node')])}`;
@@ -73,6 +76,7 @@ export function describeLabEvent(
   if (type === 'database' && action === 'active') return words.isActive(name, attribute('node'));
   const state = action === 'quorum' ? words.quorum : words.nobody[action];
   if (type === 'database' && state !== undefined) return words.leaderless(name, state, term);
+  // Any other database event reports that one field of a replica has changed, from `was` to `is`.
   if (type === 'database')
     return words.change(name, attribute('node'), action, attribute('was'), attributes['is'] ?? attribute('term'));
   if (type === 'entity' && action === 'on') return words.isOn(name, attribute('is'));
@@ -81,15 +85,19 @@ export function describeLabEvent(
 }
 
 /**
- * Builds the marks: the labels of events on the flight recorder's axis. Related events share one mark:
+ * Builds the marks: the labels of events on the flight recorder's axis. A `silent` event means that a node became
+ * unresponsive, and `answers` that it responds again. Related events share one mark:
  * - The engine reports a node's exit as several events (`kill`, `die`, sometimes `stop`). Of those within a second,
  *   only the first gets a mark.
- * - If the node was first seen to be unresponsive (`silent`), the cause replaces that mark.
+ * - If `silent` comes just before its cause, such as `kill`, the cause replaces the mark of `silent`.
+ * - A brief unresponsive period gets one mark for both its start and its end.
  * - A normal stop is reported as `kill` followed by `stop`, and is marked as a stop.
- * - A snapshot or a restore gets one mark, at its end. What it does to the nodes gets none.
+ * - Link events in quick succession get one mark.
+ * - A snapshot or a restore gets one mark, at its end. Its effects on the nodes get none.
  */
 export function buildRecorderMarks(events: readonly LabEvent[]): readonly RecorderMark[] {
   const marks: RecorderMark[] = [];
+  // Each node's last fault that has a mark: its time, its index in `marks`, and whether the event was `silent`.
   const lastFaultByNode = new Map<
     string,
     { readonly at: number; readonly index: number; readonly isSilence: boolean }
@@ -98,13 +106,15 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
   let lastLinkMark: { readonly at: number; readonly index: number } | null = null;
   for (const [index, event] of events.entries()) {
     if (snapshotEvents.has(event)) continue;
-    const label = isStop(events, index) ? words.nodeDid(event.actor_name, words.stopped) : findEventLabel(event);
+    const label = isKillOfNormalStop(events, index)
+      ? words.nodeDid(event.actor_name, words.stopped)
+      : findEventLabel(event);
     if (label === null) continue;
     const at = time(event);
     const endedFault =
       event.type === 'node' && event.action === 'answers' ? lastFaultByNode.get(event.actor_name) : undefined;
-    // Merge a brief unresponsive period into one neutral label. Two labels would not fit, and only the red one would be
-    // kept.
+    // Merge a brief unresponsive period into one neutral label. Two labels would not fit, and only the red label of its
+    // start would be shown.
     if (endedFault?.isSilence === true && at - endedFault.at < briefSilenceMs) {
       marks[endedFault.index] = {
         at: endedFault.at,
@@ -117,7 +127,8 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
     if (event.type === 'node' && ['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(event.action)) {
       const previousFault = lastFaultByNode.get(event.actor_name);
       const isSilence = event.action === 'silent';
-      // On a busy machine, a node is found unresponsive seconds after the cause, so allow more time in that case.
+      // On a busy machine, a node is found unresponsive seconds after the cause, so a `silent` that follows a cause
+      // gets a longer window.
       const mergeWindowMs = isSilence && previousFault?.isSilence === false ? briefSilenceMs : 1000;
       if (previousFault !== undefined && at - previousFault.at < mergeWindowMs) {
         const explainsSilence = previousFault.isSilence && !isSilence;
@@ -132,20 +143,25 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
       lastFaultByNode.delete(event.actor_name);
     if (event.type === 'link') {
       // A link change reaches the nodes one after the other, so only the last event of a burst gets a label.
+      // The label of a later event overwrites the burst's mark.
       const markIndex: number =
         lastLinkMark !== null && at - lastLinkMark.at < changeSettleMs ? lastLinkMark.index : marks.length;
       const danger = event.action !== 'heal';
       // A fault keeps the time at which its burst began, and a heal takes the time of the last event.
-      marks[markIndex] = { at: danger ? (marks[markIndex]?.at ?? at) : at, words: label, danger };
+      const burstStartAt = marks[markIndex]?.at ?? at;
+      marks[markIndex] = { at: danger ? burstStartAt : at, words: label, danger };
       lastLinkMark = { at, index: markIndex };
       continue;
     }
-    marks.push({ at, words: label, danger: badActions.has(event.action) });
+    marks.push({ at, words: label, danger: dangerActions.has(event.action) });
   }
   return marks;
 }
 
-/** Adds each fault's number from the incident card to the red label that is at the fault's time and names its node. */
+/**
+ * Adds each fault's number from the incident card to its mark: the last red mark near the fault's time whose text
+ * starts with one of the fault's nodes. For a link fault, the time alone decides.
+ */
 export function addFaultNumbers(
   marks: readonly RecorderMark[],
   faults: readonly Pick<IncidentFault, 'kind' | 'at' | 'nodes'>[],
@@ -163,18 +179,18 @@ export function addFaultNumbers(
 }
 
 /** Whether the event at `index` is a `kill` that belongs to a normal stop, because a `stop` follows it. */
-function isStop(events: readonly LabEvent[], index: number): boolean {
+function isKillOfNormalStop(events: readonly LabEvent[], index: number): boolean {
   const event = events[index];
   if (event?.type !== 'node' || event.action !== 'kill') return false;
-  const end = events
+  const nextLifecycleEvent = events
     .slice(index + 1)
     .find((later) => later.actor_name === event.actor_name && ['stop', 'start', 'kill'].includes(later.action));
-  return end?.action === 'stop';
+  return nextLifecycleEvent?.action === 'stop';
 }
 
 /**
- * The time within which events count as one burst, e.g. `kill`, `die` and `silent` of one node. Within this time after
- * an engine event, a view that reflects the event has been recorded too.
+ * The time within which events count as one burst, e.g. `kill`, `die` and `silent` of one node. It is also long enough
+ * for the view that reflects an engine event to be recorded.
  */
 export const eventBurstMs = 400;
 

@@ -53,20 +53,24 @@
    */
   const windowInput = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
   const timeWindow = new RecorderWindow(() => windowInput);
+  /** The lanes of Keep writing. They are shown while it is on, or while some of its writes are still in the window. */
   const writeLanes = $derived.by(() => {
     const spans = writing.view?.spans ?? [];
     if (!writing.isOn && !spans.some(({ to }) => to >= timeWindow.from)) return [];
     return buildWriteLanes(spans, lab.events, timeWindow);
   });
+  /** The events within a few pixels of the cursor, taken as 1/150 of the visible time. */
   const cursorEvents = $derived(
     lab.past.cursor === null ? [] : listEventsNear(lab.events, lab.past.cursor, timeWindow.spanMs / 150),
   );
+  /** Whether there is nothing to show: no writes, and no events but the recorder's own starts and stops. */
   const isQuiet = $derived(writeLanes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
 
+  /** Moves the cursor to the previous or next event. After the last event, it returns to the live view. */
   function step(direction: -1 | 1): void {
-    const to = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
-    if (to === null) lab.past.returnToLive();
-    else lab.past.seek(to, true);
+    const adjacentTime = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
+    if (adjacentTime === null) lab.past.returnToLive();
+    else lab.past.seek(adjacentTime, true);
   }
 </script>
 

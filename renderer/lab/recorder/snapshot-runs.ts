@@ -17,8 +17,9 @@ export function findSnapshotLabel({ action, attributes }: LabEvent): string | nu
   const isEnd = action === 'end';
   // A walkthrough takes a snapshot at the start of each of its steps, and names it after the step.
   const step = parseSnapshotStep(name);
-  if (step !== null) return (attributes['kind'] === 'take-snapshot' ? words.stepBegins : words.backToStep)(step);
-  if (attributes['kind'] === 'take-snapshot') return (isEnd ? words.snapshot : words.taking)(name);
+  const isTaking = attributes['kind'] === 'take-snapshot';
+  if (step !== null) return (isTaking ? words.stepBegins : words.backToStep)(step);
+  if (isTaking) return (isEnd ? words.snapshot : words.taking)(name);
   return (isEnd ? words.restored : words.restoring)(name);
 }
 
@@ -29,12 +30,14 @@ export function findSnapshotLabel({ action, attributes }: LabEvent): string | nu
 export function listSnapshotRuns(
   events: readonly LabEvent[],
 ): readonly { start: LabEvent; from: number; to: number }[] {
-  const runs = events.filter(isSnapshotRunEvent);
-  return runs
+  const runEvents = events.filter(isSnapshotRunEvent);
+  return runEvents
     .filter(({ action }) => action === 'start')
     .map((start) => {
       const from = time(start);
-      const end = runs.find((one) => one.action === 'end' && one.actor_id === start.actor_id && time(one) >= from);
+      const end = runEvents.find(
+        (event) => event.action === 'end' && event.actor_id === start.actor_id && time(event) >= from,
+      );
       return { start, from, to: end === undefined ? Infinity : time(end) };
     });
 }

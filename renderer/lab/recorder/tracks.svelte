@@ -21,6 +21,7 @@
    * the wheel zooms.
    */
   interface Props {
+    /** The visible period, which converts between times and positions. */
     view: RecorderWindow;
     lanes: readonly RecorderLane[];
     /** The lanes of Keep writing, one for each side of a partition. */
@@ -43,12 +44,16 @@
   const words = labWords.recorder;
   const times = $derived(view.axisTimes);
   const timeLabels = $derived(formatAxisTimes(times, formatTimeOfDay));
-  /** Whether a bar is wide enough for its label. Otherwise only its tooltip has it. */
-  const hasRoom = (from: number, to: number): boolean =>
+  /**
+   * Whether a bar is wide enough for its label, which needs 44 pixels. Otherwise the label is only in the bar's
+   * tooltip.
+   */
+  const isLabelFitting = (from: number, to: number): boolean =>
     (view.toFraction(to) - view.toFraction(from)) * view.width > 44;
   const inView = (from: number, to = from): boolean => to >= view.from && from <= view.to;
   const cursor = $derived(lab.past.cursor);
 
+  /** Moves the cursor to the time under the pointer. The right edge, where that time is null, means the live view. */
   function scrubTo(event: PointerEvent): void {
     const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
     const at = view.toTime((event.clientX - box.left) / box.width);
@@ -56,7 +61,8 @@
     else lab.past.seek(at);
   }
   function onpointerdown(event: PointerEvent): void {
-    if (event.button !== 0) return;
+    const isPrimaryButton = event.button === 0;
+    if (!isPrimaryButton) return;
     (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
     scrubTo(event);
   }
@@ -69,9 +75,9 @@
     view.zoom(event.deltaY > 0 ? 1.25 : 0.8);
   }
   function onkeydown(event: KeyboardEvent): void {
-    const key = findShortcut('recorder', event);
-    if (key === 'event') step(event.key === 'ArrowLeft' ? -1 : 1);
-    else if (key === 'live') lab.past.returnToLive();
+    const shortcut = findShortcut('recorder', event);
+    if (shortcut === 'event') step(event.key === 'ArrowLeft' ? -1 : 1);
+    else if (shortcut === 'live') lab.past.returnToLive();
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -117,7 +123,7 @@
             title={words.bar(lane.title, bar.label, bar.from, bar.to)}
             style="left:{view.toPercent(bar.from)};width:calc({view.toPercent(end)} - {view.toPercent(bar.from)})"
           >
-            {hasRoom(Math.max(bar.from, view.from), Math.min(end, view.to)) ? bar.label : ''}
+            {isLabelFitting(Math.max(bar.from, view.from), Math.min(end, view.to)) ? bar.label : ''}
           </span>
         {/if}
       {/each}

@@ -26,8 +26,8 @@ export class RecorderWindow {
   constructor(private readonly getInput: () => RecorderWindowInput) {}
 
   /**
-   * The visible span, in milliseconds. The automatic span covers the whole recording, up to five minutes. It grows
-   * beyond that only to keep the last event in view.
+   * The visible span, in milliseconds. Unless the user has zoomed, it covers the whole recording, up to five minutes.
+   * It grows beyond that only to keep the last event in view. The factors just above 1 leave a margin at the left edge.
    */
   get spanMs(): number {
     const { since, minSpanMs, present, marks } = this.getInput();
@@ -35,7 +35,10 @@ export class RecorderWindow {
     const recordedSpanMs = since === null ? minSpanMs : (present - since) * 1.04;
     return this.#chosenSpanMs ?? Math.min(maxSpanMs, Math.max(minSpanMs, recordedSpanMs));
   }
-  /** The time at the right edge. It is the present, unless the cursor would then be outside the window. */
+  /**
+   * The time at the right edge. It is the present, unless the cursor would then be outside the window. In that case the
+   * window ends a fifth of its span after the cursor.
+   */
   get to(): number {
     const { cursor, present } = this.getInput();
     return cursor !== null && cursor < present - this.spanMs ? cursor + this.spanMs * 0.2 : present;
@@ -82,12 +85,15 @@ export class RecorderWindow {
   /** The round times to print on the axis, where they do not collide with labels. */
   get axisTimes(): readonly number[] {
     const { visibleMarks, width } = this;
-    return listAxisTimes(this.from, this.to, Math.max(2, Math.floor(width / 110))).filter((at) => {
+    const timeSpacingPx = 110;
+    const labelClearancePx = 34;
+    const edgeClearancePx = 30;
+    return listAxisTimes(this.from, this.to, Math.max(2, Math.floor(width / timeSpacingPx))).filter((at) => {
       const offsetPx = this.toFraction(at) * width;
       const isClear = visibleMarks.every(
-        (mark) => Math.abs(this.getLabelCentre(mark) - offsetPx) > getMarkHalfWidth(mark) + 34,
+        (mark) => Math.abs(this.getLabelCentre(mark) - offsetPx) > getMarkHalfWidth(mark) + labelClearancePx,
       );
-      return offsetPx > 30 && offsetPx < width - 30 && isClear;
+      return offsetPx > edgeClearancePx && offsetPx < width - edgeClearancePx && isClear;
     });
   }
 }

@@ -25,19 +25,21 @@
    * made.
    */
   const minSpacing = { pixels: 10, ms: 200 } as const;
+  /** The SVG path of each tick, relative to its centre: a vertical line, a circle, a cross and a square. */
   const shapes: Readonly<Record<WriteSpan['kind'], string>> = {
     acknowledged: 'm0-4v8',
     'at-risk': 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
     failed: 'm-2.5-2.5l5 5m0-5l-5 5',
     lost: 'm-2.5-2.5h5v5h-5z',
   };
+  /** One SVG path for each kind of tick. The lane is divided into equal slots, each of which has at most one tick. */
   const paths = $derived.by(() => {
     const slotCount = Math.max(1, Math.floor(Math.min(view.width / minSpacing.pixels, view.spanMs / minSpacing.ms)));
     const ticks = assignWriteTicks(spans, view, slotCount);
-    const x = (slot: number) => Math.round(((slot + 0.5) / slotCount) * view.width);
+    const getSlotCentre = (slot: number) => Math.round(((slot + 0.5) / slotCount) * view.width);
     return tickKinds.map((kind) => ({
       kind,
-      d: ticks.map((tick, slot) => (tick === kind ? `M${String(x(slot))} 11${shapes[kind]}` : '')).join(''),
+      d: ticks.map((tick, slot) => (tick === kind ? `M${String(getSlotCentre(slot))} 11${shapes[kind]}` : '')).join(''),
     }));
   });
   const toPixel = (at: number) => Math.round(Math.min(1, Math.max(0, view.toFraction(at))) * view.width);

@@ -23,21 +23,25 @@ function listLinkPeriods(events: readonly LabEvent[]): readonly (TimeRange & { r
   const changes = events
     .filter(({ type }) => type === 'link')
     .map((event) => ({ from: getEventTime(event), sides: Number(event.attributes['sides'] ?? 0) }));
-  return [{ from: -Infinity, sides: 0 }, ...changes].map((one, index) => ({
-    ...one,
+  return [{ from: -Infinity, sides: 0 }, ...changes].map((change, index) => ({
+    ...change,
     to: changes[index]?.from ?? Infinity,
   }));
 }
 
-/** Builds the first lane, and one for each further side that has writes in the visible period. */
+/**
+ * Builds the first lane, and one for each further side that has writes in the visible period. The `lane` of a span is
+ * the index of its side, counted from 0.
+ */
 export function buildWriteLanes(
   allSpans: readonly WriteSpan[],
   events: readonly LabEvent[],
   visible: TimeRange,
 ): readonly WriteLane[] {
   const periods = listLinkPeriods(events);
-  // A write belongs to the side on which it completed, but can have been sent before that side existed. Clip each span
-  // to its side's periods, and move the parts without a partition to the first lane.
+  // A write belongs to the side on which it completed, but can have been sent before that side existed. So split each
+  // span by period. A part stays in its lane if its side existed then, moves to the first lane if there was no
+  // partition, and is dropped otherwise.
   const spans = allSpans.flatMap((span) => {
     if (span.lane === 0) return [span];
     return periods
@@ -53,9 +57,9 @@ export function buildWriteLanes(
   const partitionedPeriods = periods.filter(
     (period) => period.sides > 0 && overlap(period, visible) && hasWrites(period),
   );
-  const lanes = new Set([0, ...spans.filter((span) => overlap(span, visible)).map(({ lane }) => lane)]);
+  const laneIndices = new Set([0, ...spans.filter((span) => overlap(span, visible)).map(({ lane }) => lane)]);
   const firstLaneTitle = partitionedPeriods.length > 0 ? words.firstLane : words.lane;
-  return [...lanes]
+  return [...laneIndices]
     .toSorted((a, b) => a - b)
     .map((lane) => ({
       title: lane > 0 ? words.sideLane(lane) : firstLaneTitle,

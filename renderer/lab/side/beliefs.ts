@@ -50,7 +50,7 @@ function findClaimant(database: DatabaseView): Replica | null {
   return database.replicas
     .filter((replica) => isResponding(replica) && getBelievedLeader(replica) === replica.node)
     .reduce<Replica | null>(
-      (best, next) => (best !== null && (best.term ?? 0) >= (next.term ?? 0) ? best : next),
+      (best, replica) => (best !== null && (best.term ?? 0) >= (replica.term ?? 0) ? best : replica),
       null,
     );
 }
@@ -61,9 +61,9 @@ function getUnresponsiveState(replica: Replica): LeaderBelief['state'] {
   return hasData(replica) ? 'silent' : 'none';
 }
 
-function formatLeaderName(named: string, replica: Replica): string | null {
-  if (named === '') return replica.votes === false ? null : words.nobody;
-  return named === replica.node ? words.itself : named;
+function formatLeaderName(believedLeaderName: string, replica: Replica): string | null {
+  if (believedLeaderName === '') return replica.votes === false ? null : words.nobody;
+  return believedLeaderName === replica.node ? words.itself : believedLeaderName;
 }
 
 /** Builds the cell for a leaderless database, in which a server only knows whether it belongs to the group. */
@@ -79,27 +79,31 @@ function buildGroupBelief(replica: Replica): LeaderBelief {
       isCandidate: false,
       disagrees: false,
     };
+  // In a leaderless database, the kind `candidate` means that the server is outside the group.
   const disagrees = kind === 'candidate';
   const membershipText = disagrees ? words.outside : words.inside;
   const text = replica.votes === false ? null : membershipText;
   return { ...belief, state: 'answers', text, term, isCandidate: false, disagrees };
 }
 
-/** Lists each replica's opinion of who leads the database, in the order of the replicas. */
+/**
+ * Lists each replica's belief about who leads the database, in the order of the replicas. It first determines the
+ * actual leader, and then marks the replicas that contradict it.
+ */
 export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief[] {
   if (database.traits.leaderless === true) return database.replicas.map(buildGroupBelief);
   const usesQuorum = hasVotes(database);
   const { leaders, leader: quorumLeader } = getQuorum(database);
-  // Prefer the leader that `getQuorum` reports. Terms do not always decide, e.g. between the coordinators on both sides
-  // of a cut, and then the reachable one counts.
+  // Prefer the leader that `getQuorum` reports, because terms do not always decide. For example, both sides of a cut
+  // can have a coordinator, and then the reachable coordinator counts.
   const leader =
     database.replicas.find((replica) => replica.node === quorumLeader && isResponding(replica)) ??
     findClaimant(database);
   return database.replicas.map((replica): LeaderBelief => {
     const responds = isResponding(replica);
     const believedLeader = getBelievedLeader(replica);
-    // With votes, a replica is wrong if it names another leader. If it names none, or there is none, it is wrong unless
-    // it is a non-voter.
+    // In a database with votes, a replica is wrong if it names a node other than the actual leader. If it names nobody,
+    // or there is no actual leader, only a replica with a vote counts as wrong.
     const isWrongWithVotes =
       leader !== null && believedLeader !== '' ? believedLeader !== leader.node : replica.votes !== false;
     // Without votes, a replica is wrong if it is out of sync or one of several primaries.
@@ -132,15 +136,17 @@ function explainReplication(database: DatabaseView): string | null {
     const status = getReplicationStatus(replica, database);
     return status?.state === 'outOfSync' ? [labWords.sync.nodeAstray(replica.node, status.why)] : [];
   });
+  // In the state `no-leader`, a primary that is still listed is one that clients cannot reach.
   const [unreachablePrimary] = leaders;
-  const problem =
+  const noPrimaryText =
     unreachablePrimary === undefined
       ? labWords.sync.noneActive(database.short)
       : labWords.sync.unreached(unreachablePrimary);
-  const sentences = [...(state === 'no-leader' ? [problem] : []), ...outOfSync];
+  const sentences = [...(state === 'no-leader' ? [noPrimaryText] : []), ...outOfSync];
   return sentences.length === 0 ? null : sentences.join(' ');
 }
 
+/** Explains a leaderless database: which nodes are `outside` its group, and how many members it has and needs. */
 function explainGroup(database: DatabaseView, outside: readonly string[]): string {
   const { voting, needed } = getQuorum(database);
   const others = outside.length === 0 ? [] : [words.areOutside(outside)];
@@ -150,6 +156,8 @@ function explainGroup(database: DatabaseView, outside: readonly string[]): strin
 /**
  * Explains in sentences why the replicas of a database disagree. Returns null if they agree, or if some have not
  * responded yet.
+ * A database without votes, and a leaderless database, each have their own explanation. Otherwise the text depends on
+ * whether some node is the actual leader: if so it names the outdated nodes, and if not it describes the election.
  */
 export function explainDisagreement(database: DatabaseView): string | null {
   const beliefs = listLeaderBeliefs(database).filter((belief) => belief.state !== 'none');
@@ -161,8 +169,8 @@ export function explainDisagreement(database: DatabaseView): string | null {
   if (database.traits.leaderless === true) return explainGroup(database, listNodes(disagreeing));
   if (disagreeing.length === 0) return null;
   const claimants = responding.filter((belief) => belief.leader === belief.node);
-  const winner = claimants.find((belief) => !belief.disagrees);
-  if (winner !== undefined) return explainOutdatedNodes(disagreeing, claimants, winner);
+  const actualLeader = claimants.find((belief) => !belief.disagrees);
+  if (actualLeader !== undefined) return explainOutdatedNodes(disagreeing, claimants, actualLeader);
   // No node leads. Some still name the former leader, and some are candidates in an election.
   const candidates = responding.filter((belief) => belief.isCandidate);
   const staleBeliefs = responding.filter((belief) => belief.leader !== null && belief.leader !== belief.node);
@@ -190,11 +198,11 @@ const listNodes = (beliefs: readonly LeaderBelief[]): readonly string[] => belie
 function explainOutdatedNodes(
   disagreeing: readonly LeaderBelief[],
   claimants: readonly LeaderBelief[],
-  winner: LeaderBelief,
+  actualLeader: LeaderBelief,
 ): string {
-  const term = formatTerm(winner.term);
-  if (claimants.length > 1) return words.claims(listNodes(claimants), `${winner.node}${term}`);
+  const term = formatTerm(actualLeader.term);
+  if (claimants.length > 1) return words.claims(listNodes(claimants), `${actualLeader.node}${term}`);
   const first = disagreeing[0];
   const namedLeader = first === undefined || first.leader === null ? null : `${first.text}${formatTerm(first.term)}`;
-  return words.behind(listNodes(disagreeing), namedLeader, words.leads(winner.node, term));
+  return words.behind(listNodes(disagreeing), namedLeader, words.leads(actualLeader.node, term));
 }

@@ -7,8 +7,8 @@
   import Section from './section.svelte';
 
   /**
-   * The side panel's list of the product's objects, such as instances or storage pools. For the whole lab it is grouped
-   * by kind.
+   * The side panel's list of entities: the product's objects, such as instances or storage pools. For the whole lab it
+   * is grouped by kind. An entity's `on` lists its placements, each with a node and the entity's state on that node.
    */
   interface Props {
     entities: EntitiesView;
@@ -23,28 +23,35 @@
 
   const lab = getLab();
   const words = labWords.entities;
-  const shown = $derived(
+  const shownEntities = $derived(
     entities.entities
-      .filter(({ on }) => node === undefined || on.some((one) => one.node === node))
-      .filter((one) => kind === undefined || one.kind === kind),
+      .filter(({ on }) => node === undefined || on.some((placement) => placement.node === node))
+      .filter((entity) => kind === undefined || entity.kind === kind),
   );
-  const kinds = $derived([...new Set(shown.map(({ kind }) => kind))]);
+  const kinds = $derived([...new Set(shownEntities.map(({ kind }) => kind))]);
   /** A long list for one node omits the objects' facts, which the lab's panel shows too. */
-  const isCompact = $derived(node !== undefined && shown.length > 4);
+  const isCompact = $derived(node !== undefined && shownEntities.length > 4);
   const isStale = $derived(!entities.answers && entities.observedAt !== null);
-  const keys = $derived(new Map([...indexEntitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])));
+  const keyByEntity = $derived(
+    new Map([...indexEntitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])),
+  );
   const title = $derived.by(() => {
     if (kind !== undefined) return words.traffic;
     return node === undefined ? words.title : words.onNode(node);
   });
-  const getKey = (entity: EntityView): string => keys.get(entity) ?? '';
-  const getState = ({ on, state }: EntityView): string | null => on.find((one) => one.node === node)?.state ?? state;
+  const getKey = (entity: EntityView): string => keyByEntity.get(entity) ?? '';
+  /** Returns an entity's state on `node` if it has one there, or else its overall state. */
+  const getState = ({ on, state }: EntityView): string | null =>
+    on.find((placement) => placement.node === node)?.state ?? state;
+  /** Whether the entity's state on some node differs from its overall state. */
   const hasDifferingStates = ({ on, state }: EntityView): boolean =>
-    on.some((one) => one.state !== null && one.state !== state);
+    on.some((placement) => placement.state !== null && placement.state !== state);
 </script>
 
 {#snippet row(entity: EntityView)}
   {@const state = getState(entity)}
+  {@const showsNodes = node === undefined && entity.on.length > 0}
+  {@const showsFacts = entity.facts.length > 0 && !isCompact}
   <li class:pending={entity.pending}>
     <span class="line">
       <span class="name">
@@ -54,16 +61,16 @@
       </span>
       {#if state !== null}<span class="state">{state}</span>{/if}
     </span>
-    {#if (node === undefined && entity.on.length > 0) || (entity.facts.length > 0 && !isCompact)}
+    {#if showsNodes || showsFacts}
       <span class="more">
         {#if node === undefined && entity.on.length === lab.view?.nodes.length && !hasDifferingStates(entity)}
           <span>{words.onAll(entity.on.length)}</span>
         {:else if node === undefined}
-          {#each entity.on as one (one.node)}
+          {#each entity.on as placement (placement.node)}
             <span>
-              <button onclick={() => lab.selectNode(one.node)}>
-                {one.node}
-              </button>{#if hasDifferingStates(entity)}&nbsp;{one.state ?? ''}{/if}
+              <button onclick={() => lab.selectNode(placement.node)}>
+                {placement.node}
+              </button>{#if hasDifferingStates(entity)}&nbsp;{placement.state ?? ''}{/if}
             </span>
           {/each}
         {/if}
@@ -73,23 +80,23 @@
   </li>
 {/snippet}
 
-{#if shown.length > 0 || node === undefined}
+{#if shownEntities.length > 0 || node === undefined}
   <Section {title} old={isStale}>
     {#snippet note()}
       {#if isStale && entities.observedAt !== null}{labWords.past.lastKnown(entities.observedAt, null)}
       {:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
     {/snippet}
     {#if entities.observedAt === null}<p class="sub">{words.noResponseYet(entities.source)}</p>
-    {:else if shown.length === 0}<p class="sub">{words.none}</p>{/if}
+    {:else if shownEntities.length === 0}<p class="sub">{words.none}</p>{/if}
     {#if kind !== undefined || node !== undefined}
       <ul>
-        {#each shown as entity (getKey(entity))}{@render row(entity)}{/each}
+        {#each shownEntities as entity (getKey(entity))}{@render row(entity)}{/each}
       </ul>
     {:else}
-      {#each kinds as each (each)}
-        {@const ofKind = shown.filter((one) => one.kind === each)}
+      {#each kinds as groupKind (groupKind)}
+        {@const ofKind = shownEntities.filter((entity) => entity.kind === groupKind)}
         <details open={entities.replicated === true || ofKind.some(({ pending }) => pending)}>
-          <summary>{each}<span class="count">{ofKind.length}</span></summary>
+          <summary>{groupKind}<span class="count">{ofKind.length}</span></summary>
           <ul>
             {#each ofKind as entity (getKey(entity))}{@render row(entity)}{/each}
           </ul>

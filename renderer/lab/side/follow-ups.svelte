@@ -12,6 +12,7 @@
    * with buttons to continue or skip them.
    */
   interface Props {
+    /** How the lab was created, including its follow-up actions and their states. */
     made: LabOrigin;
     /**
      * Continues from an action, counted from 1. Passing one more than the number of actions skips all unfinished ones.
@@ -50,14 +51,14 @@
             </span>
           </span>
           {#if isUnfinished(action) && onContinue !== null}
-            {@const begun = action.state === 'begun'}
+            {@const wasStarted = action.state === 'begun'}
             <Button
               small
-              title={(begun ? words.againName : words.fromName)(title)}
-              aria-label={(begun ? words.againName : words.fromName)(title)}
+              title={(wasStarted ? words.againName : words.fromName)(title)}
+              aria-label={(wasStarted ? words.againName : words.fromName)(title)}
               onclick={() => onContinue(index + 1)}
             >
-              {begun ? words.again : words.from}
+              {wasStarted ? words.again : words.from}
             </Button>
           {/if}
         </li>

@@ -18,6 +18,7 @@
 
   const lab = getLab();
   const words = labWords.matrix;
+  /** A row for each node that has a replica. Each cell is the node's belief about who leads one database, or null. */
   const rows = $derived.by(() => {
     const beliefsByDatabase = databases.map(
       (database) => new Map(listLeaderBeliefs(database).map((cell) => [cell.node, cell])),

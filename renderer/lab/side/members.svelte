@@ -21,26 +21,29 @@
    * Whether the product reports further facts about members. Those get a second line, and facts common to all members
    * are shown once below the table.
    */
-  const hasFacts = $derived(members.some(({ message, facts }) => message !== undefined || facts !== undefined));
+  const hasExtraFacts = $derived(members.some(({ message, facts }) => message !== undefined || facts !== undefined));
   const sharedFacts = $derived(listCommonMemberFacts(members));
   const findNode = (member: MemberView): NodeView | undefined => nodes.find(({ name }) => name === member.name);
 </script>
 
-<div class="members" class:rich={hasFacts}>
+<div class="members" class:rich={hasExtraFacts}>
   <table>
     <thead>
       <tr>
         <th scope="col">{words.name}</th>
-        {#if !hasFacts}<th scope="col" class="address">{words.address}</th>{/if}
+        {#if !hasExtraFacts}<th scope="col" class="address">{words.address}</th>{/if}
         <th scope="col">{words.role}</th><th scope="col">{words.status}</th>
-        {#if hasFacts}<th scope="col">{words.answers}</th>{/if}
+        {#if hasExtraFacts}<th scope="col">{words.answers}</th>{/if}
       </tr>
     </thead>
     <tbody>
       {#each members as member (member.name)}
         {@const node = findNode(member)}
         {@const respondsText = node?.answers.answers ? words.answersNow : words.answersNot}
-        {@const memberFacts = hasFacts ? listDistinctMemberFacts(member, members) : []}
+        {@const memberFacts = hasExtraFacts ? listDistinctMemberFacts(member, members) : []}
+        {@const hasUnusualStatus =
+          hasExtraFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}
+        <!-- `member.answers` is about the source of the member list. If that is unresponsive, the row has old values. -->
         <tr class:old={!member.answers}>
           <td class="name">
             {#if node !== undefined}
@@ -49,9 +52,9 @@
               <b>{member.name}</b><span class="sub">{words.noContainer}</span>
             {/if}
           </td>
-          {#if !hasFacts}<td class="address"><code>{member.address}</code></td>{/if}
+          {#if !hasExtraFacts}<td class="address"><code>{member.address}</code></td>{/if}
           <td class="role">{member.role}</td>
-          <td class:odd={hasFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}>
+          <td class:odd={hasUnusualStatus}>
             {member.status ?? ''}
             {#if !member.answers && member.observedAt !== null}<span>
                 {labWords.past.lastKnown(member.observedAt, null)}
@@ -62,7 +65,7 @@
               </button>
             {/if}
           </td>
-          {#if hasFacts}
+          {#if hasExtraFacts}
             <td>{node === undefined ? '' : respondsText}</td>
           {/if}
         </tr>
@@ -72,7 +75,7 @@
       {/each}
     </tbody>
   </table>
-  {#if hasFacts && sharedFacts.length > 0}<p class="all">
+  {#if hasExtraFacts && sharedFacts.length > 0}<p class="all">
       <b>{labWords.lab.membersAll}</b>
       {sharedFacts.join(' · ')}
     </p>{/if}

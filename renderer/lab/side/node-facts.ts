@@ -33,8 +33,8 @@ export function listReplicaRows(view: LabView, node: string): readonly ReplicaRo
 }
 
 /**
- * Returns what happened to a node as a participle such as `killed`, for the note that its facts date from before that.
- * Null if the node is merely unresponsive.
+ * Returns what happened to a node as a participle such as `killed`. The side panel uses it to note that the node's
+ * facts date from before that event. Returns null if the node is merely unresponsive.
  */
 export function findIncidentParticiple(card: NodeCardModel | undefined): string | null {
   return card?.incident?.isParticiple === true ? card.incident.words : null;
@@ -77,25 +77,25 @@ export function listContainerFacts(
   lab: string,
   node: NodeView,
 ): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
-  const { facts } = words;
-  const addresses = node.addresses.map((one) => (one.connected ? one.address : facts.cutAddress(one.address)));
+  const { facts: factWords } = words;
+  const addresses = node.addresses.map((one) => (one.connected ? one.address : factWords.cutAddress(one.address)));
   const memoryLimitMiB = node.memoryLimitMiB;
   const version = formatNodeVersions(node);
   return {
     main: [
-      ...(version === '' ? [] : [{ name: facts.version, value: version }]),
-      { name: facts.addresses, value: addresses.join(', ') || facts.none },
+      ...(version === '' ? [] : [{ name: factWords.version, value: version }]),
+      { name: factWords.addresses, value: addresses.join(', ') || factWords.none },
       ...(node.usage === null
-        ? [{ name: facts.memory, value: facts.atMost(memoryLimitMiB) }]
+        ? [{ name: factWords.memory, value: factWords.atMost(memoryLimitMiB) }]
         : [
-            { name: facts.memory, value: facts.memoryOf(node.usage.memoryMiB, memoryLimitMiB) },
-            { name: facts.cpu, value: facts.cpuOf(node.usage.cpuPercent) },
+            { name: factWords.memory, value: factWords.memoryOf(node.usage.memoryMiB, memoryLimitMiB) },
+            { name: factWords.cpu, value: factWords.cpuOf(node.usage.cpuPercent) },
           ]),
-      ...(node.exitCode === null ? [] : [{ name: facts.lastExit, value: String(node.exitCode) }]),
+      ...(node.exitCode === null ? [] : [{ name: factWords.lastExit, value: String(node.exitCode) }]),
     ],
     more: [
-      { name: facts.container, value: `${lab}-${node.name}` },
-      { name: facts.engineId, value: node.id.slice(0, 12) },
+      { name: factWords.container, value: `${lab}-${node.name}` },
+      { name: factWords.engineId, value: node.id.slice(0, 12) },
     ],
   };
 }

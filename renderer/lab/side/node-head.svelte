@@ -31,11 +31,16 @@
   const words = labWords.node;
   const card = $derived(lab.cards.get(node.name));
   const hasShell = $derived(node.state === 'running');
-  const repair = $derived(
+  /** The engine action that undoes the node's fault, if the node is stopped, paused or cut. */
+  const repairAction = $derived(
     tasks.listAllowedActions(node).find((action) => ['start', 'resume', 'reconnect'].includes(action)),
   );
+  /**
+   * The safe way to bring back a former primary after a promotion, or null. It takes precedence as the primary button.
+   */
   const rejoinRepair = $derived(tasks.bringBack(node.name));
-  const state = $derived.by(() => {
+  /** The note beside the name: the node's state or what happened to the node, and for how long. */
+  const stateNote = $derived.by(() => {
     const since = node.since === null ? '' : words.since(lab.now - node.since);
     if (node.state === 'running') return words.running(node.cut, since);
     const stateText = card?.incident?.words ?? node.state;
@@ -43,7 +48,7 @@
   });
 </script>
 
-<PanelHead title={node.name} note={state} onClose={() => lab.deselect()}>
+<PanelHead title={node.name} note={stateNote} onClose={() => lab.deselect()}>
   <!-- A past view is read-only. -->
   {#if lab.past.shown === null}
     <div class="actions">
@@ -60,15 +65,15 @@
           {words.shell}
         </Button>
       {/if}
-      {#if repair !== undefined}
+      {#if repairAction !== undefined}
         <Button
-          kind={hasShell || tasks.isRisky(node.name, repair) ? 'plain' : 'primary'}
+          kind={hasShell || tasks.isRisky(node.name, repairAction) ? 'plain' : 'primary'}
           small
-          icon={tasks.icon(repair)}
+          icon={tasks.icon(repairAction)}
           busy={tasks.isBusy(node.name)}
-          onclick={() => void tasks.act(node.name, repair)}
+          onclick={() => void tasks.act(node.name, repairAction)}
         >
-          {tasks.shortTitle(node.name, repair)}
+          {tasks.shortTitle(node.name, repairAction)}
         </Button>
       {/if}
       {#if breaks.has(node.name)}

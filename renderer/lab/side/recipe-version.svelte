@@ -25,8 +25,9 @@
   const lab = getLab();
   const words = labWords.made.recipe;
   const { hash, origin, folder, test } = $derived(version);
-  const isOwn = $derived(origin !== 'shipped');
-  const changed = $derived(lab.recipeNotes.changed);
+  const isUsersOwn = $derived(origin !== 'shipped');
+  /** The note that the folder has changed since the deploy, or undefined if it has not. */
+  const changeNote = $derived(lab.recipeNotes.changed);
   const facts = $derived<readonly Fact[]>([
     { name: pageWords.recipe.version, value: shortHash(hash) },
     ...(folder === undefined ? [] : [{ name: pageWords.recipe.folder, value: folder }]),
@@ -44,18 +45,19 @@
   ]);
 </script>
 
+<!-- The section starts unfolded if the folder has changed, or if the user's own recipe has failed its test. -->
 <Section
   title={words.title}
-  note={changed === undefined ? shortHash(hash) : words.changed}
-  folded={changed === undefined && !(isOwn && test?.passed === false)}
+  note={changeNote === undefined ? shortHash(hash) : words.changed}
+  folded={changeNote === undefined && !(isUsersOwn && test?.passed === false)}
 >
   <div class="parts">
-    {#if changed !== undefined}<p class="t12"><RichText text={changed} /></p>{/if}
+    {#if changeNote !== undefined}<p class="t12"><RichText text={changeNote} /></p>{/if}
     <Facts {facts} />
-    {#if isOwn && test?.passed !== true}
+    {#if isUsersOwn && test?.passed !== true}
       <p class="sub t12">{test === undefined ? words.untested : words.doubtful}</p>
       <!-- Do not suggest the test after the folder has changed, because it would test a different version. -->
-      {#if changed === undefined && origin !== 'lab'}
+      {#if changeNote === undefined && origin !== 'lab'}
         <TypedCommand lines={[formatShellLine(['quorate', 'recipe', 'test', folder ?? lab.recipe?.kind ?? ''])]} />
       {/if}
     {/if}

@@ -12,9 +12,9 @@ function formatYesNo(value: boolean | null): string | null {
 }
 
 /**
- * Lists a replica's fields for the side panel, under the names that the product uses. Unknown fields are omitted, so
- * that the known ones are easy to find. `more` has the fields that the table of replicas also shows, or that few users
- * need.
+ * Lists a replica's fields for the side panel, under the names that the product uses. Fields without a value are
+ * omitted. The facts in `more` are collapsed at first, because the table of replicas also shows them or few users need
+ * them.
  */
 export function listReplicaFacts(
   replica: Replica,
@@ -68,7 +68,7 @@ function listSyncFacts(replica: Replica, database: DatabaseView): readonly Fact[
   if (sync === undefined) return [];
   const syncWords = labWords.sync;
   const status = getReplicationStatus(replica, database);
-  const behind = formatReplicationLag(sync) ?? syncWords.notMeasured;
+  const lagText = formatReplicationLag(sync) ?? syncWords.notMeasured;
   const knownConnection = sync.connected ? syncWords.seen : syncWords.notSeen;
   const connection = sync.connected === null ? labWords.side.unknown : knownConnection;
   return [
@@ -76,7 +76,7 @@ function listSyncFacts(replica: Replica, database: DatabaseView): readonly Fact[
     { name: syncWords.connection, value: connection, plain: true },
     {
       name: syncWords.behind,
-      value: status?.state === 'outOfSync' ? syncWords.outOfSync(status.why) : behind,
+      value: status?.state === 'outOfSync' ? syncWords.outOfSync(status.why) : lagText,
       plain: true,
     },
     ...(sync.exclude.length === 0 ? [] : [{ name: syncWords.exclude, value: sync.exclude.join(', ') }]),

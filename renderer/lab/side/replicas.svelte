@@ -61,8 +61,8 @@
             />{formatReplicaRole(replica, row.database)}
           </span>
         </td>
-        {#if hasTerm || rowWithServerId}<td class="n">
-            {replica.answers ? ((hasTerm ? replica.term : replica.serverId) ?? '') : ''}
+        {#if hasTerm || rowWithServerId}{@const termOrId = hasTerm ? replica.term : replica.serverId}<td class="n">
+            {replica.answers ? (termOrId ?? '') : ''}
           </td>{/if}
         {#if hasIndex}<td class="n">{replica.answers ? (replica.index ?? '') : ''}</td>{/if}
         <td>{row.believedLeader ?? ''}</td>

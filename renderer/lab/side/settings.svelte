@@ -11,12 +11,14 @@
   /** The side panel's section with the settings that the lab was deployed with. */
   interface Props {
     view: LabView;
+    /** How the lab was created, including the files (`documents`) that it was created from. */
     made: LabOrigin;
   }
   let { view, made }: Props = $props();
 
   const lab = getLab();
   const words = labWords.lab;
+  /** The recipe's definitions of its settings, with their titles, types and defaults. */
   const parameters = $derived(lab.recipe?.parameters ?? []);
   const facts = $derived.by((): readonly Fact[] => [
     { name: words.recipe, value: view.recipeTitle, plain: true },
@@ -36,11 +38,12 @@
   ]);
   /** The multi-line settings, except those that are also listed among the lab's files. */
   const multilineSettings = $derived(
-    parameters.flatMap((one) => {
-      const value = view.request.settings[one.key];
-      const isMultiline = one.type === 'text' && one.lines === true && typeof value === 'string' && value !== '';
-      if (made.documents.some(({ setting }) => setting === one.key)) return [];
-      return isMultiline ? [{ title: one.title, text: value }] : [];
+    parameters.flatMap((parameter) => {
+      const value = view.request.settings[parameter.key];
+      const isMultiline =
+        parameter.type === 'text' && parameter.lines === true && typeof value === 'string' && value !== '';
+      if (made.documents.some(({ setting }) => setting === parameter.key)) return [];
+      return isMultiline ? [{ title: parameter.title, text: value }] : [];
     }),
   );
 

@@ -49,11 +49,13 @@
   /** Only labs from a recipe folder have a recipe version. Their client check is the recipe's probe, not a write. */
   const isBuiltInRecipe = $derived(view.request.recipeVersion === undefined);
   const syncWords = labWords.sync;
+  /** For a database without votes: the primary, the standbys that could take over, and who promotes one of them. */
   const roleFacts = $derived.by((): readonly Fact[] => [
     proseFact(capitaliseFirstLetter(database.traits.words.leader), quorum.leaders.join(', ') || words.nobody),
     proseFact(syncWords.backups, listFailoverReadyNodes(database).join(', ') || words.nobody),
     proseFact(syncWords.promotion, describePromoter(database)),
   ]);
+  /** One fact for each standby: its source and lag, or why it is out of sync, and the tables that it leaves out. */
   const replicationFacts = $derived.by((): readonly Fact[] =>
     database.replicas.flatMap((replica) => {
       const status = getReplicationStatus(replica, database);

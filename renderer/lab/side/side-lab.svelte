@@ -32,7 +32,9 @@
   interface Props {
     view: LabView;
     tasks: NodeTasks;
+    /** Finishes an incomplete deploy. `from` is the follow-up action at which to continue, counted from 1. */
     onFinish: (from?: number) => void;
+    /** How the lab was created: its follow-up actions, and the files (`documents`) that it was created from. */
     made: LabOrigin;
     onDocument: (name: string) => void;
   }
@@ -40,9 +42,10 @@
 
   const lab = getLab();
   const words = labWords.lab;
+  /** Whether the lab can be changed now: no run is in progress here or in another process, and the view is live. */
   const isIdle = $derived(view.runId === null && !isChangedByOtherProcess(view) && lab.past.shown === null);
   const canRemove = $derived(lab.recipe?.canResize === true && isIdle);
-  const nodes = $derived(
+  const nodeRows = $derived(
     [...lab.cards.values()].map(({ name, address, incident }) => ({
       key: name,
       title: name,
@@ -50,14 +53,14 @@
       note: incident?.words ?? words.running,
     })),
   );
-  const networks = $derived(
+  const networkFacts = $derived(
     view.networks.map((network): Fact => ({ name: network.title, value: network.subnet, aside: network.name })),
   );
-  const chassis = $derived(
-    view.logical.chassis.map((one): Fact => ({
-      name: one.hostname === '' ? one.name : one.hostname,
-      value: one.encapIp,
-      aside: one.encapType,
+  const chassisFacts = $derived(
+    view.logical.chassis.map((entry): Fact => ({
+      name: entry.hostname === '' ? entry.name : entry.hostname,
+      value: entry.encapIp,
+      aside: entry.encapType,
     })),
   );
 </script>
@@ -89,7 +92,7 @@
   </Section>
 {:else}
   <Section title={words.nodes}>
-    <Rows rows={nodes} onSelect={(name) => lab.selectNode(name)} />
+    <Rows rows={nodeRows} onSelect={(name) => lab.selectNode(name)} />
   </Section>
 {/if}
 
@@ -101,12 +104,12 @@
 
 <Connections connections={view.connections ?? []} />
 
-<Section title={words.networks} note={String(view.networks.length)} folded><Facts facts={networks} /></Section>
+<Section title={words.networks} note={String(view.networks.length)} folded><Facts facts={networkFacts} /></Section>
 
 {#if view.tunnels.length > 0}<Tunnels tunnels={view.tunnels} />{/if}
 
-{#if chassis.length > 0}
-  <Section title={words.chassis} note={logicalWords.chassisSource} folded><Facts facts={chassis} /></Section>
+{#if chassisFacts.length > 0}
+  <Section title={words.chassis} note={logicalWords.chassisSource} folded><Facts facts={chassisFacts} /></Section>
 {/if}
 
 {#if made.documents.length > 0}

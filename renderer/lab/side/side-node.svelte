@@ -36,6 +36,7 @@
     breaks: BreakState;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
+    /** How the lab was created, including the files (`documents`) that it was created from. */
     made: LabOrigin;
     onDocument: (name: string) => void;
   }
@@ -44,6 +45,7 @@
   const lab = getLab();
   const words = labWords.node;
   const replicaRows = $derived(lab.view === null ? [] : listReplicaRows(lab.view, node.name));
+  /** The replica whose details are shown: that of the selected database, or else the first that the node really has. */
   const chosenRow = $derived(
     replicaRows.find((row) => row.database.id === lab.database) ??
       replicaRows.find((row) => row.replica.kind !== 'none'),
@@ -56,7 +58,7 @@
   const consoleCommands = $derived(
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
   );
-  const container = $derived(listContainerFacts(lab.name, node));
+  const containerFacts = $derived(listContainerFacts(lab.name, node));
   const commands = $derived(node.state === 'running' && lab.past.shown === null ? (consoleCommands ?? []) : []);
   const nodeDocuments = $derived(made.documents.filter((one) => one.node === node.name));
   // If the replica is unresponsive, its facts come from its last response, and this note says when that was.
@@ -109,6 +111,10 @@
   </Section>
 {/if}
 
+<!--
+  Entities are the product's objects. An auxiliary node, such as a load balancer, lists its backends instead of its own
+  objects.
+-->
 {#if lab.view?.entities && node.auxiliary !== undefined}<Entities entities={lab.view.entities} kind="backend" />
 {:else if lab.view?.entities}<Entities entities={lab.view.entities} node={node.name} />{/if}
 
@@ -119,7 +125,7 @@
   />{/if}
 
 <Section title={words.container}>
-  <Facts facts={container.main} more={container.more} />
+  <Facts facts={containerFacts.main} more={containerFacts.more} />
 </Section>
 
 {#if commands.length > 0}

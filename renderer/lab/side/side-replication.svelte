@@ -24,13 +24,14 @@
   const lab = getLab();
   const words = labWords.replication;
   const isPast = $derived(lab.past.shown !== null);
+  /** The node at each end of the link, with its role. The source is null if it is not a node of the lab. */
+  const ends = $derived([
+    [link.from, 'source'],
+    [link.to, 'standby'],
+  ] as const);
+  /** The commands to try at each end whose node is running. */
   const commandsByEnd = $derived(
-    (
-      [
-        [link.from, 'source'],
-        [link.to, 'standby'],
-      ] as const
-    ).flatMap(([node, end]) => {
+    ends.flatMap(([node, end]) => {
       const commands = link.streams.flatMap(({ database }) => database.linkCommands?.[end] ?? []);
       const isRunning = lab.view?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
       return node === null || isPast || !isRunning || commands.length === 0 ? [] : [{ node, commands }];

@@ -27,6 +27,7 @@
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
     onFinish: (from?: number) => void;
+    /** How the lab was created: its follow-up actions, and the files that it was created from. */
     made: LabOrigin;
     onDocument: (name: string) => void;
   }
@@ -36,6 +37,8 @@
   const words = labWords.side;
   const view = $derived(lab.view);
   const pastAt = $derived(lab.past.shown);
+  // The selected things. `lab.link` is the key of either a tunnel or a replication link. `lab.object` is part of OVN's
+  // logical network, and `lab.entity` is an object of the product, such as an instance.
   const node = $derived(view?.nodes.find((one) => one.name === lab.node));
   const database = $derived(view?.databases.find((one) => one.id === lab.database));
   const tunnel = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.link));

@@ -23,11 +23,10 @@
   const notUp = $derived(tunnels.filter(({ state }) => state !== 'up'));
   /** Whether all tunnels are listed. This is the only way to select any tunnel with the keyboard. */
   let showsAll = $state(false);
-  const shown = $derived(
-    showsAll
-      ? [...notUp, ...tunnels.filter(({ state }) => state === 'up')]
-      : (notUp.length > 0 ? notUp : tunnels).slice(0, maxRows),
-  );
+  const shown = $derived.by(() => {
+    if (showsAll) return [...notUp, ...tunnels.filter(({ state }) => state === 'up')];
+    return (notUp.length > 0 ? notUp : tunnels).slice(0, maxRows);
+  });
   const rows = $derived(
     shown.map((tunnel) => ({
       key: getTunnelKey(tunnel),

@@ -37,6 +37,7 @@
     if (cell.ground === 'danger') return 'danger';
     return cell.quorum.state === 'unknown' ? 'dimmed' : 'plain';
   });
+  /** The text about the leader or, if `cell.leader` is empty, the reason why there is none. */
   const leaderText = $derived.by(() => {
     if (cell.leader !== '') return cell.leader;
     if (isEmpty) return words.nobodyHolds;
@@ -44,11 +45,11 @@
     return cell.quorum.asking ? words.askingFor : words.noResponse;
   });
   /**
-   * Whether the leader is shown instead of the status text (`cell.words`). That is so while there is a quorum, which
-   * the meter already shows. The text that is not shown remains for screen readers.
+   * Whether the leader is shown instead of the status text (`cell.words`). While there is a quorum, the meter already
+   * shows the status, so the leader is more useful. Screen readers get both texts.
    */
-  const isAboutLeader = $derived(cell.quorum.votes && cell.quorum.state !== 'lost' && cell.leader !== '');
-  const [visibleText, hiddenText] = $derived(isAboutLeader ? [leaderText, cell.words] : [cell.words, leaderText]);
+  const showsLeader = $derived(cell.quorum.votes && cell.quorum.state !== 'lost' && cell.leader !== '');
+  const [visibleText, hiddenText] = $derived(showsLeader ? [leaderText, cell.words] : [cell.words, leaderText]);
 </script>
 
 <button

@@ -27,27 +27,28 @@
   // Only an election shows a running time, so read the clock only then. Otherwise the headline changes only with the
   // view.
   const isElecting = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
+  /** The headline. Its `mark` is `ok` if it is green, and `run` while something is still in progress. */
   const verdict = $derived.by((): LabVerdict | null => {
-    const current = view === null ? null : computeVerdict(view, isElecting ? lab.nowFine : view.at);
-    if (step === undefined || current?.mark === 'ok') return current;
+    const computedVerdict = view === null ? null : computeVerdict(view, isElecting ? lab.nowFine : view.at);
+    if (step === undefined || computedVerdict?.mark === 'ok') return computedVerdict;
     // During a deploy, a headline that is not green is shown only if it reports a real fault.
-    if (view !== null && current?.mark !== 'run' && hasFaultDuringDeploy(view)) return current;
-    return formingVerdict(words.run.starting, step, current?.cells ?? []);
+    if (view !== null && computedVerdict?.mark !== 'run' && hasFaultDuringDeploy(view)) return computedVerdict;
+    return formingVerdict(words.run.starting, step, computedVerdict?.cells ?? []);
   });
   const isPast = $derived(lab.past.shown !== null);
 
   /** The order of the cells' background colours (`ground`), worst first. */
-  const rank = { danger: 0, warn: 1, none: 2 } as const;
+  const rankByGround = { danger: 0, warn: 1, none: 2 } as const;
   const shownCells = $derived.by((): readonly StripCell[] => {
     const cells = verdict?.cells ?? [];
     if (cells.length <= 4) return cells;
-    const worst = [...cells].sort((a, b) => rank[a.ground] - rank[b.ground]).slice(0, 3);
+    const worst = [...cells].sort((a, b) => rankByGround[a.ground] - rankByGround[b.ground]).slice(0, 3);
     return cells.filter((cell) => worst.includes(cell));
   });
   const hiddenCells = $derived((verdict?.cells ?? []).filter((cell) => !shownCells.includes(cell)));
   const hiddenProblemCount = $derived(hiddenCells.filter((cell) => cell.ground !== 'none').length);
   // Past views are not announced.
-  const announced = $derived(isPast ? null : verdict);
+  const announcedVerdict = $derived(isPast ? null : verdict);
 </script>
 
 <section
@@ -62,9 +63,11 @@
     {#if hiddenCells.length > 0}<p class="more">{labWords.strip.more(hiddenCells.length, hiddenProblemCount)}</p>{/if}
   </div>
   {@render children?.()}
-  <p class="unseen" aria-live="polite">{announced === null || announced.ground === 'danger' ? '' : announced.text}</p>
+  <p class="unseen" aria-live="polite">
+    {announcedVerdict === null || announcedVerdict.ground === 'danger' ? '' : announcedVerdict.text}
+  </p>
   <p class="unseen" aria-live="assertive">
-    {announced?.ground === 'danger' ? `${announced.text}. ${announced.detail}` : ''}
+    {announcedVerdict?.ground === 'danger' ? `${announcedVerdict.text}. ${announcedVerdict.detail}` : ''}
   </p>
 </section>
 

@@ -24,6 +24,7 @@
   const mark = $derived(verdict?.mark ?? (pastAt === null ? 'run' : 'todo'));
   const title = $derived(verdict?.text ?? (pastAt === null ? words.firstAnswer : labWords.past.notRecorded));
   const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));
+  /** The line below the headline. If the headline has no detail of its own, the line counts the responding members. */
   const detail = $derived.by(() => {
     const view = lab.view;
     if (verdict === null || view === null) return pastAt === null ? words.asking : lab.past.noViewReason;
@@ -37,7 +38,7 @@
       : words.inDatabases(verdict.cells.length),
   );
   // In a past view, a narrow strip has no room for both the time and the number of nodes, so it keeps the time.
-  const isShort = $derived(pastAt !== null && verdict !== null && verdict.detail === '');
+  const isDetailOptional = $derived(pastAt !== null && verdict !== null && verdict.detail === '');
   const timePrefix = $derived(pastAt === null || verdict === null ? '' : labWords.past.at(pastAt));
 </script>
 
@@ -45,8 +46,9 @@
   <span class="mark {mark}"><Mark kind={mark} size={severity === 'none' ? 20 : 28} /></span>
   <div class="grow">
     <h1><Unbroken text={title} /></h1>
+    <!-- The class `far` hides a text when the strip is narrow. -->
     <p class="sub t12">
-      {timePrefix}{#if isShort}<span class="far">: {detail}{databasesNote}</span>
+      {timePrefix}{#if isDetailOptional}<span class="far">: {detail}{databasesNote}</span>
       {:else if timePrefix !== ''}: <Unbroken text={detail} />
       {:else}<Unbroken text={detail} /><span class="far">{databasesNote}</span>{/if}
     </p>

@@ -15,6 +15,7 @@
   /** The test sheet's form for a drill. The user picks a fault and a node, and sees the plan and a forecast. */
   interface Props {
     view: LabView;
+    /** The choices with which the sheet was opened. */
     asked: TestPreset;
     tests: TestState;
     drills: DrillTasks;
@@ -22,18 +23,21 @@
   let { view, asked, tests, drills }: Props = $props();
 
   const lab = getLab();
-  const { test, break: breaks } = labWords;
+  const { test, break: breakWords } = labWords;
   const words = test.drill;
   const { database } = $derived(drills);
   const getLeader = () => (database === undefined ? null : getQuorum(database).leader);
 
   let fault = $state(untrack(() => asked.fault ?? 'kill'));
-  /** The target, resolved to a node name, so that the drill matches the forecast even if another node leads by then. */
-  let chosen = $state(untrack(() => (asked.fault === undefined ? lab.node : null) ?? getLeader()));
-  let restore = $state(true);
-  const nodes = $derived(view.nodes.map(({ name }) => name).filter((name) => drills.canBreak(fault, name)));
-  const node = $derived(nodes.find((name) => name === chosen) ?? nodes[0]);
-  const start = () => drills.begin(fault, node ?? '', restore);
+  /**
+   * The target. It starts as the selected node or, if there is none or the fault was preset, as the leader. It is a
+   * node name, so that the drill matches the forecast even if another node leads by then.
+   */
+  let chosenNode = $state(untrack(() => (asked.fault === undefined ? lab.node : null) ?? getLeader()));
+  let shouldRestore = $state(true);
+  const breakableNodes = $derived(view.nodes.map(({ name }) => name).filter((name) => drills.canBreak(fault, name)));
+  const node = $derived(breakableNodes.find((name) => name === chosenNode) ?? breakableNodes[0]);
+  const start = () => drills.begin(fault, node ?? '', shouldRestore);
 </script>
 
 <TestFrame
@@ -42,25 +46,25 @@
   go={words.go}
   command={node === undefined
     ? null
-    : ['drill', view.name, '--fault', fault, '--target', node, ...(restore ? ['--restore'] : [])]}
+    : ['drill', view.name, '--fault', fault, '--target', node, ...(shouldRestore ? ['--restore'] : [])]}
 >
   {#snippet choices()}
     <div role="radiogroup" aria-label={words.fault}>
       <h3>{words.fault}</h3>
-      {#each drillFaults as one (one)}
+      {#each drillFaults as faultOption (faultOption)}
         <Choice
           group="fault"
-          title={one === 'process' ? breaks.process : breaks.titles[one]}
-          checked={fault === one}
-          onChoose={() => (fault = one)}
+          title={faultOption === 'process' ? breakWords.process : breakWords.titles[faultOption]}
+          checked={fault === faultOption}
+          onChoose={() => (fault = faultOption)}
         />
       {/each}
     </div>
     {#if node !== undefined}
       <label class="node">
         <span class="dim t12">{words.node}</span>
-        <select value={node} onchange={({ currentTarget }) => (chosen = currentTarget.value)}>
-          {#each nodes as name (name)}
+        <select value={node} onchange={({ currentTarget }) => (chosenNode = currentTarget.value)}>
+          {#each breakableNodes as name (name)}
             <option value={name}>{[name, describeLeadership(view, name) ?? []].flat().join(', ')}</option>
           {/each}
         </select>
@@ -71,20 +75,20 @@
     {#if tests.obstacle === null}<p class="sub">{words.noNode}</p>{/if}
   {:else}
     <div>
-      <h2>{breaks.does[fault](node)}</h2>
-      <p class="sub">{breaks.means[fault]}.</p>
+      <h2>{breakWords.does[fault](node)}</h2>
+      <p class="sub">{breakWords.means[fault]}.</p>
     </div>
     <dl>
       <dt>{test.plan}</dt>
       <dd>
         <ol>
-          {#each words.steps(database?.title ?? '', breaks.does[fault](node)) as step (step)}<li>{step}</li>{/each}
+          {#each words.steps(database?.title ?? '', breakWords.does[fault](node)) as step (step)}<li>{step}</li>{/each}
         </ol>
       </dd>
       <dt>{test.forecast}</dt>
       <dd><Unbroken text={describeNodeLoss(view, node, true)} /></dd>
       <dt>{test.afterwards}</dt>
-      <dd><label><input type="checkbox" bind:checked={restore} />{words.restore(node)}</label></dd>
+      <dd><label><input type="checkbox" bind:checked={shouldRestore} />{words.restore(node)}</label></dd>
       <dt>{test.data}</dt>
       <dd>{words.data}</dd>
     </dl>

@@ -21,11 +21,13 @@
   import type { TestPreset, TestState } from './test-state.svelte.ts';
 
   /**
-   * The test sheet's form for an experiment. The user picks a shipped experiment, a random one from a seed, or a file,
-   * and sees its plan and a forecast.
+   * The test sheet's form for an experiment. The user picks a shipped experiment, a random one from a seed, or a file.
+   * Once that choice is complete, it becomes the `source`, for which the backend returns a preview with the plan and a
+   * forecast.
    */
   interface Props {
     view: LabView;
+    /** The choices with which the sheet was opened. */
     asked: TestPreset;
     tests: TestState;
   }
@@ -41,7 +43,7 @@
 
   const shipped = trackLatestResponse(() => client.call('experiment.list', { lab }));
   const fileFailure = new InlineFailure();
-  let picked = $state.raw<{ readonly shipped: string } | 'seed' | 'file' | null>(
+  let userPick = $state.raw<{ readonly shipped: string } | 'seed' | 'file' | null>(
     untrack(() => (asked.seed === undefined ? null : 'seed')),
   );
   let seed = $state<number | null>(untrack(() => asked.seed ?? drawSeed()));
@@ -53,22 +55,27 @@
     shipped.value?.toSorted((a, b) => Number(b.name === defaultExperiment) - Number(a.name === defaultExperiment)) ??
       [],
   );
-  /** The selected option: what the user has `picked`, or else the preset or first shipped experiment. */
-  const chosen = $derived.by(() => {
-    if (picked !== null || shipped.value === null) return picked;
+  /**
+   * The selected option: the user's pick, or else the preset or first shipped experiment. Null while the list is
+   * loading.
+   */
+  const selectedOption = $derived.by(() => {
+    if (userPick !== null || shipped.value === null) return userPick;
     const first = shippedExperiments.find(({ name }) => name === asked.shipped) ?? shippedExperiments[0];
     return first === undefined ? 'seed' : { shipped: first.name };
   });
+  /** The experiment to run. Null while no file is chosen, or the seed is invalid. */
   const source = $derived.by((): ExperimentSource | null => {
-    if (chosen === 'file') return file;
-    if (chosen !== 'seed') return chosen;
+    if (selectedOption === 'file') return file;
+    if (selectedOption !== 'seed') return selectedOption;
     return seed !== null && Number.isInteger(seed) && seed >= 0 && seed <= maxSeed ? { seed } : null;
   });
   const preview = trackLatestResponse(() =>
     source === null ? null : client.call('experiment.preview', { lab, source }),
   );
   const force = $derived(source !== null && forcedSource === source);
-  const error = $derived((chosen === 'file' ? fileFailure.error : null) ?? preview.error ?? shipped.error);
+  const error = $derived((selectedOption === 'file' ? fileFailure.error : null) ?? preview.error ?? shipped.error);
+  /** The arguments of the equivalent `quorate` command. Null until a preview without validation errors has arrived. */
   const command = $derived.by(() => {
     if (source === null || preview.value?.problems.length !== 0) return null;
     const sourceArguments = formatSourceArguments(source);
@@ -82,10 +89,11 @@
     return ['shipped' in experiment ? experiment.shipped : `./${experiment.fileName}`];
   }
 
+  /** Predicts the effect of the experiment's first fault, which either takes nodes away (`lost`) or breaks links. */
   function describeForecast(fault: FirstFault): string {
     const sentences =
       'lost' in fault ? forecastNodeLoss(view, fault.lost) : forecastLinkFaults(view, fault.links, fault.how);
-    return (sentences.length === 0 ? [labWords.break.noVote] : sentences).map((one) => `${one}.`).join(' ');
+    return (sentences.length === 0 ? [labWords.break.noVote] : sentences).map((sentence) => `${sentence}.`).join(' ');
   }
 
   async function readFile(): Promise<void> {
@@ -109,11 +117,16 @@
         <Choice
           group="experiment"
           {title}
-          checked={typeof chosen === 'object' && chosen?.shipped === name}
-          onChoose={() => (picked = { shipped: name })}
+          checked={typeof selectedOption === 'object' && selectedOption?.shipped === name}
+          onChoose={() => (userPick = { shipped: name })}
         />
       {/each}
-      <Choice group="experiment" title={words.seed} checked={chosen === 'seed'} onChoose={() => (picked = 'seed')}>
+      <Choice
+        group="experiment"
+        title={words.seed}
+        checked={selectedOption === 'seed'}
+        onChoose={() => (userPick = 'seed')}
+      >
         <div class="row">
           <input type="number" min="0" max={maxSeed} aria-label={words.seedField} bind:value={seed} />
           <Button small onclick={() => (seed = drawSeed())}>{words.draw}</Button>
@@ -123,8 +136,8 @@
         group="experiment"
         title={words.file}
         note={file?.fileName ?? ''}
-        checked={chosen === 'file'}
-        onChoose={() => (picked = 'file')}
+        checked={selectedOption === 'file'}
+        onChoose={() => (userPick = 'file')}
       >
         <Button small onclick={() => void fileFailure.attempt(readFile())}>{words.choose}</Button>
       </Choice>
@@ -167,10 +180,10 @@
         </dd>
       </dl>
     {/if}
-  {:else if chosen === 'seed' && source === null}
+  {:else if selectedOption === 'seed' && source === null}
     <Failure error={{ message: words.badSeed(maxSeed) }} />
   {:else if error === null}
-    <p class="dim">{chosen === 'file' && file === null ? words.noFile : test.loading}</p>
+    <p class="dim">{selectedOption === 'file' && file === null ? words.noFile : test.loading}</p>
   {/if}
 </TestFrame>
 

@@ -25,6 +25,7 @@
   const { name: lab, client } = getLab();
   const { test } = labWords;
   const words = test.proof;
+  // An empty `nodes` means all nodes. The preview is requested only once.
   const preview = trackLatestResponse(() => untrack(() => client.call('proof.preview', { lab, nodes: [] })));
   const start = () =>
     tests.follow('prove', client.call('lab.prove', { lab, nodes: [], limit: proofTimeoutSeconds.usual }));

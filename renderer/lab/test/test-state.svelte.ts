@@ -76,20 +76,23 @@ export class TestState {
     const { live, recipe } = this.lab;
     const database = live?.databases.find(({ id }) => id === recipe?.drills?.database);
     if (database === undefined) return [];
-    const entry = (id: string, title: string, also: string, preset: TestPreset): PaletteAction => ({
+    const buildEntry = (id: string, title: string, searchKeywords: string, preset: TestPreset): PaletteAction => ({
       id,
       title,
-      also,
+      also: searchKeywords,
       group: words.group,
       ...(this.obstacle === null ? {} : { unavailable: this.obstacle }),
       run: () => this.open(preset),
     });
     return [
       ...drillFaults.map((fault) =>
-        entry(`drill:${fault}`, words.drill.palette(fault, database.short), words.drill.also, { kind: 'drill', fault }),
+        buildEntry(`drill:${fault}`, words.drill.palette(fault, database.short), words.drill.also, {
+          kind: 'drill',
+          fault,
+        }),
       ),
-      entry('prove', words.proof.palette, words.proof.also, { kind: 'proof' }),
-      entry('experiment', words.experiment.palette, words.experiment.also, { kind: 'experiment' }),
+      buildEntry('prove', words.proof.palette, words.proof.also, { kind: 'proof' }),
+      buildEntry('experiment', words.experiment.palette, words.experiment.also, { kind: 'experiment' }),
     ];
   }
 }

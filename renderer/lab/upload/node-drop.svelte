@@ -13,8 +13,8 @@
   let dropTarget = $state.raw<{ readonly node: string; readonly runs: boolean; readonly box: DOMRect } | null>(null);
 
   /**
-   * Returns the node under the pointer if files are dragged over one, and claims the event by preventing its default.
-   * The window's own drop handler ignores such events.
+   * If files are dragged over a node's card, returns that node, and claims the event by preventing its default. The
+   * window's own drop handler ignores a claimed event. Returns null for any other drag.
    */
   function claimEvent(event: DragEvent): typeof dropTarget {
     const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;

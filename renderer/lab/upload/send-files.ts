@@ -28,6 +28,7 @@ export async function sendFiles(
       // A folder has no `file`. Like an empty file, it is sent as one empty chunk.
       do {
         const bytes = file === null ? new Uint8Array() : await readFileChunk(file, path, offset);
+        // Only an entry's first chunk has its path and size. A size of null marks a folder.
         const newEntry = offset === 0 ? { entry: { path, size: file?.size ?? null } } : {};
         await client.call('upload.write', { id, ...newEntry, base64: toBase64(bytes) }, callbacks.signal);
         offset += uploadLimits.chunkBytes;

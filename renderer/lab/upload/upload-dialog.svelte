@@ -14,6 +14,8 @@
   /**
    * The dialog that copies files from the user's computer into a folder on a node. It shows the progress, and asks
    * before replacing existing files.
+   * The upload's stages are `asking` (waiting for the user), `listing` (reading dropped folders), `sending`, and
+   * `placing` (moving the arrived files into the folder).
    */
   interface Props {
     /** The upload's state. It is read once, so another upload needs a new instance of this component. */
@@ -25,14 +27,15 @@
   const upload = untrack(() => initialUpload);
   const shell = getShell();
   const words = labWords.upload;
-  const names = $derived(listPickedNames(upload.picked));
-  const bytes = $derived(sumPickedBytes(upload.picked));
+  const pickedNames = $derived(listPickedNames(upload.picked));
+  const totalBytes = $derived(sumPickedBytes(upload.picked));
   const isCopying = $derived(upload.stage === 'sending' || upload.stage === 'placing');
   const isRelative = $derived(!upload.folder.startsWith('/'));
   const folderError = $derived(upload.error?.field === 'folder' ? upload.error.message : undefined);
   let cancelButton = $state<HTMLButtonElement | null>(null);
-  let chooser = $state<HTMLButtonElement | null>(null);
-  let field = $state<HTMLInputElement | null>(null);
+  let chooseFilesButton = $state<HTMLButtonElement | null>(null);
+  let folderInput = $state<HTMLInputElement | null>(null);
+  // An upload that is already `placing` cannot be cancelled, so it can finish after the dialog has closed.
   let isOpen = true;
 
   onDestroy(() => {
@@ -40,15 +43,18 @@
     upload.cancel();
   });
 
+  /**
+   * Runs the upload. An error becomes a toast if the dialog has closed. An error about the folder focuses its field.
+   */
   async function copy(): Promise<void> {
-    if (names.length === 0 || isRelative || upload.stage !== 'asking') return;
+    if (pickedNames.length === 0 || isRelative || upload.stage !== 'asking') return;
     // Move the focus to Cancel, so that a second Enter does not replace files.
     cancelButton?.focus();
     if (await upload.copy()) {
-      shell.toasts.show({ mark: 'ok', title: words.done(names, upload.folder, upload.node) });
+      shell.toasts.show({ mark: 'ok', title: words.done(pickedNames, upload.folder, upload.node) });
       if (isOpen) onClose();
     } else if (!isOpen && upload.error !== null) shell.showError(upload.error);
-    else if (folderError !== undefined) await tick().then(() => field?.focus());
+    else if (folderError !== undefined) await tick().then(() => folderInput?.focus());
   }
 
   const choose = (what: 'files' | 'folder') =>
@@ -60,7 +66,7 @@
   title={words.title(upload.node)}
   width={520}
   {onClose}
-  focus={() => (upload.stage === 'asking' && names.length === 0 ? chooser : field)}
+  focus={() => (upload.stage === 'asking' && pickedNames.length === 0 ? chooseFilesButton : folderInput)}
 >
   <form
     id="upload"
@@ -76,12 +82,14 @@
       <div>
         <p role="status">
           {#if upload.stage === 'listing'}{words.listing}
-          {:else if names.length === 0}<span class="sub">{words.none}</span>
-          {:else}{words.names(names)}
-            <span class="dim">{words.size(upload.picked.filter(({ file }) => file !== null).length, bytes)}</span>{/if}
+          {:else if pickedNames.length === 0}<span class="sub">{words.none}</span>
+          {:else}{words.names(pickedNames)}
+            <span class="dim">
+              {words.size(upload.picked.filter(({ file }) => file !== null).length, totalBytes)}
+            </span>{/if}
         </p>
         <div class="row">
-          <Button small bind:element={chooser} disabled={isCopying} onclick={() => choose('files')}>
+          <Button small bind:element={chooseFilesButton} disabled={isCopying} onclick={() => choose('files')}>
             {words.chooseFiles}
           </Button>
           <Button small disabled={isCopying} onclick={() => choose('folder')}>{words.chooseFolder}</Button>
@@ -93,7 +101,7 @@
         <input
           {id}
           class="mono"
-          bind:this={field}
+          bind:this={folderInput}
           bind:value={upload.folder}
           readonly={isCopying}
           spellcheck="false"
@@ -105,11 +113,12 @@
     </Field>
     {#if isCopying}
       <div>
-        <progress aria-label={words.title(upload.node)} max={Math.max(1, bytes)} value={upload.sentBytes}></progress>
+        <progress aria-label={words.title(upload.node)} max={Math.max(1, totalBytes)} value={upload.sentBytes}
+        ></progress>
         <p class="sub t12">
           {upload.stage === 'placing'
             ? words.placing
-            : words.progress(formatDiskSize(upload.sentBytes), formatDiskSize(bytes))}
+            : words.progress(formatDiskSize(upload.sentBytes), formatDiskSize(totalBytes))}
         </p>
       </div>
     {:else if upload.error !== null && folderError === undefined}
@@ -128,11 +137,23 @@
     </Button>
     {#if upload.existing.length > 0}
       <!-- Ignore the second click of a double-click, which was meant for the Copy button that was here before. -->
-      <Button kind="danger-primary" busy={isCopying} onclick={({ detail }) => void (detail < 2 && copy())}>
+      <Button
+        kind="danger-primary"
+        busy={isCopying}
+        onclick={({ detail: clickCount }) => {
+          if (clickCount < 2) void copy();
+        }}
+      >
         {words.replace}
       </Button>
     {:else}
-      <Button kind="primary" type="submit" form="upload" disabled={names.length === 0 || isRelative} busy={isCopying}>
+      <Button
+        kind="primary"
+        type="submit"
+        form="upload"
+        disabled={pickedNames.length === 0 || isRelative}
+        busy={isCopying}
+      >
         {words.go}
       </Button>
     {/if}

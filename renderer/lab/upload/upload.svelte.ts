@@ -65,18 +65,19 @@ export class UploadState {
   }
 
   /**
-   * Copies the chosen files into the node.
-   * @returns false if it failed, or if it found existing names that the user has not been shown yet
+   * Copies the chosen files into the node. If some names already exist there, the first call only records them in
+   * `existing`, for the user to see. A second call then replaces those files.
+   * @returns false if the copy failed, or stopped to show existing names
    */
   copy(): Promise<boolean> {
     return this.#attempt('sending', async () => {
       const { signal } = this.#canceller;
       const target = { lab: this.lab, node: this.node, folder: this.#folder, names: listPickedNames(this.#picked) };
-      const acknowledgedNames = this.#existing;
+      const namesShownToUser = this.#existing;
       this.#sentBytes = 0;
       const namesToReplace = [...(await this.client.call('upload.existing', target, signal))];
       this.#existing = namesToReplace;
-      if (namesToReplace.some((name) => !acknowledgedNames.includes(name))) return false;
+      if (namesToReplace.some((name) => !namesShownToUser.includes(name))) return false;
       await sendFiles(this.client, { ...target, replace: namesToReplace }, this.#picked, {
         onProgress: (bytes) => (this.#sentBytes = bytes),
         onArrived: () => (this.#stage = 'placing'),
@@ -90,6 +91,10 @@ export class UploadState {
     this.#canceller.abort();
   }
 
+  /**
+   * Runs `work` in a stage, and records its error. Returns whether it returned true. Does nothing unless the stage is
+   * `asking`.
+   */
   async #attempt(stage: 'listing' | 'sending', work: () => Promise<boolean | undefined>): Promise<boolean> {
     if (this.#stage !== 'asking') return false;
     this.#stage = stage;

@@ -5,7 +5,7 @@ import { formatCountWithNoun } from '../../lib/format.ts';
 import type { DisruptiveAction } from '../breaking/disruptive-action.ts';
 
 /** Chooses the form of a verb for the number of databases in its subject. */
-const conjugate = (databases: number, one: string, many: string) => (databases === 1 ? one : many);
+const conjugate = (databases: number, singular: string, plural: string) => (databases === 1 ? singular : plural);
 const are = (number: number) => (number === 1 ? 'is' : 'are');
 const canTakeOver = (standbyCount: number, phrases: RolePhrases) =>
   `${standbyCount === 0 ? `no ${phrases.backup}` : phrases.backups(standbyCount)} can take over`;
@@ -13,6 +13,8 @@ const canTakeOver = (standbyCount: number, phrases: RolePhrases) =>
 /**
  * The texts of the Break menu and of the confirmations for actions on nodes, including the forecasts of what they do to
  * the databases.
+ * A key that ends in `Go` is a confirm button, `Lead` is the explanation in a dialog, and `Means` explains a menu item.
+ * `RolePhrases` has a product's own terms for its primary and its standbys (`backup`).
  */
 export const breakWords = {
   break: {

@@ -14,6 +14,9 @@
   const problem = $derived(writing.view?.problem ?? null);
   const isWide = $derived((innerWidth.current ?? 1440) > 1200);
 
+  /**
+   * The text beside the switch: that Keep writing is starting, stopping or waiting, or else its last or current outage.
+   */
   const note = $derived.by((): { text: string; tip?: string; isBad?: true } | null => {
     if (view === null) return null;
     const { state, waitsFor, pause } = view;
@@ -22,18 +25,18 @@
     // `pause` is the latest period without an acknowledged write. Its `to` is null while it continues.
     if (pause === null) return null;
     if (pause.to !== null) return { text: words.stopped(pause.to - pause.from), tip: words.stoppedTip };
-    const formatFailing = view.clients.some(({ writes }) => writes === 'acknowledged')
-      ? words.failingOnSide
-      : words.failing;
+    // If some client can still write, only one side of a partition is failing.
+    const canSomeClientWrite = view.clients.some(({ writes }) => writes === 'acknowledged');
+    const formatFailing = canSomeClientWrite ? words.failingOnSide : words.failing;
     return { text: formatFailing(Math.max(0, lab.present - pause.from)), tip: words.stoppedTip, isBad: true };
   });
-  const counts = $derived(
-    view === null
-      ? []
-      : (['acknowledged', 'atRisk', 'failed', 'lost'] as const)
-          .map((id) => ({ id, value: view[id], ...words.counts[id] }))
-          .filter(({ id, value }) => id !== 'atRisk' || (value !== 0 && view.state === 'writing')),
-  );
+  const counts = $derived.by(() => {
+    if (view === null) return [];
+    const showsAtRisk = view.atRisk !== 0 && view.state === 'writing';
+    return (['acknowledged', 'atRisk', 'failed', 'lost'] as const)
+      .map((id) => ({ id, value: view[id], ...words.counts[id] }))
+      .filter(({ id }) => id !== 'atRisk' || showsAtRisk);
+  });
 </script>
 
 {#if writing.isOffered}

@@ -221,20 +221,26 @@ function findUnsharedParts(
   lines: readonly (readonly DiagramPoint[])[],
 ): ReadonlyMap<readonly DiagramPoint[], readonly DiagramPoint[]> {
   const branches = lines.flatMap((points) => {
-    const [start, busEntry, leaves] = points;
-    if (start === undefined || busEntry === undefined || leaves === undefined) return [];
-    const [x, y] = [leaves.x - busEntry.x, leaves.y - busEntry.y];
+    const [start, busEntry, busExit] = points;
+    if (start === undefined || busEntry === undefined || busExit === undefined) return [];
+    const [x, y] = [busExit.x - busEntry.x, busExit.y - busEntry.y];
     const direction = { x: Math.sign(x), y: Math.sign(y) };
     // The bus is horizontal or vertical, so one of `x` and `y` is 0, and their sum is the distance along the bus.
-    return { points, leaves, direction, bus: JSON.stringify([start, busEntry, direction]), length: Math.abs(x + y) };
+    return {
+      points,
+      leaves: busExit,
+      direction,
+      bus: JSON.stringify([start, busEntry, direction]),
+      length: Math.abs(x + y),
+    };
   });
   // For each bus, the point up to which the shorter lines have drawn it.
   const busEnds = new Map<string, DiagramPoint>();
   const unsharedParts = new Map<readonly DiagramPoint[], readonly DiagramPoint[]>();
-  for (const { points, leaves, direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
+  for (const { points, leaves: busExit, direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
     const end = busEnds.get(bus);
     if (end !== undefined) unsharedParts.set(points, [end, ...points.slice(2)]);
-    busEnds.set(bus, { x: leaves.x - direction.x * lineCornerRadius, y: leaves.y - direction.y * lineCornerRadius });
+    busEnds.set(bus, { x: busExit.x - direction.x * lineCornerRadius, y: busExit.y - direction.y * lineCornerRadius });
   }
   return unsharedParts;
 }

@@ -36,8 +36,8 @@ export interface NetworkTableCell {
   readonly tone?: NetworkObjectStatus['tone'] | 'mono' | 'leads';
 }
 
-const mono = (text: string): NetworkTableCell => ({ text, tone: 'mono' });
-const dim = (text: string): NetworkTableCell => ({ text, tone: 'idle' });
+const monoCell = (text: string): NetworkTableCell => ({ text, tone: 'mono' });
+const dimCell = (text: string): NetworkTableCell => ({ text, tone: 'idle' });
 
 /**
  * Returns how the traced packet relates to a row: the row matched it, dropped it, or could not be parsed by ovn-trace.
@@ -53,11 +53,18 @@ export function getRowTraceMark(
   return drops === true && hop.state === 'dropped' ? 'drops' : 'matched';
 }
 
-/** Builds the side panel's tables for a switch, router or port. Empty tables are omitted. */
+/**
+ * Builds the side panel's tables for a switch, router or port. Empty tables are omitted.
+ * - A router has its ports, gateways, routes, policies, NAT rules and load balancers.
+ * - A router port has its gateways, and the routes through it.
+ * - A switch has its ports, its rule tables (ACLs, port groups and address sets) and its load balancers.
+ * - A switch port has its options, the NAT rules for its addresses, and the rule tables.
+ */
 export function buildNetworkTables(network: IndexedNetwork, object: NetworkObject): readonly NetworkTable[] {
   return buildAllTables(network, object).filter(({ rows }) => rows.length > 0);
 }
 
+/** `owner` is the switch or router. `port` is null if the object is the owner itself, rather than one of its ports. */
 function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkObject): readonly NetworkTable[] {
   if (kind === 'router' && port !== null) {
     const routes = owner.routes.filter((route) => route.port === port.name);
@@ -89,7 +96,7 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
       ...ruleTables,
       balancerTable(network, owner.loadBalancers),
     ];
-  const options = Object.entries(port.options).map(([key, value]) => ({ cells: [dim(key), mono(value)] }));
+  const options = Object.entries(port.options).map(([key, value]) => ({ cells: [dimCell(key), monoCell(value)] }));
   // Take NAT rules only from the routers attached to this switch, because other routers can have the same private
   // address behind them.
   const routers = owner.ports.map(({ id }) => network.peers.get(id)?.owner);
@@ -99,6 +106,9 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
   return [{ title: words.options, rows: options }, natTable(network, natRules), ...ruleTables];
 }
 
+/**
+ * Builds the table of ports. A healthy port that is connected shows its peer's switch or router instead of a status.
+ */
 function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): NetworkTable {
   const rows = ownedPorts.map((owned): NetworkTableRow => {
     const { kind, port } = owned;
@@ -106,39 +116,53 @@ function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): N
     const peer = network.peers.get(port.id);
     const showsPeer = status.tone === 'plain' && peer !== undefined;
     const addresses = kind === 'switch' ? port.ips : port.networks;
-    const statusCell = showsPeer ? dim(`→ ${getRowTitle(peer.owner)}`) : status;
-    return { selectsId: port.id, cells: [{ text: getRowTitle(port) }, mono(addresses.join(' ')), statusCell] };
+    const statusCell = showsPeer ? dimCell(`→ ${getRowTitle(peer.owner)}`) : status;
+    return { selectsId: port.id, cells: [{ text: getRowTitle(port) }, monoCell(addresses.join(' ')), statusCell] };
   });
   return { title: words.ports, rows };
 }
 
+/**
+ * Builds the table of a router port's gateway chassis. Each row has the node, its role (such as active or standby), the
+ * state of its liveness check (BFD) and its priority. The tone `leads` highlights the active chassis.
+ */
 function gatewayTable({ southbound, ports }: IndexedNetwork, { name, gateways, activeOn }: RouterPort): NetworkTable {
   const { roles } = words;
+  // The port's own name, or a friendlier name for what the port leads to.
   const title = portTitle(ports, name);
-  const rows = gateways.map((one): NetworkTableRow => {
-    const isActive = southbound.answers && one.runs && one.chassis === activeOn?.chassis;
+  const rows = gateways.map((gateway): NetworkTableRow => {
+    const isActive = southbound.answers && gateway.runs && gateway.chassis === activeOn?.chassis;
     let role: NetworkTableCell = { text: southbound.answers ? roles.standby : roles.unknown };
-    if (!one.runs) role = { text: one.node === null ? roles.missing : roles.down, tone: 'fault' };
+    if (!gateway.runs) role = { text: gateway.node === null ? roles.missing : roles.down, tone: 'fault' };
     else if (isActive) role = { text: roles.active, tone: 'leads' };
-    const bfd: NetworkTableCell = { text: words.bfd(one.bfd), tone: one.bfd === 'down' ? 'fault' : 'idle' };
-    const node: NetworkTableCell = { text: getChassisLabel(one), tone: isActive ? 'leads' : 'plain' };
-    return { cells: [node, role, bfd, dim(words.priority(one.priority))] };
+    const bfd: NetworkTableCell = { text: words.bfd(gateway.bfd), tone: gateway.bfd === 'down' ? 'fault' : 'idle' };
+    const node: NetworkTableCell = { text: getChassisLabel(gateway), tone: isActive ? 'leads' : 'plain' };
+    return { cells: [node, role, bfd, dimCell(words.priority(gateway.priority))] };
   });
   return { title: words.gateways, note: title === name ? words.of(name) : words.towards(title), rows };
 }
 
+/**
+ * Builds the table of routes: the prefix, the next hop, the outgoing port (flagged if disabled), and the route's kind.
+ */
 function routeTable(network: IndexedNetwork, router: LogicalRouter, routes: LogicalRouter['routes']): NetworkTable {
-  const disabled = new Set(router.ports.flatMap(({ name, enabled }) => (enabled ? [] : name)));
+  const disabledPortNames = new Set(router.ports.flatMap(({ name, enabled }) => (enabled ? [] : name)));
+  const buildPortCell = (port: string | null): NetworkTableCell => {
+    if (port === null) return { text: '' };
+    return disabledPortNames.has(port)
+      ? { text: words.isDisabled(port), tone: 'fault' }
+      : { text: portTitle(network.ports, port) };
+  };
   const rows = routes.map(({ id, kind, prefix, nextHop, port, bySource, table }): NetworkTableRow => ({
     id,
     drops: nextHop === 'discard',
     cells: [
-      mono(prefix),
-      mono(nextHop ?? ''),
-      port !== null && disabled.has(port)
-        ? { text: words.isDisabled(port), tone: 'fault' }
-        : { text: port === null ? '' : portTitle(network.ports, port) },
-      dim([kind, bySource ? words.bySource : '', table === '' ? '' : words.table(table)].filter(Boolean).join(', ')),
+      monoCell(prefix),
+      monoCell(nextHop ?? ''),
+      buildPortCell(port),
+      dimCell(
+        [kind, bySource ? words.bySource : '', table === '' ? '' : words.table(table)].filter(Boolean).join(', '),
+      ),
     ],
   }));
   return { title: words.routes, note: router.enabled ? '' : words.isDisabled(getRowTitle(router)), rows };
@@ -148,7 +172,7 @@ function policyTable(router: LogicalRouter): NetworkTable {
   const rows = router.policies.map(({ id, priority, match, action, nextHops }): NetworkTableRow => ({
     id,
     drops: isDropping({ action }),
-    cells: [{ text: action }, mono(nextHops.join(' ')), dim(words.priority(priority))],
+    cells: [{ text: action }, monoCell(nextHops.join(' ')), dimCell(words.priority(priority))],
     secondLine: match,
   }));
   return { title: words.policies, rows };
@@ -163,8 +187,8 @@ function natTable(network: IndexedNetwork, rules: readonly NatRule[]): NetworkTa
     id,
     cells: [
       { text: type },
-      dim(logicalPort === null ? '' : portTitle(network.ports, logicalPort)),
-      mono(`${logicalIp} ${getArrow(type)} ${externalIp}`),
+      dimCell(logicalPort === null ? '' : portTitle(network.ports, logicalPort)),
+      monoCell(`${logicalIp} ${getArrow(type)} ${externalIp}`),
     ],
   }));
   return { title: words.nat, rows };
@@ -173,13 +197,14 @@ function natTable(network: IndexedNetwork, rules: readonly NatRule[]): NetworkTa
 /** Whether a virtual IP has a port, as in `10.0.0.5:80` or `[fd00::5]:80`. Only then does the protocol apply. */
 const hasPort = (vip: string): boolean => /^[\d.]+:\d+$|\]:\d+$/.test(vip);
 
+/** Builds the table of load balancers, with a row for each virtual IP (VIP) and its backends. */
 function balancerTable(network: IndexedNetwork, ids: readonly string[]): NetworkTable {
-  const rows = filterByIds(network.loadBalancers, ids).flatMap((one): readonly NetworkTableRow[] => {
-    const name = { text: getRowTitle(one) };
-    if (one.vips.length === 0) return [{ cells: [name] }];
-    return one.vips.map(({ vip, backends }): NetworkTableRow => ({
-      id: one.id,
-      cells: [name, mono(vip), dim(hasPort(vip) ? one.protocol : '')],
+  const rows = filterByIds(network.loadBalancers, ids).flatMap((balancer): readonly NetworkTableRow[] => {
+    const name = { text: getRowTitle(balancer) };
+    if (balancer.vips.length === 0) return [{ cells: [name] }];
+    return balancer.vips.map(({ vip, backends }): NetworkTableRow => ({
+      id: balancer.id,
+      cells: [name, monoCell(vip), dimCell(hasPort(vip) ? balancer.protocol : '')],
       secondLine: backends.length === 0 ? words.noBackend : backends.join(' '),
     }));
   });
@@ -187,10 +212,10 @@ function balancerTable(network: IndexedNetwork, ids: readonly string[]): Network
 }
 
 /**
- * Builds the table of ACLs. OVN applies the ACLs of a port group to the whole switch, so a port has the same ones as
+ * Builds the table of ACLs. OVN applies the ACLs of a port group to the whole switch, so a port has the same ACLs as
  * its switch.
  */
-function aclTable(acls: readonly Acl[], name: string): NetworkTable {
+function aclTable(acls: readonly Acl[], switchTitle: string): NetworkTable {
   const rows = sortByEvaluationOrder(acls).map(
     ({ id, name, direction, priority, tier, afterLb, action, match }): NetworkTableRow => ({
       id,
@@ -198,20 +223,20 @@ function aclTable(acls: readonly Acl[], name: string): NetworkTable {
       cells: [
         { text: name },
         { text: action },
-        dim(direction),
-        dim(afterLb ? words.afterLb : ''),
-        dim(tier === 0 ? '' : words.tier(tier)),
-        mono(`${priority}`),
+        dimCell(direction),
+        dimCell(afterLb ? words.afterLb : ''),
+        dimCell(tier === 0 ? '' : words.tier(tier)),
+        monoCell(`${priority}`),
       ],
       secondLine: match,
     }),
   );
-  return { title: words.acls, note: words.of(name), rows };
+  return { title: words.acls, note: words.of(switchTitle), rows };
 }
 
 function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): NetworkTable {
   const rows = groups.map(({ name, ports, acls }): NetworkTableRow => ({
-    cells: [{ text: name }, dim(networkWords.picture.acls(acls.length))],
+    cells: [{ text: name }, dimCell(networkWords.picture.acls(acls.length))],
     secondLine: joinFirst(ports.map((port) => portTitle(network.ports, port))),
   }));
   return { title: words.groups, rows };
@@ -220,9 +245,9 @@ function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): Netw
 /** Builds the table of the address sets that these ACLs refer to. */
 function addressSetTable(network: IndexedNetwork, acls: readonly Acl[]): NetworkTable {
   // A match refers to an address set as `$name`, e.g. `ip4.src == $web_servers`.
-  const used = new Set(acls.flatMap(({ match }) => match.match(/(?<=\$)[\w.]+/g) ?? []));
+  const referencedNames = new Set(acls.flatMap(({ match }) => match.match(/(?<=\$)[\w.]+/g) ?? []));
   const rows = network.addressSets
-    .filter(({ name }) => used.has(name))
+    .filter(({ name }) => referencedNames.has(name))
     .map(({ name, addresses }): NetworkTableRow => ({
       cells: [{ text: name }],
       secondLine: joinFirst(addresses) || words.emptySet,
@@ -230,5 +255,6 @@ function addressSetTable(network: IndexedNetwork, acls: readonly Acl[]): Network
   return { title: words.sets, rows };
 }
 
+/** Joins the first items with spaces, and counts the rest, e.g. `a b +3`. */
 const joinFirst = (items: readonly string[], maxItems = 24) =>
   [...items.slice(0, maxItems), ...(items.length > maxItems ? [`+${items.length - maxItems}`] : [])].join(' ');

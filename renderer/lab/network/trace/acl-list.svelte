@@ -6,8 +6,8 @@
   import { listHopAcls, describeAclAction, inferAclResult } from './acl-results.ts';
 
   /**
-   * The list in the dock's Trace tab with the ACLs of one hop's switch, in evaluation order, each with what it did to
-   * the traced packet.
+   * The list in the dock's Trace tab with the ACLs of one switch on the traced packet's path (a hop). They are in
+   * evaluation order, each with what it did to the packet.
    */
   interface Props {
     network: LogicalNetwork;
@@ -17,17 +17,21 @@
 
   const words = networkWords.trace;
   const hopAcls = $derived(listHopAcls(network, hop));
-  const matched = $derived(hopAcls.filter(({ id }) => hop.matched.includes(id)));
+  const matchedAcls = $derived(hopAcls.filter(({ id }) => hop.matched.includes(id)));
   /**
-   * The directions to list. If an ACL has matched, only its direction is listed, because only those ACLs compete with
-   * it.
+   * The directions to list. If ACLs have matched, only their directions are listed, because an ACL competes only with
+   * others of its direction.
    */
   const directions = $derived(
-    ['from-lport', 'to-lport'].filter((one) =>
-      (matched.length > 0 ? matched : hopAcls).some((acl) => acl.direction === one),
-    ),
+    ['from-lport', 'to-lport'].filter((direction) => {
+      const relevantAcls = matchedAcls.length > 0 ? matchedAcls : hopAcls;
+      return relevantAcls.some((acl) => acl.direction === direction);
+    }),
   );
-  /** Describes the port groups that an ACL belongs to, except those that its match already names. */
+  /**
+   * Describes the port groups that an ACL belongs to, except those that its match already names, as in
+   * `outport == @web`.
+   */
   const describeGroups = ({ id, match }: Acl) =>
     network.portGroups
       .flatMap(({ name, acls }) =>
@@ -38,11 +42,12 @@
   /** An attachment that scrolls the matching row into view. It scrolls only this list, not the page around it. */
   function scrollTo(row: HTMLElement): () => void {
     const list = row.closest('section');
-    const sizes = new ResizeObserver(() => {
+    const resizeObserver = new ResizeObserver(() => {
+      // Align the row with the bottom of the list, or with the top if the row is taller than the list.
       if (list !== null) list.scrollTop = row.offsetTop + Math.min(0, row.offsetHeight + 8 - list.clientHeight);
     });
-    sizes.observe(list ?? row);
-    return () => sizes.disconnect();
+    resizeObserver.observe(list ?? row);
+    return () => resizeObserver.disconnect();
   }
 </script>
 

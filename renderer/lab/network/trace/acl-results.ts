@@ -27,16 +27,17 @@ export const describeAclAction = ({ action, afterLb, tier }: Acl): string =>
     .join(', ');
 
 /**
- * Finds the index of the hop whose ACLs explain the trace's result: the last switch with a matching ACL, or else the
- * last with any ACLs. Returns -1 if there is none.
+ * Finds the index of the hop whose ACLs explain the trace's result. That is the last switch at which an ACL matched, or
+ * which dropped the packet in an ACL stage such as `ls_out_acl_eval`. Without such a switch, it is the last switch with
+ * any ACLs. Returns -1 if there is none.
  */
 export function findDecidingHop(network: LogicalNetwork, hops: readonly TraceHop[]): number {
-  const withMatch = hops.findLastIndex(
+  const decidingIndex = hops.findLastIndex(
     (hop) =>
       listHopAcls(network, hop).some(({ id }) => hop.matched.includes(id)) ||
       (hop.state === 'dropped' && hop.stage?.includes('_acl') === true),
   );
-  return withMatch >= 0 ? withMatch : hops.findLastIndex((hop) => listHopAcls(network, hop).length > 0);
+  return decidingIndex >= 0 ? decidingIndex : hops.findLastIndex((hop) => listHopAcls(network, hop).length > 0);
 }
 
 /**
@@ -49,12 +50,13 @@ export function inferAclResult(acl: Acl, switchAcls: readonly Acl[], hop: TraceH
   if (hop.matched.includes(acl.id)) return 'matches';
   if (hop.unparsed?.some(({ id }) => id === acl.id) === true) return 'unparsed';
   const isEgress = acl.direction === 'to-lport';
+  // A packet that is dropped in a switch's ingress stages (`ls_in_…`) never reaches the egress ACLs.
   const wasDroppedOnIngress =
     hop.state === 'dropped' && hop.outPort === null && hop.stage?.startsWith('ls_in_') === true;
   if (isEgress && wasDroppedOnIngress) return 'skipped';
   // A rival is an ACL that matched in the same stage and tier.
   const rivals = filterByIds(switchAcls, hop.matched).filter(
-    (one) => getAclStage(one) === getAclStage(acl) && one.tier === acl.tier,
+    (matchedAcl) => getAclStage(matchedAcl) === getAclStage(acl) && matchedAcl.tier === acl.tier,
   );
   const [rival] = rivals;
   if (rival === undefined || rivals.length > 1 || rival.priority === acl.priority) return 'unknown';

@@ -16,18 +16,20 @@ export interface TraceEndpointGroup {
 export function listTraceEndpoints(
   network: IndexedNetwork | null,
 ): Readonly<Record<'from' | 'to', readonly TraceEndpointGroup[]>> {
+  // A port with a `peer` only connects its switch to a router or another switch, so it is not offered.
   const listSwitchGroups = (isEligible: (port: SwitchPort) => boolean) =>
-    (network?.switches ?? []).map((one) => ({
-      id: one.id,
-      title: getRowTitle(one),
-      ports: one.ports
+    (network?.switches ?? []).map((logicalSwitch) => ({
+      id: logicalSwitch.id,
+      title: getRowTitle(logicalSwitch),
+      ports: logicalSwitch.ports
         .filter((port) => port.peer === null && isEligible(port))
         .map((port) => ({ ...port, isUp: port.state === 'up' })),
     }));
-  const routers = (network?.routers ?? []).map((one) => ({
-    id: one.id,
-    title: getRowTitle(one),
-    ports: one.ports
+  // A router port is titled by the alias of the switch or router that it leads to, if there is one.
+  const routerGroups = (network?.routers ?? []).map((router) => ({
+    id: router.id,
+    title: getRowTitle(router),
+    ports: router.ports
       .filter(({ networks }) => networks.length > 0)
       .map(({ id, name }) => ({ id, name, alias: network?.peers.get(id)?.owner.alias ?? name, isUp: false })),
   }));
@@ -41,7 +43,7 @@ export function listTraceEndpoints(
       .toSorted((a, b) => compareNames(a.title, b.title));
   return {
     from: sortGroups(listSwitchGroups(({ addresses }) => addresses.length > 0)),
-    to: [...sortGroups(listSwitchGroups(({ ips }) => ips.length > 0)), ...sortGroups(routers)],
+    to: [...sortGroups(listSwitchGroups(({ ips }) => ips.length > 0)), ...sortGroups(routerGroups)],
   };
 }
 

@@ -21,13 +21,13 @@
    * resize, because rows then wrap differently.
    */
   function scrollToEnd(list: HTMLElement): () => void {
-    const end = hops.findLastIndex(({ state }) => state !== 'unreached');
-    const sizes = new ResizeObserver(() => {
-      const row = list.querySelector('li:focus-within') ?? list.children[end];
+    const lastReachedIndex = hops.findLastIndex(({ state }) => state !== 'unreached');
+    const resizeObserver = new ResizeObserver(() => {
+      const row = list.querySelector('li:focus-within') ?? list.children[lastReachedIndex];
       if (row instanceof HTMLElement) list.scrollTop = row.offsetTop + row.offsetHeight + 4 - list.clientHeight;
     });
-    sizes.observe(list);
-    return () => sizes.disconnect();
+    resizeObserver.observe(list);
+    return () => resizeObserver.disconnect();
   }
 </script>
 

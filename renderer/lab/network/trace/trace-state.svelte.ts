@@ -15,17 +15,20 @@ export interface CompletedTrace {
 /**
  * The state of the dock's Trace tab: the packet that the user has described, and its last trace through OVN's logical
  * network.
+ * A trace simulates the packet's path, and can also send the packet for real. It becomes outdated when the logical
+ * network or the set of broken tunnels changes, which a fingerprint of both detects.
  */
 export class TraceState {
-  #from = $state<string | null>(null);
-  #to = $state<string | null>(null);
+  // The ports that the user has chosen, or null for the default.
+  #chosenFrom = $state<string | null>(null);
+  #chosenTo = $state<string | null>(null);
   #last = $state.raw<CompletedTrace | null>(null);
   #error = $state.raw<WireError | null>(null);
   #running = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
   readonly #fingerprint: string;
   /**
-   * Whether the user chose to evaluate only the rules, as if all ports were bound. That choice persists while the
-   * source port is unbound, because a normal trace would end at that port.
+   * Whether the user chose to evaluate only the rules, as if every port were bound to a chassis. The choice persists
+   * for later traces while the source port is unbound, because a normal trace would end at that port.
    */
   #isRulesOnly = false;
 
@@ -54,18 +57,18 @@ export class TraceState {
 
   /** The name of the source port, or empty if there is none. */
   get from(): string {
-    return resolveTraceEndpoint(this.endpoints.from, this.#from);
+    return resolveTraceEndpoint(this.endpoints.from, this.#chosenFrom);
   }
   set from(name: string) {
-    this.#from = name;
+    this.#chosenFrom = name;
   }
 
   /** The name of the destination port, or empty for a typed address. */
   get to(): string {
-    return this.#to === '' ? '' : resolveTraceEndpoint(this.endpoints.to, this.#to, this.from);
+    return this.#chosenTo === '' ? '' : resolveTraceEndpoint(this.endpoints.to, this.#chosenTo, this.from);
   }
   set to(name: string) {
-    this.#to = name;
+    this.#chosenTo = name;
   }
 
   get last(): CompletedTrace | null {
@@ -98,12 +101,12 @@ export class TraceState {
     const fingerprint = this.#fingerprint;
     const to = this.to || this.address.trim();
     if (network === null) return;
-    const sender = network.ports.get(from);
-    const isUnbound = sender?.kind === 'switch' && sender.port.state === 'unbound';
-    this.#isRulesOnly = mode === 'rules' || (this.#isRulesOnly && isUnbound);
+    const sourcePort = network.ports.get(from);
+    const isSourceUnbound = sourcePort?.kind === 'switch' && sourcePort.port.state === 'unbound';
+    this.#isRulesOnly = mode === 'rules' || (this.#isRulesOnly && isSourceUnbound);
     this.clear();
     // Pin the default ports, so that they do not change while their result is shown.
-    [this.#from, this.#to] = [from, this.to];
+    [this.#chosenFrom, this.#chosenTo] = [from, this.to];
     lab.past.returnToLive();
     lab.showCanvas('network');
     const stop = new AbortController();
@@ -124,6 +127,7 @@ export class TraceState {
     if (!stop.signal.aborted) this.#running = null;
   }
 
+  /** Cancels the running trace, and forgets the last result or error. */
   clear(): void {
     this.#running?.stop.abort();
     this.#running = null;

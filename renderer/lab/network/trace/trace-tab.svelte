@@ -24,11 +24,11 @@
   onMount(network.requestNetwork);
 
   let showsOutput = $state(false);
-  const last = $derived(trace.last);
+  const lastResult = $derived(trace.last);
   const marks = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
   /** The hops to list. Those of the reply are included only if it stops somewhere. */
   const hops = $derived.by(() => {
-    const { hops: outbound = [], answer: reply = [] } = last?.trace ?? {};
+    const { hops: outbound = [], answer: reply = [] } = lastResult?.trace ?? {};
     return findStoppingHop(reply) === undefined ? outbound : [...outbound, ...reply];
   });
   /**
@@ -36,13 +36,16 @@
    * another until the next trace.
    */
   let explainedIndex = $derived.by(() => {
-    if (last === null) return -1;
-    const replyStop = findStoppingHop(last.trace.answer);
-    return replyStop === undefined ? findDecidingHop(last.network, hops) : hops.indexOf(replyStop);
+    if (lastResult === null) return -1;
+    const replyStop = findStoppingHop(lastResult.trace.answer);
+    return replyStop === undefined ? findDecidingHop(lastResult.network, hops) : hops.indexOf(replyStop);
   });
+  /** The hop whose ACLs are shown, or undefined if that hop has none. */
   const explainedHop = $derived.by(() => {
     const hop = hops[explainedIndex];
-    return last !== null && hop !== undefined && listHopAcls(last.network, hop).length > 0 ? hop : undefined;
+    return lastResult !== null && hop !== undefined && listHopAcls(lastResult.network, hop).length > 0
+      ? hop
+      : undefined;
   });
   const formHint = $derived(trace.from === '' ? words.noPorts : words.hint);
   const noNetworkText = $derived(
@@ -51,24 +54,28 @@
 </script>
 
 <div class="trace">
-  {#if trace.from !== '' || last !== null}
+  {#if trace.from !== '' || lastResult !== null}
     <div class="bar">
       {#if trace.from !== ''}<PacketForm {trace} />{/if}
       <div class="result">
         <p role="status">
           {#if trace.running !== null}<Mark kind="run" />{trace.running.sends ? words.sending : words.tracing}
-          {:else if last !== null}
-            {@const { verdict, headline } = last.trace}
+          {:else if lastResult !== null}
+            {@const { verdict, headline } = lastResult.trace}
             <Mark kind={trace.isOutdated ? 'todo' : marks[verdict]} />
             <b class="cut" title={headline} class:c-danger={verdict === 'fails' && !trace.isOutdated}>{headline}</b>
           {/if}
         </p>
-        {#if last !== null}
-          <span class="dim age">{words.age(lab.present - last.trace.at)}</span>
-          {#if last.trace.rulesMayDiffer}<Button onclick={() => void trace.run('rules')}>{words.rules}</Button>{/if}
-          {#if last.trace.simulation !== null}<Button onclick={() => (showsOutput = true)}>{words.output}</Button>{/if}
+        {#if lastResult !== null}
+          <span class="dim age">{words.age(lab.present - lastResult.trace.at)}</span>
+          {#if lastResult.trace.rulesMayDiffer}<Button onclick={() => void trace.run('rules')}>
+              {words.rules}
+            </Button>{/if}
+          {#if lastResult.trace.simulation !== null}<Button onclick={() => (showsOutput = true)}>
+              {words.output}
+            </Button>{/if}
         {/if}
-        {#if last !== null || trace.running !== null}
+        {#if lastResult !== null || trace.running !== null}
           <Button kind="quiet" small icon={X} name={words.clear} onclick={() => trace.clear()} />
         {/if}
       </div>
@@ -76,8 +83,9 @@
   {/if}
   <div role="status">
     {#if trace.isOutdated}<p class="note warn"><Mark kind="warn" size={14} />{words.changed}</p>{/if}
-    {#if last?.trace.sent}
-      {@const { agrees, text } = last.trace.sent}
+    <!-- If the packet was also sent for real, `agrees` says whether the outcome matches the simulation. -->
+    {#if lastResult?.trace.sent}
+      {@const { agrees, text } = lastResult.trace.sent}
       <p class="note" class:warn={agrees !== true}>
         <Mark kind={agrees === true ? 'ok' : 'warn'} size={14} /><span><Unbroken {text} /></span>
       </p>
@@ -86,21 +94,21 @@
       <p class="note warn"><Mark kind="warn" size={14} /><span>{text}</span></p>
     {/each}
   </div>
-  {#if last !== null}
+  {#if lastResult !== null}
     <div class="body" class:both={explainedHop !== undefined}>
       <HopList
         {hops}
-        answerAt={last.trace.hops.length}
+        answerAt={lastResult.trace.hops.length}
         explained={explainedIndex}
         onChoose={(hop, index) => {
-          if (listHopAcls(last.network, hop).length > 0) explainedIndex = index;
+          if (listHopAcls(lastResult.network, hop).length > 0) explainedIndex = index;
           network.select(hop.id);
         }}
       />
-      {#if explainedHop !== undefined}<AclList network={last.network} hop={explainedHop} />{/if}
+      {#if explainedHop !== undefined}<AclList network={lastResult.network} hop={explainedHop} />{/if}
     </div>
-    {#if showsOutput && last.trace.simulation !== null}
-      <OutputDialog simulation={last.trace.simulation} onClose={() => (showsOutput = false)} />
+    {#if showsOutput && lastResult.trace.simulation !== null}
+      <OutputDialog simulation={lastResult.trace.simulation} onClose={() => (showsOutput = false)} />
     {/if}
   {:else if trace.error !== null}
     <p class="note danger" role="alert">
