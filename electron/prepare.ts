@@ -24,7 +24,11 @@ const abortController = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abortController.abort());
 const engine = new ConnectedEngine(engineWatch).engine;
 const recipes = createRecipeStore();
-const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images'), others: recipes.images });
+const images = new Images({
+  engine,
+  resources: join(packageRoot, 'resources', 'images'),
+  externalSources: recipes.images,
+});
 
 /** Makes sure that the Debian base image exists, and returns its tag. With `isOnStdin`, imports it from stdin first. */
 async function ensureBaseImage(isOnStdin: boolean): Promise<string> {

@@ -265,8 +265,8 @@
 <SnapshotDialogs />
 <WalkthroughDialogs />
 {#if shell.asksForChallenge}<ChallengeDialog />{/if}
-{#if shell.recipeDialogs.asked !== null}
-  {#key shell.recipeDialogs.asked}<ReviewDialog asked={shell.recipeDialogs.asked} />{/key}
+{#if shell.recipeDialogs.currentRequest !== null}
+  {#key shell.recipeDialogs.currentRequest}<ReviewDialog asked={shell.recipeDialogs.currentRequest} />{/key}
 {/if}
 <DropZone onLabFile={(file) => runOnHome((page) => page.takeFile(file))} />
 <Confirm />

@@ -19,8 +19,8 @@ import { readRequest, type RequestContext } from '../core/requests/request.ts';
  */
 export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
   const notes = note === null ? [] : [note];
-  // `taken` lists the lab names that are in use. Without an engine, none are known.
-  const context = { recipes, taken: [] };
+  // `takenNames` lists the lab names that are in use. Without an engine, none are known.
+  const context = { recipes, takenNames: [] };
   if (isWalkthrough(text, name)) {
     const { walkthrough, problems, warnings } = readWalkthrough(text, recipes);
     const allNotes = [...notes, ...(walkthrough === null ? [] : listAuthorHints(walkthrough))];
@@ -38,7 +38,7 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
   if (preseed !== null) {
     const errors = new ErrorCollector();
     // Collects the errors that `readRequest` throws. The request itself, or the fallback null, is not needed.
-    errors.of(() => readRequest(preseed, context), null);
+    errors.attempt(() => readRequest(preseed, context), null);
     // Report only errors located in this text. The others depend on the preseeds of the other nodes.
     const problems = toSortedProblems(errors.all.filter(({ at }) => at !== undefined));
     return { kind: 'preseed', problems, notes, lab: toLabSummary(preseed) };
@@ -46,8 +46,8 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
   const file = readLabFile(text);
   const validationErrors = checkLabFile(file, context);
   const problems = toSortedProblems(validationErrors);
-  // A file that belongs to another program has a `nearest`: the lab that comes closest to what the file describes.
-  if (file.nearest !== null) return { kind: null, problems, notes, lab: toLabSummary(file.nearest) };
+  // A file that belongs to another program has a `closestLab`: the lab that comes closest to what the file describes.
+  if (file.closestLab !== null) return { kind: null, problems, notes, lab: toLabSummary(file.closestLab) };
   return {
     kind: 'lab file',
     problems,
@@ -69,10 +69,10 @@ function isWalkthrough(text: string, name: string): boolean {
  * Validates an experiment file. For a valid file, `size` describes its schedule, e.g. `3 steps` or `5 random faults`.
  */
 function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit<CheckedFile, 'notes'> {
-  const { experiment, mistakes } = readExperiment(text);
+  const { experiment, errors } = readExperiment(text);
   const { schedule } = experiment;
   const steps = 'steps' in schedule ? schedule.steps : [];
-  const problems = toSortedProblems([...mistakes, ...checkStepsWithoutLab(steps, recipes.values())]);
+  const problems = toSortedProblems([...errors, ...checkStepsWithoutLab(steps, recipes.values())]);
   const size =
     'seed' in schedule
       ? `${schedule.faults} random ${plural(schedule.faults, 'fault', 'faults')}`

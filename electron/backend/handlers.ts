@@ -46,7 +46,7 @@ export interface HandlerDependencies {
   readonly engine: Engines;
   readonly health: {
     /** Checks the health of the engine, or searches for one if there is none yet. */
-    look(): Promise<EngineHealth>;
+    check(): Promise<EngineHealth>;
     watch(onHealth: (health: EngineHealth) => void): () => void;
   };
   readonly targets: Pick<EngineTargets, 'list' | 'forgetRemoved'>;
@@ -64,11 +64,11 @@ export interface HandlerDependencies {
   readonly incidents?: IncidentRecorder;
   readonly trials: Trials;
   /** Runs the test clients of the Keep writing switch. */
-  readonly writings: KeepWritingService;
+  readonly keepWriting: KeepWritingService;
   readonly results: Results;
   readonly history: Pick<CommandHistory, 'watch'>;
   /** Quorate's own stored files that cannot be read. */
-  readonly damaged: DamagedFiles;
+  readonly damagedFiles: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
   readonly challenges: Challenges;
 }
@@ -91,7 +91,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
    * existing labs.
    */
   const requireValidRequest = (input: RequestInput): RequestInput => {
-    readRequest(input, { recipes, taken: [] });
+    readRequest(input, { recipes, takenNames: [] });
     return input;
   };
   /** Calls `listener` when the engine's health or a recipe changes. Returns a function that unsubscribes. */
@@ -101,10 +101,10 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   };
   return {
     calls: {
-      'engine.look': () => health.look(),
+      'engine.look': () => health.check(),
       'engine.places': ({ check }) => targets.list(check === true),
       'engine.forget': () => targets.forgetRemoved(),
-      'damaged.remove': ({ path }) => deps.damaged.remove(path),
+      'damaged.remove': ({ path }) => deps.damagedFiles.remove(path),
       'recipe.list': () => cards.list(),
       'recipe.look': async (source) => recipes.review(source),
       'recipe.approve': (approval) => recipes.approve(approval),
@@ -122,7 +122,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
         const started = await runs.deploy(requireValidRequest(input));
         // Discard the capture and the Keep writing state of any earlier lab with this name.
         await captures.discard(started.lab);
-        deps.writings.discard(started.lab);
+        deps.keepWriting.discard(started.lab);
         // The deploy is already running, so a failure to write the walkthrough's progress file is only a warning.
         const warning = await walkthroughs.handleLabDeployed(started.lab);
         return warning === null ? started : { ...started, warning };
@@ -133,7 +133,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       },
       'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
         labs.inspect(lab, { timeout: inspectTimeoutMs, warnings, usage, afresh }),
-      'lab.past': async ({ lab, at }) => labs.past(lab, at),
+      'lab.past': async ({ lab, at }) => labs.getPastView(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),
       'lab.documents': ({ lab }) => getLabDocuments(deps, lab),
       'lab.nodeLines': async ({ lab }) => (await deps.engine.getForLab(lab)).traits.lines.actions,
@@ -190,8 +190,8 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'result.file': ({ id, from }) => deps.captureResults.readChunk(id, from),
       'proof.preview': ({ lab, ...request }) => trials.previewProof(lab, request),
       'lab.prove': ({ lab, ...request }) => trials.prove(lab, request),
-      'writing.start': ({ lab }) => deps.writings.start(lab),
-      'writing.stop': ({ lab }) => deps.writings.stop(lab),
+      'writing.start': ({ lab }) => deps.keepWriting.start(lab),
+      'writing.stop': ({ lab }) => deps.keepWriting.stop(lab),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
       'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
@@ -255,12 +255,12 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       logs: (input, push, end) => watchLogs(deps, input, push, end),
       capture: ({ lab }, push) => captures.watch(lab, push),
-      writing: ({ lab }, push) => deps.writings.watch(lab, push),
+      writing: ({ lab }, push) => deps.keepWriting.watch(lab, push),
       dataProgress: ({ id }, push) => transfers.watch(id, push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => deps.history.watch(lab, push),
-      damaged: (_input, push) => deps.damaged.watch(push),
+      damaged: (_input, push) => deps.damagedFiles.watch(push),
       notStored: (_input, push) => results.watchFailures(push),
       results: (_input, push) => results.watch(push),
       experiments: (_input, push) => results.lines.experiment.watch(push),

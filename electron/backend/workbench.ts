@@ -116,7 +116,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const images = new Images({
     engine: targets.main,
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
-    others: recipes.images,
+    externalSources: recipes.images,
   });
   const openTrials = new OpenTrials(createTrialRecordFiles(getStateFolder(thisHost())));
   const results = new Results(getStateFolder(thisHost()));
@@ -188,7 +188,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const health = {
     // A caller that passes in `targets` has just checked them, so only the engines that were not ready are checked
     // again.
-    look: () => (options.targets === undefined ? targets.checkAll() : targets.checkUnready()),
+    check: () => (options.targets === undefined ? targets.checkAll() : targets.checkUnready()),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
       onHealth(targets.current());
       return targets.onChange(onHealth);
@@ -200,7 +200,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     terminals.engineReady();
   });
   // Failures are reported in the engine's health.
-  health.look().catch(() => undefined);
+  health.check().catch(() => undefined);
   const closing = new AbortController();
   const prebuildImages = async () => {
     await targets.whenReady(closing.signal);
@@ -256,11 +256,11 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     captures,
     captureResults,
     ...(options.keepsIncidents === true && { incidents }),
-    writings,
+    keepWriting: writings,
     trials: new Trials(runs, { open: openTrials, results }),
     results,
     history,
-    damaged: new DamagedFiles(getStateFolder(thisHost())),
+    damagedFiles: new DamagedFiles(getStateFolder(thisHost())),
     walkthroughs,
     challenges,
   });
@@ -281,7 +281,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await writings.close();
       await history.flush();
       await runResults.flush();
-      await incidents.written();
+      await incidents.flush();
       labs.close();
       await targets.close();
     },

@@ -10,18 +10,18 @@ interface FirstValueOptions<T> {
   /** The timeout in milliseconds. The default is longer than the timeout of a request to an engine. */
   readonly timeout?: number;
   /** Selects the value to wait for. Values for which it returns false are skipped. */
-  readonly fits?: (value: T) => boolean;
+  readonly accepts?: (value: T) => boolean;
 }
 
 /**
- * Subscribes to a backend topic, returns the first value that `fits` accepts, and unsubscribes.
+ * Subscribes to a backend topic, returns the first value that `accepts` accepts, and unsubscribes.
  * @throws LabError the topic's error, 'cancelled', or 'engine/unreachable' on timeout
  */
 export async function awaitFirstValue<N extends TopicName>(
   { client, signal }: Pick<CliContext, 'client' | 'signal'>,
   topic: N,
   input: TopicInput<N>,
-  { what, timeout = 45_000, fits = () => true }: FirstValueOptions<TopicValue<N>>,
+  { what, timeout = 45_000, accepts = () => true }: FirstValueOptions<TopicValue<N>>,
 ): Promise<TopicValue<N>> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   const firstValue = deferred<TopicValue<N>>();
@@ -35,7 +35,7 @@ export async function awaitFirstValue<N extends TopicName>(
     topic,
     input,
     (value) => {
-      if (fits(value)) firstValue.resolve(value);
+      if (accepts(value)) firstValue.resolve(value);
     },
     onEnd,
   );

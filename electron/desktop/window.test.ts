@@ -51,7 +51,7 @@ test('the window is visible at once, in the colour of the page', () => {
   expect(tokens).toContain(`--bg: ${backgroundColor};`);
 });
 
-/** A fake page with the listeners that `confine` adds. */
+/** A fake page with the listeners that `restrictNavigation` adds. */
 function confined() {
   const listeners = new Map<string, (event: { url: string; preventDefault(): void }) => void>();
   let onOpen: (details: { url: string }) => unknown = () => null;

@@ -58,7 +58,7 @@ export interface AttachOptions {
    * Starts the command through the engine instead of the node's agent. Startup is slower, but the streams are faster.
    * The command must exit when its stdin closes.
    */
-  readonly direct?: boolean;
+  readonly bypassesAgent?: boolean;
   readonly cols?: number;
   readonly rows?: number;
   readonly environment?: Readonly<Record<string, string>>;

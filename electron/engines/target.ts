@@ -37,5 +37,5 @@ export interface DetectedEngine {
   /** Identifies the engine itself, so it is equal for all routes to it, e.g. through different sockets. */
   readonly identity?: string;
   /** Other engines that responded during discovery, in order of preference. */
-  readonly others?: readonly DetectedEngine[];
+  readonly otherEngines?: readonly DetectedEngine[];
 }

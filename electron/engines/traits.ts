@@ -52,7 +52,7 @@ export interface EngineTraits {
    * The features that the engine does not support in its present configuration. Calls that need one are refused, except
    * that unsupported resource limits are omitted.
    */
-  readonly lacks?: readonly UnsupportedFeature[];
+  readonly unsupportedFeatures?: readonly UnsupportedFeature[];
 }
 
 /** Checks whether an engine itself builds images and runs containers from them. */

@@ -3,7 +3,7 @@ import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { EngineAbility, UnsupportedFeature } from './specs.ts';
 import type { EngineTraits } from './traits.ts';
 
-type EngineWithTraits = { readonly traits: Pick<EngineTraits, 'lacks'> };
+type EngineWithTraits = { readonly traits: Pick<EngineTraits, 'unsupportedFeatures'> };
 
 /**
  * Finds the reason why an engine does not support one of the required abilities, as of its last health check. Returns
@@ -13,7 +13,7 @@ export const findUnsupportedFeature = (
   { traits }: EngineWithTraits,
   required: readonly EngineAbility[],
 ): UnsupportedFeature | undefined =>
-  traits.lacks?.find(({ abilities }) => abilities.some((ability) => required.includes(ability)));
+  traits.unsupportedFeatures?.find(({ abilities }) => abilities.some((ability) => required.includes(ability)));
 
 /**
  * Asserts that an engine supports all the required abilities.

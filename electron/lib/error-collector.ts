@@ -13,9 +13,9 @@ export class ErrorCollector {
 
   /**
    * Runs a check, and returns its value. If it fails, collects the error and returns `fallback`, which is never used
-   * because {@link end} throws.
+   * because {@link throwIfAny} throws.
    */
-  of<T>(check: () => T, fallback: T): T {
+  attempt<T>(check: () => T, fallback: T): T {
     try {
       return check();
     } catch (error) {
@@ -35,7 +35,7 @@ export class ErrorCollector {
   }
 
   /** Throws if any check has failed. @throws LabError the first error, with the other ones in `others` */
-  end(): void {
+  throwIfAny(): void {
     if (this.#error !== null) throw this.#error;
   }
 }
@@ -71,8 +71,8 @@ export async function validateWithFallback<T>(withEngine: () => Promise<T>, with
   } catch (error) {
     const errors = new ErrorCollector();
     if (error instanceof LabError && error.code.startsWith('input/')) errors.add(error);
-    errors.of(withoutEngine, undefined);
-    errors.end();
+    errors.attempt(withoutEngine, undefined);
+    errors.throwIfAny();
     throw error;
   }
 }

@@ -131,7 +131,7 @@ describe('the plan of a deploy', () => {
     const steps = recipes.get('microovn')?.deploy(buildSamplePlanInput('microovn', emptyLab, { demo: false })) ?? [];
     const order = steps.map((step) => {
       if (step.kind !== 'commands') return step.id;
-      return `${step.id}${step.asNodesStart === true ? ' as nodes start' : ''}${step.beside === true ? ' beside' : ''}`;
+      return `${step.id}${step.asNodesStart === true ? ' as nodes start' : ''}${step.runsWithPrevious === true ? ' beside' : ''}`;
     });
     expect(order.slice(2)).toEqual([
       'nodes',
@@ -151,7 +151,7 @@ describe('the plan of a deploy', () => {
     const lab = buildSamplePlanInput('microovn', emptyLab);
     const steps = recipes.get('microovn')?.deploy({ ...lab, request: { ...lab.request, nodes: 5 } }) ?? [];
     const joins = steps.filter(({ id }) => id.startsWith('join:'));
-    expect(joins.map((step) => 'beside' in step)).toEqual([false, true, false, true]);
+    expect(joins.map((step) => 'runsWithPrevious' in step)).toEqual([false, true, false, true]);
   });
 });
 

@@ -125,7 +125,9 @@ it.each(kinds)('%s repeats commands that failed because a database had no leader
     ...recipe(kind).removeMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: true }),
   ].filter((step) => step.kind === 'commands');
   const asking = steps.filter((step) => listPlannedNodeCommands([step]).some((line) => /ovn-[ns]bctl/.test(line)));
-  expect(asking.map(({ id, busy }) => [id, busy?.(refused)])).toEqual(asking.map(({ id }) => [id, true]));
+  expect(asking.map(({ id, isTemporaryRefusal }) => [id, isTemporaryRefusal?.(refused)])).toEqual(
+    asking.map(({ id }) => [id, true]),
+  );
   expect(asking).toHaveLength(2);
 });
 

@@ -53,16 +53,26 @@ export class ChallengeState {
     }
   }
 
-  /** Gives up after confirmation. In a question, `keep` labels the cancel button and `go` the confirm button. */
+  /** Gives up after confirmation. In a question, `cancelTitle` labels the cancel button and `go` the confirm button. */
   async giveUp(): Promise<void> {
-    const question = { title: text.giveUpAsk, lead: text.giveUpLead, keep: words.common.cancel, go: text.giveUpGo };
+    const question = {
+      title: text.giveUpAsk,
+      lead: text.giveUpLead,
+      cancelTitle: words.common.cancel,
+      confirmTitle: text.giveUpGo,
+    };
     if (await this.shell.questions.ask(question)) await this.call('challenge.giveUp');
   }
 
   /** After confirmation, destroys the lab and deploys the same challenge again. */
   async restart(): Promise<void> {
     const { shell, lab } = this;
-    const question = { title: text.againAsk, lead: text.againLead(lab), keep: words.common.cancel, go: text.againGo };
+    const question = {
+      title: text.againAsk,
+      lead: text.againLead(lab),
+      cancelTitle: words.common.cancel,
+      confirmTitle: text.againGo,
+    };
     if (!(await shell.questions.ask({ ...question, danger: true }))) return;
     // During this call, the run page of the old lab's destruction replaces this screen, so navigate back afterwards.
     const started = await shell.attempt(shell.callApproved('challenge.again', { lab }));

@@ -21,8 +21,8 @@
       title: text.question(name),
       lead: text.questionLead,
       facts: [[text.file, `\`${path}\``]],
-      keep: words.common.cancel,
-      go: text.go,
+      cancelTitle: words.common.cancel,
+      confirmTitle: text.go,
       danger: true,
     });
     if (agreed) await shell.attempt(shell.client.call('damaged.remove', { path }));

@@ -94,7 +94,7 @@
 <main class="home" id="main" data-region="main" tabindex="-1">
   {#if engine !== null && isEngineUnavailable}<EngineNotice health={engine} />{/if}
   {#each engineNotes as note (note.message)}<EngineNote {note} />{/each}
-  {#each shell.stores.damaged as file (file.path)}<DamagedNote {file} />{/each}
+  {#each shell.stores.damagedFiles as file (file.path)}<DamagedNote {file} />{/each}
 
   <div class="sections" class:rows={(labCount ?? 0) > mostCards} style:--labs={labCount}>
     <HomeSection id="labs" title={featured === undefined ? words.home.labs : words.home.first} note={labsNote}>

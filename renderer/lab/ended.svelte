@@ -17,7 +17,7 @@
   Reports that the open lab was destroyed or cannot be found. The notice appears above the lab's last view, or fills the
   page if no view was ever received.
 -->
-{#if lab.live !== null}
+{#if lab.liveView !== null}
   <div class="end" role="alert">
     <Mark kind="danger" />
     <p class="grow"><b>{title}</b> {lab.end?.error?.fix ?? words.goneText}</p>

@@ -67,7 +67,7 @@ export class LabKeys {
         return true;
       case 'addNode':
         // A node can only be added while no run is changing the lab.
-        if (lab.recipe?.canResize !== true || lab.live?.runId !== null) return false;
+        if (lab.recipe?.canResize !== true || lab.liveView?.runId !== null) return false;
         callbacks.addNode();
         return true;
       case 'logical':

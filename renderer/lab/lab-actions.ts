@@ -13,7 +13,7 @@ const words = labWords.palette;
 
 /**
  * Builds the command palette's actions for the open lab: those for its nodes and databases, the recipe's actions, and
- * the canvas and dock toggles. In an action, `keys` is its shortcut, and `also` holds extra search terms.
+ * the canvas and dock toggles. In an action, `keys` is its shortcut, and `keywords` holds extra search terms.
  * The run page opens a shell by requesting the id `shell:NODE`, so that id must not change.
  */
 export function buildLabPaletteActions(
@@ -23,7 +23,7 @@ export function buildLabPaletteActions(
   recipeActions: ActionTasks,
   open: { openShell(node: string): void; openLogs(node: string): void; openUpload(node: string): void },
 ): readonly PaletteAction[] {
-  const view = lab.live;
+  const view = lab.liveView;
   if (view === null) return [];
   const runningNodes = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
   const nodeActions = view.nodes.flatMap((node): readonly PaletteAction[] => {
@@ -59,7 +59,7 @@ export function buildLabPaletteActions(
         id: `${item.id}:${name}`,
         title: item.title,
         group: leadershipNote === null ? name : `${name}, ${leadershipNote}`,
-        also: ledDatabases.map(({ short }) => `${short} ${words.leading}`).join(' '),
+        keywords: ledDatabases.map(({ short }) => `${short} ${words.leading}`).join(' '),
         run: item.run,
       })),
     ];

@@ -39,8 +39,8 @@
 </script>
 
 <!-- The top bar belongs to the app, so this content is rendered into it through portals. -->
-{#if lab.live !== null}
-  {@const { recipeTitle, nodes, place } = lab.live}
+{#if lab.liveView !== null}
+  {@const { recipeTitle, nodes, place } = lab.liveView}
   {@const chip = pageWords.top.chip(recipeTitle, nodes.length, place)}
   <Portal to="#screen-name">
     <span class="name">

@@ -44,12 +44,12 @@ export function buildLabMenuItems({
   recording,
 }: LabMenuDependencies): readonly MenuEntry[] {
   const words = labWords.lab;
-  const states = lab.live?.nodes.map((node) => node.state) ?? [];
+  const states = lab.liveView?.nodes.map((node) => node.state) ?? [];
   const documents = lab.recipe?.documents;
   return [
     ...actions.labItems(),
     { id: 'script', title: words.script, icon: Copy, run: () => onScript(lab.name) },
-    ...(documents === undefined || !appliesToSettings(documents, lab.live?.request.settings ?? {})
+    ...(documents === undefined || !appliesToSettings(documents, lab.liveView?.request.settings ?? {})
       ? []
       : [
           {

@@ -42,10 +42,10 @@ export class LabOrigin {
   /** Creates the effects that keep this object up to date. Call it during a component's initialisation. */
   readonly follow = (): void => {
     // Join the names into a string, so that a new view with the same nodes does not rerun the effects.
-    const nodeNamesKey = $derived(this.lab.live?.nodes.map(({ name }) => name).join(' ') ?? null);
-    const isIdle = $derived(this.lab.live?.runId === null);
+    const nodeNamesKey = $derived(this.lab.liveView?.nodes.map(({ name }) => name).join(' ') ?? null);
+    const isIdle = $derived(this.lab.liveView?.runId === null);
     const hasDocuments = $derived(this.lab.recipe?.documents !== undefined);
-    const hasFollowUps = $derived((this.lab.live?.request.then?.length ?? 0) > 0);
+    const hasFollowUps = $derived((this.lab.liveView?.request.then?.length ?? 0) > 0);
     $effect(() => {
       if (nodeNamesKey === null || !hasDocuments) return;
       let isCurrent = true;

@@ -95,10 +95,10 @@ export class LabScreenServices {
       openCapture: (node) => this.captures.open({ nodes: [node] }),
       openUpload: this.openUpload,
       openNodeActions: (node) => this.menus.openNodeActions(node),
-      hasActions: (node) => this.actions.has(node),
+      hasActions: (node) => this.actions.hasActions(node),
       // Wait one frame, so that the calling menu closes and restores the focus first.
       openBreak: (node) => requestAnimationFrame(() => this.breaks.open(node)),
-      bringBack: (node) => this.repairs.findRejoinRepair(node),
+      findRejoinRepair: (node) => this.repairs.findRejoinRepair(node),
     });
     this.breaks = new BreakState(lab, this.nodeTasks, this.drills, this.links, new DiskTasks(shell, lab));
     this.menus = new PointMenus(lab, this);
@@ -107,7 +107,7 @@ export class LabScreenServices {
     this.recording = new RecordingState(shell, lab.name);
     // The callback makes sure that a shell is open. It returns false while no node is running.
     this.challenge = new ChallengeState(shell, lab.name, () => {
-      const node = lab.live?.nodes.find(({ state }) => state === 'running');
+      const node = lab.liveView?.nodes.find(({ state }) => state === 'running');
       if (node === undefined) return false;
       untrack(() => {
         if (this.dock.tabs.shells.length === 0) this.showShell(node.name);

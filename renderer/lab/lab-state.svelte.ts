@@ -18,7 +18,7 @@ import { writeStored, layersSchema, readStored, sizesSchema } from './stored.ts'
 /** The views of the canvas. Only labs with OVN have the `network` view. */
 export type CanvasView = 'cluster' | 'network';
 
-const noFaults: LinkOverview = { all: [], sides: null, others: [] };
+const noFaults: LinkOverview = { all: [], sides: null, otherFaults: [] };
 
 /** The layout of the lab screen. Sizes are in CSS pixels, and null means the default size. */
 interface LayoutSizes {
@@ -167,10 +167,10 @@ export class LabState {
 
   /** The displayed view, live or past. Null before the first view arrives, and for a time that was not recorded. */
   get view(): LabView | null {
-    return this.past.shown === null ? this.#live : this.past.view;
+    return this.past.shownTime === null ? this.#live : this.past.view;
   }
   /** The newest view, even if a past one is shown. */
-  get live(): LabView | null {
+  get liveView(): LabView | null {
     return this.#live;
   }
   /**
@@ -213,14 +213,14 @@ export class LabState {
 
   /** The time of the shown view by the backend's clock. While live, it changes ten times a second. */
   get nowFine(): number {
-    return this.past.shown ?? tenthsClock.now + this.#clockSkewMs;
+    return this.past.shownTime ?? tenthsClock.now + this.#clockSkewMs;
   }
   /** The time of the shown view by the backend's clock. While live, it changes once a second. */
   get now(): number {
-    return this.past.shown ?? this.present;
+    return this.past.shownTime ?? this.presentTime;
   }
   /** The current time by the backend's clock, even while a past view is shown. It changes once a second. */
-  get present(): number {
+  get presentTime(): number {
     return secondsClock.now + this.#clockSkewMs;
   }
 
@@ -240,11 +240,11 @@ export class LabState {
     return this.#selectedLink;
   }
   /** The id of the selected logical switch, router or port. */
-  get object(): string | null {
+  get selectedObjectId(): string | null {
     return this.#selectedObject;
   }
   /** The key of the selected entity of the product, such as an instance or a storage pool. */
-  get entity(): string | null {
+  get selectedEntityKey(): string | null {
     return this.#selectedEntity;
   }
   /** Whether the lab as a whole or anything in it is selected. The side panel is then open. */

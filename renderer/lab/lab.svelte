@@ -97,22 +97,22 @@
   const contextMenu = $derived(menus.open);
   const isResultsRoute = $derived('view' in route);
   /** The run that gets a card. A run that the walkthrough started gets none. */
-  const runId = $derived(shownRun === null || walkthrough.owns(shownRun) ? null : shownRun);
+  const runId = $derived(shownRun === null || walkthrough.ownsRun(shownRun) ? null : shownRun);
   const hasPane = $derived(walkthrough.view !== null || challenge.view !== null);
   const hasRun = $derived(runId !== null || drills.drill !== null);
   /** The incident to show. It is hidden while the card of a run that is changing the lab explains what happens. */
-  const incident = $derived(hasRun && lab.live?.runId !== null ? null : services.incident.incident);
+  const incident = $derived(hasRun && lab.liveView?.runId !== null ? null : services.incident.incident);
   const hasCards = $derived(hasRun || services.hasPanel || (incident !== null && !services.incident.isFolded));
   /**
    * Whether the lab's setup is unfinished or its recipe is unreadable. The side panel is then opened, because only it
    * says how to continue.
    */
   const isUnfinished = $derived(
-    lab.live?.runId === null &&
-      !isChangedByOtherProcess(lab.live) &&
+    lab.liveView?.runId === null &&
+      !isChangedByOtherProcess(lab.liveView) &&
       !hasPane &&
-      (isClusterUnformed(lab.live) ||
-        lab.live.state === 'incomplete' ||
+      (isClusterUnformed(lab.liveView) ||
+        lab.liveView.state === 'incomplete' ||
         labOrigin.hasPendingFollowUps ||
         lab.recipeNotes.problem !== undefined),
   );
@@ -121,12 +121,12 @@
     buildLabMenuItems({
       lab,
       actions,
-      snapshots: buildSnapshotMenuItems(shell, name, lab.live?.runId !== null),
+      snapshots: buildSnapshotMenuItems(shell, name, lab.liveView?.runId !== null),
       onScript,
       onDocuments: showDocuments,
       labTasks: services.labTasks,
       recording,
-      walkthroughs: lab.live === null ? [] : walkthroughTasks.menu(lab.live),
+      walkthroughs: lab.liveView === null ? [] : walkthroughTasks.menu(lab.liveView),
       isSaving: shell.stores.findSnapshotRun(name) !== undefined,
     }),
   );
@@ -177,7 +177,7 @@
         ...services.captures.actions(),
         ...services.writing.actions(shell),
         ...tests.actions(),
-        ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
+        ...(lab.liveView === null ? [] : walkthroughTasks.labActions(lab.liveView)),
       ],
       name,
     ),
@@ -235,16 +235,16 @@
     A walkthrough can replace its lab with a new one. Its pane reports that, so the notice for a destroyed lab is
     suppressed meanwhile.
   -->
-  {#if lab.end !== null && !isResultsRoute && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
+  {#if lab.end !== null && !isResultsRoute && !(walkthrough.isWorking && lab.liveView !== null)}<Ended />{/if}
   {#if route.page === 'lab' && route.view === 'results'}
     <Results
       lab={name}
       id={route.result}
       {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(getPresetForResult(result)) } : {}}
     />
-  {:else if lab.end === null || lab.live !== null}
+  {:else if lab.end === null || lab.liveView !== null}
     <Strip>
-      {#if lab.live?.concealed !== true}<WritingSwitch />{/if}
+      {#if lab.liveView?.concealed !== true}<WritingSwitch />{/if}
     </Strip>
     <LabLayout
       pane={hasPane ? pane : null}
@@ -257,18 +257,23 @@
   {/if}
   <Highlight {walkthrough} />
   <LabBar parts={services} {items} />
-  {#if actions.asked !== null}
-    {#key actions.asked}<ActionDialog asked={actions.asked} tasks={actions} />{/key}
+  {#if actions.requestedAction !== null}
+    {#key actions.requestedAction}<ActionDialog asked={actions.requestedAction} tasks={actions} />{/key}
   {/if}
-  {#if services.captures.asked !== null}<CaptureDialog asked={services.captures.asked} />{/if}
+  {#if services.captures.dialogPreset !== null}<CaptureDialog asked={services.captures.dialogPreset} />{/if}
   <NodeDrop onDrop={services.openUpload} />
   {#if services.upload !== null}
     {#key services.upload}<UploadDialog upload={services.upload} onClose={() => (services.upload = null)} />{/key}
   {/if}
-  {#if services.links.dialog !== null && lab.live !== null}
-    <PartitionDialog view={lab.live} asked={services.links.dialog} />
+  {#if services.links.dialog !== null && lab.liveView !== null}
+    <PartitionDialog view={lab.liveView} asked={services.links.dialog} />
   {/if}
-  {#if tests.asked !== null && lab.live !== null}<TestSheet view={lab.live} asked={tests.asked} {tests} {drills} />{/if}
+  {#if tests.dialogPreset !== null && lab.liveView !== null}<TestSheet
+      view={lab.liveView}
+      asked={tests.dialogPreset}
+      {tests}
+      {drills}
+    />{/if}
   <PointMenu
     at={contextMenu?.at ?? null}
     name={contextMenu?.name ?? ''}

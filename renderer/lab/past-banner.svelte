@@ -8,7 +8,7 @@
 </script>
 
 <!-- Frames the canvas while it shows a past view. If nothing was recorded at that time, it says why. -->
-{#if lab.past.shown !== null}
+{#if lab.past.shownTime !== null}
   <div class="frame"></div>
   {#if lab.past.noViewReason !== ''}
     <div class="why"><Empty title={words.notRecorded} text={lab.past.noViewReason} /></div>

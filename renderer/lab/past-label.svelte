@@ -8,9 +8,9 @@
 </script>
 
 <!-- A label on the canvas with the time of the past view being shown, and a button that returns to the live view. -->
-{#if lab.past.shown !== null}
+{#if lab.past.shownTime !== null}
   <div class="past-label" role="status">
-    <b>{(lab.past.noViewReason === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>
+    <b>{(lab.past.noViewReason === '' ? words.asItWas : words.unseen)(lab.past.shownTime)}</b>
     <Button small onclick={() => lab.past.returnToLive()}>{words.backToLive}</Button>
   </div>
 {/if}

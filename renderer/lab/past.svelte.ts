@@ -13,7 +13,7 @@ interface PastViewResponse {
   /** The time that is displayed to the user. */
   readonly at: number;
   /** The time for which the view was requested. */
-  readonly asked: number;
+  readonly requestedTime: number;
   readonly recorded: PastView;
   /** Whether the request to the backend failed. */
   readonly failed: boolean;
@@ -26,7 +26,7 @@ interface PastViewResponse {
 export class PastViewState {
   #cursor = $state.raw<number | null>(null);
   #response = $state.raw<PastViewResponse | null>(null);
-  #pendingRequest: { readonly at: number; readonly asked: number } | null = null;
+  #pendingRequest: { readonly at: number; readonly requestedTime: number } | null = null;
   #isFetching = false;
 
   constructor(
@@ -40,19 +40,21 @@ export class PastViewState {
   }
 
   /** The time that is shown. Null while live, and until the backend has responded. */
-  get shown(): number | null {
+  get shownTime(): number | null {
     return this.#response?.at ?? null;
   }
 
   /**
-   * The time for which the view was requested, which is slightly later than `shown` if an event is selected. Null
-   * whenever `shown` is null.
+   * The time for which the view was requested, which is slightly later than `shownTime` if an event is selected. Null
+   * whenever `shownTime` is null.
    */
-  get asked(): number | null {
-    return this.#response?.asked ?? null;
+  get requestedTime(): number | null {
+    return this.#response?.requestedTime ?? null;
   }
 
-  /** The recorded view, or null if nothing was recorded (see `noViewReason`). Only valid while `shown` is not null. */
+  /**
+   * The recorded view, or null if nothing was recorded (see `noViewReason`). Only valid while `shownTime` is not null.
+   */
   get view(): LabView | null {
     return this.#response?.recorded.view ?? null;
   }
@@ -83,10 +85,10 @@ export class PastViewState {
       requestedAt < previous.recorded.until
     ) {
       this.#pendingRequest = null;
-      this.#response = { ...previous, at, asked: requestedAt };
+      this.#response = { ...previous, at, requestedTime: requestedAt };
       return;
     }
-    this.#pendingRequest = { at, asked: requestedAt };
+    this.#pendingRequest = { at, requestedTime: requestedAt };
     if (!this.#isFetching) void this.#fetchPending();
   }
 
@@ -102,15 +104,15 @@ export class PastViewState {
     this.#isFetching = true;
     for (let request = this.#pendingRequest; request !== null; request = this.#pendingRequest) {
       this.#pendingRequest = null;
-      const { at, asked } = request;
-      const response = await this.#fetchView(asked).then(
+      const { at, requestedTime } = request;
+      const response = await this.#fetchView(requestedTime).then(
         (recording): PastViewResponse => ({
           at,
-          asked: Math.max(asked, recording.from ?? asked),
+          requestedTime: Math.max(requestedTime, recording.from ?? requestedTime),
           recorded: recording,
           failed: false,
         }),
-        (): PastViewResponse => ({ at, asked, recorded: { view: null, from: null, until: 0 }, failed: true }),
+        (): PastViewResponse => ({ at, requestedTime, recorded: { view: null, from: null, until: 0 }, failed: true }),
       );
       // The user may have returned to the live view meanwhile.
       if (this.#cursor !== null) this.#response = response;

@@ -62,7 +62,7 @@ export class PointMenus {
    */
   readonly openNodeActions = (node: string): void => {
     const { actions } = this.parts;
-    const content = () => ({ head: actions.head(node), items: actions.items(node) });
+    const content = () => ({ head: actions.getMenuHead(node), items: actions.items(node) });
     requestAnimationFrame(() =>
       this.#show({ name: labWords.actions.actionsFor(node), at: getPointBelowNode(node), content }),
     );

@@ -8,19 +8,19 @@ export interface PaletteAction {
   /** The group under which the entry is listed, e.g. `Labs` or `node-1`. */
   readonly group: string;
   /** Extra search keywords, e.g. the role of the entry's node. */
-  readonly also?: string;
+  readonly keywords?: string;
   /** The lab that the entry is about. */
   readonly lab?: string;
   /** Set if the entry changes its lab. It is then never the default selection while another lab is open. */
-  readonly changes?: true;
+  readonly changesLab?: true;
   /** Set if the entry is one of hundreds. It is then only listed in search results, and after all other entries. */
   readonly lookUp?: true;
   /** Set if the entry only opens something to read. Other entries that match the same search rank higher. */
-  readonly reads?: true;
+  readonly isReadOnly?: true;
   /** The keyboard shortcut, e.g. `B`. */
   readonly keys?: string;
   /** Why the action is not possible now. The entry is still shown, but cannot be run. */
-  readonly unavailable?: string;
+  readonly unavailableReason?: string;
   run(): void;
 }
 

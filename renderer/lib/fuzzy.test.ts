@@ -13,6 +13,6 @@ test.each([
 ])('%s in "%s"', (word, text, score) => expect(findFuzzyMatch(word, text)?.score).toBe(score));
 
 test('returns the positions of the matched letters', () => {
-  expect(findFuzzyMatch('dark', 'Use the dark theme')?.at).toEqual([8, 9, 10, 11]);
-  expect(findFuzzyMatch('thm', 'Use the dark theme')?.at).toEqual([13, 14, 16]);
+  expect(findFuzzyMatch('dark', 'Use the dark theme')?.matchedIndices).toEqual([8, 9, 10, 11]);
+  expect(findFuzzyMatch('thm', 'Use the dark theme')?.matchedIndices).toEqual([13, 14, 16]);
 });

@@ -3,7 +3,7 @@ export interface FuzzyMatch {
   /** Higher is better. */
   readonly score: number;
   /** The indices of the matched characters, in ascending order. */
-  readonly at: readonly number[];
+  readonly matchedIndices: readonly number[];
 }
 
 /**
@@ -40,7 +40,7 @@ function matchSubstring(word: string, text: string): FuzzyMatch | null {
     const wordStartScore = isAtWordEnd ? fuzzyScores.whole : fuzzyScores.start;
     const score = isAtWordStart ? wordStartScore : fuzzyScores.inside;
     if ((isAtWordStart || word.length >= 3) && score > (best?.score ?? 0))
-      best = { score, at: Array.from(word, (_letter, index) => at + index) };
+      best = { score, matchedIndices: Array.from(word, (_letter, index) => at + index) };
   }
   return best;
 }
@@ -59,9 +59,9 @@ function matchAbbreviation(word: string, text: string): FuzzyMatch | null {
       positions.push(textWord.indexOf(letter, previousPosition + 1));
     }
     if (positions[0] === 0 && !positions.includes(-1))
-      return { score: fuzzyScores.letters, at: positions.map((position) => wordStart + position) };
+      return { score: fuzzyScores.letters, matchedIndices: positions.map((position) => wordStart + position) };
   }
   const initials = textWords.map(([textWord]) => textWord.charAt(0)).join('');
   if (!initials.startsWith(word)) return null;
-  return { score: fuzzyScores.letters, at: textWords.slice(0, word.length).map(({ index }) => index) };
+  return { score: fuzzyScores.letters, matchedIndices: textWords.slice(0, word.length).map(({ index }) => index) };
 }

@@ -68,9 +68,9 @@ function buildStopQuestion(lab: string, summary: LabSummary | undefined): Confir
     title: words.ask.stopAll(lab),
     lead: words.ask.stopAllLead,
     ...(activeNodes.length === 0 ? {} : { facts: [[words.ask.nodes, activeNodes.map(({ name }) => name).join(', ')]] }),
-    // `keep` and `go` are the titles of the cancel and confirm buttons.
-    keep: words.common.cancel,
-    go: words.ask.stopAllGo(lab),
+    // `cancelTitle` and `go` are the titles of the cancel and confirm buttons.
+    cancelTitle: words.common.cancel,
+    confirmTitle: words.ask.stopAllGo(lab),
     danger: true,
   };
 }
@@ -109,8 +109,8 @@ async function buildDestroyQuestion(shell: Shell, lab: string): Promise<Confirma
             note: words.ask.snapshotsKept(snapshotsText),
           },
         }),
-    keep: words.common.cancel,
-    go: words.ask.destroyGo(lab),
+    cancelTitle: words.common.cancel,
+    confirmTitle: words.ask.destroyGo(lab),
     danger: true,
   };
 }

@@ -11,11 +11,11 @@ import { words } from './words.ts';
 type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
 
 /**
- * The outcome of the split-brain check before nodes are brought back. `go`: proceed, and `asked` says whether the user
- * had to confirm. `instead`: the user chose the safe alternative.
+ * The outcome of the split-brain check before nodes are brought back. `go`: proceed, and `wasUserAsked` says whether
+ * the user had to confirm. `instead`: the user chose the safe alternative.
  */
 export type NodeReturnDecision =
-  | { readonly to: 'go'; readonly asked: boolean }
+  | { readonly to: 'go'; readonly wasUserAsked: boolean }
   | { readonly to: 'cancel' }
   | { readonly to: 'instead'; readonly remedy: Remedy };
 
@@ -32,7 +32,7 @@ export async function confirmNodeReturn(
 ): Promise<NodeReturnDecision> {
   const recipe = shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? '');
   // A kill brings nothing back, and databases that elect their leader cannot get a second primary.
-  if (remedy.do === 'kill' || recipe?.databases.every(hasVotes) === true) return { to: 'go', asked: false };
+  if (remedy.do === 'kill' || recipe?.databases.every(hasVotes) === true) return { to: 'go', wasUserAsked: false };
   const view = await getCurrentView(shell, lab);
   if (view === undefined) return { to: 'cancel' };
   const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
@@ -40,8 +40,8 @@ export async function confirmNodeReturn(
   // The remedy can carry its own caution. That happens if several primaries are down, where bringing back the older
   // primary alone is a risk.
   const caution = splitBrain?.caution ?? remedy.caution;
-  if (caution === undefined) return { to: 'go', asked: false };
-  const safeRemedy = splitBrain?.safe ?? null;
+  if (caution === undefined) return { to: 'go', wasUserAsked: false };
+  const safeRemedy = splitBrain?.safeRemedy ?? null;
   const question = buildQuestion(
     buttonTitle ?? formatRemedyTitle(remedy, actions),
     caution,
@@ -49,10 +49,13 @@ export async function confirmNodeReturn(
   );
   const answer = await shell.questions.choose(question);
   if (answer === 'instead' && safeRemedy !== null) return { to: 'instead', remedy: safeRemedy };
-  return answer === 'yes' ? { to: 'go', asked: true } : { to: 'cancel' };
+  return answer === 'yes' ? { to: 'go', wasUserAsked: true } : { to: 'cancel' };
 }
 
-/** Builds the confirmation. `keep` is the cancel button, `go` the risky button, and `instead` the safe alternative. */
+/**
+ * Builds the confirmation. `cancelTitle` is the cancel button, `go` the risky button, and `instead` the safe
+ * alternative.
+ */
 function buildQuestion(
   title: string,
   caution: SecondPrimaryRisk['caution'],
@@ -62,9 +65,9 @@ function buildQuestion(
   return {
     title: `${actionText}?`,
     lead: caution,
-    keep: words.common.cancel,
-    go: words.ask.anyway(actionText),
-    risky: { instead: safeAlternativeTitle },
+    cancelTitle: words.common.cancel,
+    confirmTitle: words.ask.anyway(actionText),
+    risk: { alternativeTitle: safeAlternativeTitle },
   };
 }
 

@@ -6,7 +6,8 @@ export async function openLink({ questions }: Shell, url: string): Promise<void>
   if (!isWebLink(url)) return;
   // `go` and `keep` are the titles of the confirm and cancel buttons.
   const { openLink: title, openLinkGo: go, cancel: keep } = words.common;
-  if (await questions.ask({ title, lead: url, keep, go })) window.open(url, '_blank', 'noopener,noreferrer');
+  if (await questions.ask({ title, lead: url, cancelTitle: keep, confirmTitle: go }))
+    window.open(url, '_blank', 'noopener,noreferrer');
 }
 
 /** Whether a link is safe to open. */

@@ -13,15 +13,15 @@ export interface ConfirmationQuestion {
   /** A checkbox, e.g. `Keep the snapshots`, and what is shown while it is checked. */
   readonly option?: { readonly title: string; readonly facts: Facts; readonly note: string };
   /** The title of the cancel button, which has the focus. */
-  readonly keep: string;
+  readonly cancelTitle: string;
   /** The title of the confirm button, which repeats the verb and the name, e.g. `Destroy microovn-1`. */
-  readonly go: string;
+  readonly confirmTitle: string;
   readonly danger?: boolean;
   /**
    * Set if confirming does avoidable harm, so that the confirm button is set apart. The primary button is then the safe
    * alternative with the title `instead`, or the cancel button if that is null.
    */
-  readonly risky?: { readonly instead: string | null };
+  readonly risk?: { readonly alternativeTitle: string | null };
 }
 
 /**
@@ -35,7 +35,7 @@ export class ConfirmationDialogs {
   #question = $state.raw<ConfirmationQuestion | null>(null);
   #resolveAnswer: (answer: ConfirmationAnswer) => void = () => undefined;
 
-  get asked(): ConfirmationQuestion | null {
+  get currentQuestion(): ConfirmationQuestion | null {
     return this.#question;
   }
 

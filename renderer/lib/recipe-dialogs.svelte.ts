@@ -15,7 +15,7 @@ export class RecipeDialogs {
   #request = $state.raw<RecipeReviewRequest | null>(null);
   #resolveReview: (isApproved: boolean) => void = () => undefined;
 
-  get asked(): RecipeReviewRequest | null {
+  get currentRequest(): RecipeReviewRequest | null {
     return this.#request;
   }
 

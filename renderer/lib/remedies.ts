@@ -45,7 +45,7 @@ export class RemedyRunner {
    */
   async check(lab: string, remedy: NodeRemedy, buttonTitle?: string): Promise<'harmless' | 'agreed' | 'no'> {
     const decision = await confirmNodeReturn(this.shell, lab, remedy, buttonTitle);
-    if (decision.to === 'go') return decision.asked ? 'agreed' : 'harmless';
+    if (decision.to === 'go') return decision.wasUserAsked ? 'agreed' : 'harmless';
     if (decision.to === 'instead') await this.apply(lab, decision.remedy);
     return 'no';
   }

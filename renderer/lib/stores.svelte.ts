@@ -51,7 +51,7 @@ export class BackendStores {
   }
 
   /** The files of the state folder that were found damaged, and have been moved aside. */
-  get damaged(): readonly DamagedFile[] {
+  get damagedFiles(): readonly DamagedFile[] {
     return this.#damaged ?? [];
   }
 

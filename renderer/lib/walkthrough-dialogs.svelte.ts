@@ -6,13 +6,13 @@ import type { WalkthroughDraft } from '../../shared/walkthrough/walkthrough.ts';
  */
 export type WalkthroughDialog =
   | {
-      readonly of: 'file';
+      readonly kind: 'file';
       /** The walkthrough's name as backend calls take it, which for a file is its absolute path. */
       readonly name: string;
       /** An existing lab to use. By default the walkthrough deploys its own. */
       readonly lab?: string;
     }
-  | { readonly of: 'draft'; readonly lab: string; readonly draft: WalkthroughDraft };
+  | { readonly kind: 'draft'; readonly lab: string; readonly draft: WalkthroughDraft };
 
 /** Holds the walkthrough dialog that is open, if any. */
 export class WalkthroughDialogs {

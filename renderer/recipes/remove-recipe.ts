@@ -9,8 +9,8 @@ export async function confirmAndRemoveRecipe(shell: Shell, { kind: name, title }
     title: words.recipe.removeQuestion(title),
     lead: words.recipe.removeLead,
     ...(labs.length === 0 ? {} : { note: words.recipe.labsKept(labs) }),
-    keep: words.common.cancel,
-    go: words.recipe.removeGo(name),
+    cancelTitle: words.common.cancel,
+    confirmTitle: words.recipe.removeGo(name),
     danger: true,
   });
   if (agreed) await shell.attempt(shell.client.call('recipe.remove', { name }));

@@ -33,12 +33,12 @@ export interface ResultDescription extends ResultOutcome {
 
 function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWithFigures<K>): ResultDescription {
   const formatter: ResultKindFormatter<ResultFigures<K>> = formatters[kind];
-  const test = formatter.test?.(figures) ?? null;
+  const test = formatter.identifyTest?.(figures) ?? null;
   return {
-    ...formatter.answer(figures, stop !== undefined),
-    subject: formatter.subject(figures),
-    lead: formatter.lead?.(figures, stop !== undefined),
-    figures: formatter.figures(figures),
+    ...formatter.getOutcome(figures, stop !== undefined),
+    subject: formatter.getSubject(figures),
+    lead: formatter.getLead?.(figures, stop !== undefined),
+    figures: formatter.listFigures(figures),
     test,
   };
 }

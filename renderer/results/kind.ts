@@ -18,16 +18,16 @@ export interface ResultFigure {
 /** The functions that turn the stored figures `F` of one kind of result into texts for the Results page. */
 export interface ResultKindFormatter<F> {
   /** Returns the outcome. @param hasStopped whether the result's run ended early */
-  answer(figures: F, hasStopped?: boolean): ResultOutcome;
+  getOutcome(figures: F, hasStopped?: boolean): ResultOutcome;
   /** Returns what was tested, e.g. `Split brain`. May be empty. */
-  subject(figures: F): string;
+  getSubject(figures: F): string;
   /** Returns the sentences below the outcome. Only defined for kinds whose figures suffice for that. */
-  lead?(figures: F, hasStopped: boolean): string;
+  getLead?(figures: F, hasStopped: boolean): string;
   /** Returns the key figures: at most four, and the same ones for every result of the kind. */
-  figures(figures: F): readonly ResultFigure[];
+  listFigures(figures: F): readonly ResultFigure[];
   /**
    * Identifies the test, for the section "The same test before". Runs of the same test have equal keys, and `traits`
    * lists what can differ between them besides the lab.
    */
-  test?(figures: F): { readonly key: string; readonly traits: readonly string[] };
+  identifyTest?(figures: F): { readonly key: string; readonly traits: readonly string[] };
 }

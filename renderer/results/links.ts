@@ -41,7 +41,7 @@ export function buildResultsPaletteActions(shell: Shell, lab: string | null): re
   return [
     ...(lab === null
       ? []
-      : [{ id: `results:${lab}`, lab, group, title: formatLabTitle(lab), also: keywords, run: createOpener(lab) }]),
-    { id: 'results', group, title: allLabsTitle, also: keywords, run: createOpener(null) },
+      : [{ id: `results:${lab}`, lab, group, title: formatLabTitle(lab), keywords, run: createOpener(lab) }]),
+    { id: 'results', group, title: allLabsTitle, keywords, run: createOpener(null) },
   ];
 }

@@ -6,7 +6,7 @@ import type { Snippet } from 'svelte';
  */
 export interface ReportProps {
   /** The section "The same test before", placed after the plot or table. */
-  readonly before: Snippet;
+  readonly earlierResults: Snippet;
   /** The collapsed list of the run's steps, placed last. */
   readonly steps: Snippet;
 }

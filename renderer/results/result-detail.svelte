@@ -126,9 +126,13 @@
   {/snippet}
   {#if loaded.error !== null}<Failure error={loaded.error} />{/if}
   {#if activeComparison !== null}<Compare {result} peers={sameKindResults} {all} {lab} />
-  {:else if report?.drill?.at != null}<DrillReport drill={report.drill} {before} {steps} />
-  {:else if report?.proof !== undefined}<ProofReport proof={report.proof} {before} {steps} />
-  {:else if report?.experiment !== undefined}<ExperimentReport view={report.experiment} {before} {steps} />
+  {:else if report?.drill?.at != null}<DrillReport drill={report.drill} earlierResults={before} {steps} />
+  {:else if report?.proof !== undefined}<ProofReport proof={report.proof} earlierResults={before} {steps} />
+  {:else if report?.experiment !== undefined}<ExperimentReport
+      view={report.experiment}
+      earlierResults={before}
+      {steps}
+    />
   {:else if result.kind === 'incident'}<IncidentReport incident={result.figures} />
   {:else if result.kind === 'challenge' && report !== null}<ChallengeEnding
       causes={result.figures.causes}

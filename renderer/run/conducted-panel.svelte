@@ -25,9 +25,9 @@
     about: string;
     /**
      * The name of the close button, and the confirmation for cancelling, without the label of its Continue button
-     * (`keep`).
+     * (`cancelTitle`).
      */
-    texts: { readonly close: string; readonly cancel: Omit<ConfirmationQuestion, 'keep'> };
+    texts: { readonly close: string; readonly cancel: Omit<ConfirmationQuestion, 'cancelTitle'> };
     onClose: () => void;
     /** Content shown below the title while the run is in progress. */
     progress?: Snippet;
@@ -42,7 +42,7 @@
   const time = $derived(formatPreciseDuration(Math.max(0, (run.endedAt ?? secondsClock.now) - run.startedAt)));
 
   async function cancel(): Promise<void> {
-    const agreed = await shell.questions.ask({ ...texts.cancel, keep: words.ask.continue });
+    const agreed = await shell.questions.ask({ ...texts.cancel, cancelTitle: words.ask.continue });
     if (agreed && run.state === 'running') await shell.attempt(shell.client.call('run.cancel', { runId: run.id }));
   }
 </script>

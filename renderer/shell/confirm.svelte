@@ -14,7 +14,7 @@
    * gets other buttons, which can offer a safer alternative (`instead`).
    */
   const shell = getShell();
-  const question = $derived(shell.questions.asked);
+  const question = $derived(shell.questions.currentQuestion);
   let cancelButton = $state<HTMLButtonElement | null>(null);
   /**
    * The question for which the checkbox is checked. Storing the question instead of a flag makes the next one begin
@@ -42,7 +42,7 @@
   <Dialog
     open
     title={question.title}
-    {...question.risky === undefined ? {} : { width: 580 }}
+    {...question.risk === undefined ? {} : { width: 580 }}
     {...question.lead === undefined ? {} : { lead: question.lead }}
     onClose={() => shell.questions.answer('no')}
     focus={() => cancelButton}
@@ -67,20 +67,20 @@
       </label>
     {/if}
     {#snippet actions()}
-      {#if question.risky === undefined}
-        <Button bind:element={cancelButton} onclick={() => shell.questions.answer('no')}>{question.keep}</Button>
+      {#if question.risk === undefined}
+        <Button bind:element={cancelButton} onclick={() => shell.questions.answer('no')}>{question.cancelTitle}</Button>
         <Button
           kind={question.danger ? 'danger-primary' : 'primary'}
           onclick={() => shell.questions.answer(isChecked ? 'with-option' : 'yes')}
         >
-          {question.go}
+          {question.confirmTitle}
         </Button>
       {:else}
         <RiskyButtons
           bind:cancel={cancelButton}
-          go={question.go}
-          keep={question.keep}
-          instead={question.risky.instead}
+          go={question.confirmTitle}
+          keep={question.cancelTitle}
+          instead={question.risk.alternativeTitle}
           onAnswer={(answer) => shell.questions.answer(answer)}
         />
       {/if}

@@ -6,7 +6,7 @@ import { paletteSynonyms } from './synonyms.ts';
 export interface PaletteMatch {
   readonly action: PaletteAction;
   /** The indices of the matched characters in the entry's title. */
-  readonly at: readonly number[];
+  readonly matchedIndices: readonly number[];
 }
 
 /** The points that a search word loses if it matches only through a synonym or keyword, not the title. */
@@ -18,7 +18,7 @@ const synonymCost = 1;
  */
 const openLabBonus = 4.5;
 
-/** The points that an entry loses if it only opens something to read (`reads`). This outweighs `synonymCost`. */
+/** The points that an entry loses if it only opens something to read (`isReadOnly`). This outweighs `synonymCost`. */
 const readingCost = 2;
 
 /** The points that a search word loses if it matches only the name of the entry's group. */
@@ -40,10 +40,10 @@ const minSynonymPrefixLength = 3;
 const lookUpLimits = { most: 8, letters: 3 } as const;
 
 /**
- * Searches the command palette: returns the entries that match all words of the query in any order, best first.
- * An entry's score is the sum of each word's best match, plus the bonuses and costs above. Two rules override the
- * score:
- * - While a lab is open, entries of other labs and entries that only open something to read (`reads`) follow the rest.
+ * Searches the command palette: returns the entries that match all words of the query in any order, best first. An
+ * entry's score is the sum of each word's best match, plus the bonuses and costs above. Two rules override the score:
+ * - While a lab is open, entries of other labs and entries that only open something to read (`isReadOnly`) follow the
+ *   rest.
  * - Reference entries (`lookUp`) always come last.
  * @param lab the open lab, or null
  */
@@ -53,7 +53,8 @@ export function searchPaletteActions(
   lab: string | null,
 ): readonly PaletteMatch[] {
   const queryWords = query.toLowerCase().split(/\s+/).filter(Boolean);
-  const isDemoted = (action: PaletteAction) => isOfOtherLab(action, lab) || (lab !== null && action.reads === true);
+  const isDemoted = (action: PaletteAction) =>
+    isOfOtherLab(action, lab) || (lab !== null && action.isReadOnly === true);
   const ranked = actions
     .filter(({ lookUp }) => lookUp !== true || queryWords.join('').length >= lookUpLimits.letters)
     .flatMap((action) => {
@@ -61,14 +62,14 @@ export function searchPaletteActions(
       if (!matches.every((match) => match !== null)) return [];
       // Reference entries are not found by abbreviations, which score less than a match inside a word.
       if (action.lookUp === true && matches.some((match) => match.score < fuzzyScores.inside)) return [];
-      const scoreOutsideOpenLab = action.reads === true ? -readingCost : 0;
+      const scoreOutsideOpenLab = action.isReadOnly === true ? -readingCost : 0;
       const baseScore = action.lab === lab ? openLabBonus : scoreOutsideOpenLab;
       // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
       // another title has both words.
-      const startsWithFirstWord = matches[0]?.at[0] === 0;
+      const startsWithFirstWord = matches[0]?.matchedIndices[0] === 0;
       const leadingWordBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
       const score = matches.reduce((sum, match) => sum + match.score, baseScore + leadingWordBonus);
-      return [{ action, score, at: matches.flatMap(({ at }) => at) }];
+      return [{ action, score, matchedIndices: matches.flatMap(({ matchedIndices }) => matchedIndices) }];
     })
     .toSorted((a, b) => Number(isDemoted(a.action)) - Number(isDemoted(b.action)) || b.score - a.score);
   return [
@@ -82,7 +83,7 @@ export function searchPaletteActions(
  * would change a lab other than the open one.
  */
 export function getDefaultPaletteIndex([first]: readonly PaletteMatch[], lab: string | null): number | null {
-  return first === undefined || (isOfOtherLab(first.action, lab) && first.action.changes === true) ? null : 0;
+  return first === undefined || (isOfOtherLab(first.action, lab) && first.action.changesLab === true) ? null : 0;
 }
 
 const isOfOtherLab = (action: PaletteAction, lab: string | null): boolean =>
@@ -90,11 +91,11 @@ const isOfOtherLab = (action: PaletteAction, lab: string | null): boolean =>
 
 /**
  * Returns the best match of one search word in an entry, or null if there is none. The word can match the entry's
- * title, its group or its keywords (`also`), directly or through a synonym.
- * A match has a `score`, and in `at` the indices of the matched characters of the title. In `fuzzyScores`, a `whole`
- * word scores more than the `start` of a word, which scores more than a match `inside` a word.
+ * title, its group or its keywords (`keywords`), directly or through a synonym. A match has a `score`, and in
+ * `matchedIndices` the indices of the matched characters of the title. In `fuzzyScores`, a `whole` word scores more
+ * than the `start` of a word, which scores more than a match `inside` a word.
  */
-function findBestMatch(word: string, { title, group, also = '' }: PaletteAction): FuzzyMatch | null {
+function findBestMatch(word: string, { title, group, keywords = '' }: PaletteAction): FuzzyMatch | null {
   // The words that the search word is a synonym of, each with the score that it earns if the entry has it.
   const synonymScores = paletteSynonyms.flatMap(([synonyms, meantWords]) => {
     const isWhole = synonyms.includes(word);
@@ -109,17 +110,17 @@ function findBestMatch(word: string, { title, group, also = '' }: PaletteAction)
   const titleMatch = findFuzzyMatch(word, title);
   const inGroup = findFuzzyMatch(word, group);
   const startsWordOfGroup = inGroup !== null && inGroup.score >= fuzzyScores.start;
-  const groupMatch = startsWordOfGroup ? { score: inGroup.score - groupCost, at: [] } : null;
-  const isKeyword = findWholeWordMatch(word, also) !== null;
-  const keywordMatch = isKeyword ? { score: fuzzyScores.whole - synonymCost, at: [] } : null;
+  const groupMatch = startsWordOfGroup ? { score: inGroup.score - groupCost, matchedIndices: [] } : null;
+  const isKeyword = findWholeWordMatch(word, keywords) !== null;
+  const keywordMatch = isKeyword ? { score: fuzzyScores.whole - synonymCost, matchedIndices: [] } : null;
   const synonymMatches = synonymScores.map(([meantWord, score]) => {
     const inTitle = findWholeWordMatch(meantWord, title);
-    if (inTitle !== null) return { score, at: inTitle.at };
-    return findWholeWordMatch(meantWord, also) === null ? null : { score, at: [] };
+    if (inTitle !== null) return { score, matchedIndices: inTitle.matchedIndices };
+    return findWholeWordMatch(meantWord, keywords) === null ? null : { score, matchedIndices: [] };
   });
   const matches = [titleMatch, groupMatch, keywordMatch, ...synonymMatches].filter((match) => match !== null);
   const [best] = matches.toSorted((a, b) => b.score - a.score);
   // Break ties in favour of a title that begins with the word, e.g. "Restore a snapshot" for "restore".
-  const startsTitle = best?.at[0] === 0;
+  const startsTitle = best?.matchedIndices[0] === 0;
   return best === undefined ? null : { ...best, score: best.score + (startsTitle ? titleStartBonus : 0) };
 }

@@ -40,8 +40,8 @@ export function buildGlobalPaletteActions(
 ): readonly PaletteAction[] {
   const tasks = new LabTasks(shell);
   const labs = shell.stores.labs ?? [];
-  // An entry with `unavailable` is disabled, and shows that text as the reason.
-  const engineAvailability = shell.canDeploy ? {} : { unavailable: words.engine.none };
+  // An entry with `unavailableReason` is disabled, and shows that text as the reason.
+  const engineAvailability = shell.canDeploy ? {} : { unavailableReason: words.engine.none };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
     ...buildResultsPaletteActions(shell, openLab),
@@ -90,7 +90,7 @@ export function buildGlobalPaletteActions(
       id: `manual:${path}`,
       group: groups.help,
       title: words.manual.page(title),
-      reads: true as const,
+      isReadOnly: true as const,
       run: () => open.manual(path),
     })),
     ...buildManualSectionActions(manualPages, (path, anchor) => open.manual(path, anchor)),
@@ -157,7 +157,7 @@ function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): read
 
 /**
  * Builds the entries that operate on a lab: start, stop, snapshots, destroy and so on. Those that change the lab are
- * marked with `changes`, so that Enter does not run them by default while another lab is open.
+ * marked with `changesLab`, so that Enter does not run them by default while another lab is open.
  */
 function labOperationActions(
   shell: Shell,
@@ -167,7 +167,7 @@ function labOperationActions(
   const tasks = new LabTasks(shell);
   const group = groups.labs;
   const snapshotAvailability =
-    shell.stores.findSnapshotRun(lab) === undefined ? {} : { unavailable: words.snapshots.busy };
+    shell.stores.findSnapshotRun(lab) === undefined ? {} : { unavailableReason: words.snapshots.busy };
   const labChangingActions: readonly PaletteAction[] = [
     ...(state === 'incomplete'
       ? [{ id: `finish:${lab}`, group, title: words.palette.finishLab(lab), run: () => void tasks.finish(lab) }]
@@ -197,7 +197,7 @@ function labOperationActions(
       title: words.documents.open(recipe.documents?.title ?? '', lab),
       run: () => open.documents(lab, recipe),
     })),
-    ...labChangingActions.map((action): PaletteAction => ({ ...action, changes: true })),
+    ...labChangingActions.map((action): PaletteAction => ({ ...action, changesLab: true })),
   ];
 }
 

@@ -37,7 +37,7 @@
   const isBestMatchInOtherLab = $derived(activeMatch === undefined && matches.length > 0 && selectedId === null);
 
   function run(action: PaletteAction): void {
-    if (action.unavailable !== undefined) return;
+    if (action.unavailableReason !== undefined) return;
     onClose();
     action.run();
   }
@@ -84,7 +84,7 @@
       />
     </div>
     <ul id="{id}-list" role="listbox" aria-label={words.palette.title}>
-      {#each matches as { action, at: matchedIndices }, index (index)}
+      {#each matches as { action, matchedIndices }, index (index)}
         {@const startsGroup = matches[index - 1]?.action.group !== action.group}
         <!-- The focus stays in the field, which handles all keys. -->
         <!-- svelte-ignore a11y_click_events_have_key_events -->
@@ -92,7 +92,7 @@
           id="{id}-{index}"
           role="option"
           aria-selected={index === activeIndex}
-          aria-disabled={action.unavailable !== undefined}
+          aria-disabled={action.unavailableReason !== undefined}
           onclick={() => run(action)}
           onpointermove={() => (selectedId = action.id)}
         >
@@ -101,7 +101,7 @@
                   {letter}
                 </b>{:else}{letter}{/if}{/each}
           </span>
-          {#if action.unavailable}<span class="dim t12">{action.unavailable}</span>{/if}
+          {#if action.unavailableReason}<span class="dim t12">{action.unavailableReason}</span>{/if}
           {#if action.keys}<kbd>{action.keys}</kbd>{/if}
           <span class="group">{startsGroup ? action.group : ''}</span>
         </li>

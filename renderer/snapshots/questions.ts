@@ -28,8 +28,8 @@ export function buildRestoreSnapshotQuestion(
       ...(added.length > 0 ? [text.added(added)] : []),
       ...(removed.length > 0 ? [text.removed(removed)] : []),
     ].join(' '),
-    keep: words.common.cancel,
-    go: text.restoreGo(lab),
+    cancelTitle: words.common.cancel,
+    confirmTitle: text.restoreGo(lab),
     danger: true,
   };
 }
@@ -45,8 +45,8 @@ export function buildRemoveSnapshotQuestion({ lab, name, bytes }: Snapshot, labE
       (labExists ? text.labUnchanged : text.onlyCopy)(lab),
       ...(bytes === null ? [] : [text.uses(formatDiskSize(bytes))]),
     ].join(' '),
-    keep: words.common.cancel,
-    go: text.removeGo(name),
+    cancelTitle: words.common.cancel,
+    confirmTitle: text.removeGo(name),
     danger: true,
   };
 }

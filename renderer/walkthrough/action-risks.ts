@@ -56,11 +56,13 @@ export function buildPromotionQuestion(
     beyondPartition: listNodesBeyondCut(view, node),
   });
   if (forecast === null) return null;
-  const { lead, split, effects } = forecast;
+  const { lead, splitBrainWarning, effects } = forecast;
   return {
     title: `${title}?`,
-    lead: [lead, ...(split === null ? [] : [split]), ...effects].join(' '),
-    keep: words.common.cancel,
-    ...(split === null ? { go: title } : { go: words.ask.anyway(title), risky: { instead: null } }),
+    lead: [lead, ...(splitBrainWarning === null ? [] : [splitBrainWarning]), ...effects].join(' '),
+    cancelTitle: words.common.cancel,
+    ...(splitBrainWarning === null
+      ? { confirmTitle: title }
+      : { confirmTitle: words.ask.anyway(title), risk: { alternativeTitle: null } }),
   };
 }

@@ -43,7 +43,7 @@
     {#if isStuck}
       <div class="ways">
         {#if missingEarlierValue !== undefined}
-          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.go(missingEarlierValue.step)}>
+          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.showStep(missingEarlierValue.step)}>
             {text.showStep(missingEarlierValue.step + 1)}
           </Button>
         {/if}

@@ -9,8 +9,8 @@
   const onClose = () => walkthroughDialogs.close();
 </script>
 
-{#if shown?.of === 'file'}
+{#if shown?.kind === 'file'}
   {#key shown}<FileDialog {...shown} {onClose} />{/key}
-{:else if shown?.of === 'draft'}
+{:else if shown?.kind === 'draft'}
   <DraftDialog {...shown} {onClose} />
 {/if}

@@ -27,7 +27,7 @@
   <pre tabindex="0" aria-label={text.draft(lab)}>{draft.text}</pre>
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
-    <Button onclick={() => walkthroughDialogs.open({ of: 'file', name: draft.path })}>{text.tryDraft}</Button>
+    <Button onclick={() => walkthroughDialogs.open({ kind: 'file', name: draft.path })}>{text.tryDraft}</Button>
     <Button icon={Download} onclick={() => saveText(`${lab}.md`, draft.text, 'text/markdown')}>{text.saveDraft}</Button>
     <CopyButton text={draft.text} labelled small={false} />
   {/snippet}

@@ -42,7 +42,7 @@
 <section>
   <p>{text.stepsDone(view.steps.length - unfinishedSteps.length, view.steps.length)}</p>
   {#each unfinishedSteps as { step, index } (step.id)}
-    <button class="step" onclick={() => walkthrough.go(index)}>{text.goTo(index + 1, step.title)}</button>
+    <button class="step" onclick={() => walkthrough.showStep(index)}>{text.goTo(index + 1, step.title)}</button>
   {/each}
 </section>
 {#if nextCard !== undefined}

@@ -21,8 +21,8 @@
 
   // Track the element on every frame, because the leader can change and the canvas can move.
   $effect(() => {
-    const target = walkthrough.pointed;
-    if (target === null || lab.live === null) {
+    const target = walkthrough.pointerTarget;
+    if (target === null || lab.liveView === null) {
       box = null;
       return;
     }

@@ -31,7 +31,7 @@ export async function openWalkthrough(shell: Shell, { file, handle }: ChosenFile
   const path = shell.desktop?.pathOf(file) ?? '';
   const name = path === '' ? await uploadCopy(shell, file) : path;
   if (path === '' && handle !== null) pollFile(shell, name, handle, file.lastModified);
-  shell.walkthroughDialogs.open({ of: 'file', name });
+  shell.walkthroughDialogs.open({ kind: 'file', name });
 }
 
 /** Sends a file's content to the backend, and returns the name under which the backend has stored it. */

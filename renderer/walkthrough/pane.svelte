@@ -19,9 +19,9 @@
 
   /**
    * The walkthrough pane at the left of the lab screen: the current step or the final page, a progress bar, and the
-   * buttons to go back, go on, or have Quorate do the step.
-   * There are two ways to change the step. `go` shows another step of the lab as it is, and `jump` first brings the lab
-   * into the state in which that step begins. To `solve` a step is to have Quorate run its commands.
+   * buttons to go back, go on, or have Quorate do the step. There are two ways to change the step. `showStep` shows
+   * another step of the lab as it is, and `jump` first brings the lab into the state in which that step begins. To
+   * `solve` a step is to have Quorate run its commands.
    */
   interface Props {
     /**
@@ -56,7 +56,7 @@
   const nextButton = $derived.by(() => {
     if (view.end !== null) return { title: text.keepLab, run: () => void walkthrough.leave() };
     if (isLastStep) return { title: text.finish, run: () => walkthrough.finish() };
-    return { title: view.complete ? text.next : text.skip, run: () => walkthrough.go(view.at + 1) };
+    return { title: view.complete ? text.next : text.skip, run: () => walkthrough.showStep(view.at + 1) };
   });
   /** The pane's menu. A step whose state of the lab is `saved` is fast to jump to. */
   const items = $derived.by((): readonly MenuEntry[] => [
@@ -100,7 +100,7 @@
         {#if view.missed.length > 0}{missedText}{/if}
       </p>
       {#snippet actions()}
-        {#if view.waiting}<Button small onclick={() => walkthrough.go(view.at)}>{text.tryAgain}</Button>{/if}
+        {#if view.waiting}<Button small onclick={() => walkthrough.showStep(view.at)}>{text.tryAgain}</Button>{/if}
         <Button small onclick={() => void walkthrough.jump(view.at)}>{text.restart}</Button>
       {/snippet}
       {#if view.error.detail}<Output text={view.error.detail} />{/if}
@@ -151,9 +151,9 @@
   {/snippet}
   {#snippet footer()}
     {#if view.end !== null}
-      <Button disabled={isBusy} onclick={() => walkthrough.go(view.at)}>{text.back}</Button>
+      <Button disabled={isBusy} onclick={() => walkthrough.showStep(view.at)}>{text.back}</Button>
     {:else}
-      <Button disabled={isBusy || view.at === 0} onclick={() => walkthrough.go(view.at - 1)}>{text.back}</Button>
+      <Button disabled={isBusy || view.at === 0} onclick={() => walkthrough.showStep(view.at - 1)}>{text.back}</Button>
       {#if canSolve && !view.waiting}
         <Button kind="quiet" disabled={isBusy} onclick={() => void walkthrough.solve()}>{text.solve}</Button>
       {/if}

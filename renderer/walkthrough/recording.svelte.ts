@@ -29,6 +29,6 @@ export class RecordingState {
   async end(): Promise<void> {
     const { client, walkthroughDialogs } = this.shell;
     const draft = await this.shell.attempt(client.call('walkthrough.endRecording', { lab: this.lab }));
-    if (draft !== undefined) walkthroughDialogs.open({ of: 'draft', lab: this.lab, draft });
+    if (draft !== undefined) walkthroughDialogs.open({ kind: 'draft', lab: this.lab, draft });
   }
 }

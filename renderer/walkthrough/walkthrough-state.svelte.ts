@@ -96,7 +96,7 @@ export class WalkthroughState {
   }
 
   /** Whether a run belongs to the walkthrough. */
-  owns(runId: string): boolean {
+  ownsRun(runId: string): boolean {
     return this.#ownRuns.has(runId);
   }
 
@@ -106,7 +106,7 @@ export class WalkthroughState {
   }
 
   /** The part of the lab that the hovered or focused words of the step's text refer to, or null. */
-  get pointed(): PointerTarget | null {
+  get pointerTarget(): PointerTarget | null {
     return this.#pointed;
   }
 
@@ -121,7 +121,7 @@ export class WalkthroughState {
   findTargetNode(target: PointerTarget): string | null {
     if (target.kind === 'node') return target.node;
     if (target.kind !== 'leader') return null;
-    const database = this.lab.live?.databases.find(({ id }) => id === target.database);
+    const database = this.lab.liveView?.databases.find(({ id }) => id === target.database);
     return database === undefined ? null : getQuorum(database).leader;
   }
 
@@ -170,11 +170,13 @@ export class WalkthroughState {
 
   /** Whether an action needs confirmation, because it can break something. */
   needsConfirmation(action: LabAction): boolean {
-    const { live } = this.lab;
+    const { liveView } = this.lab;
     // Not null if the action brings nodes back, e.g. by starting or reconnecting them.
-    const comebackRemedy = findComebackRemedy(action, live);
+    const comebackRemedy = findComebackRemedy(action, liveView);
     const risksSecondPrimary =
-      live !== null && comebackRemedy !== null && findRemedySecondPrimaryRisk(live, comebackRemedy, []) !== null;
+      liveView !== null &&
+      comebackRemedy !== null &&
+      findRemedySecondPrimaryRisk(liveView, comebackRemedy, []) !== null;
     if (risksSecondPrimary) return true;
     if (action.verb === 'node') return isDisruptiveAction(action.action);
     const harmlessVerbs = ['add-member', 'capture', 'heal'];
@@ -184,10 +186,10 @@ export class WalkthroughState {
   /** Runs a `quorate` command of the walkthrough, with the same confirmations as the menus. */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
-    const resolved = resolveActionNode(action, this.lab.live);
+    const resolved = resolveActionNode(action, this.lab.liveView);
     // An action that brings nodes back can create a second primary. `check` asks the user if it would, and returns
     // `agreed` or `no` for the user's response. A user who has agreed is not asked again below.
-    const comebackRemedy = resolved && findComebackRemedy(resolved, this.lab.live);
+    const comebackRemedy = resolved && findComebackRemedy(resolved, this.lab.liveView);
     const riskDecision =
       comebackRemedy &&
       (await new RemedyRunner(this.shell).check(this.lab.name, comebackRemedy, this.getActionTitle(action)));
@@ -195,7 +197,7 @@ export class WalkthroughState {
     const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolved ?? action);
     if (mustConfirm) {
       // If the action's node could not be resolved, nothing can be forecast.
-      const viewForForecast = resolved === null ? null : this.lab.live;
+      const viewForForecast = resolved === null ? null : this.lab.liveView;
       if (!(await this.shell.questions.ask(this.#buildQuestion(resolved ?? action, id, viewForForecast)))) return;
     }
     // Leave the flight recorder's past, so that the user sees the effect.
@@ -222,8 +224,8 @@ export class WalkthroughState {
       title: `${this.getActionTitle(action)}?`,
       lead: recipeAction?.help ?? text.actionLead[action.verb],
       facts: [...(recipeAction?.loses === undefined ? [] : [[text.loses, recipeAction.loses] as const]), commandFact],
-      keep: words.common.cancel,
-      go: text.act,
+      cancelTitle: words.common.cancel,
+      confirmTitle: text.act,
       danger: true,
     };
   }
@@ -233,7 +235,7 @@ export class WalkthroughState {
   }
 
   /** Shows another step. Changes nothing in the lab. */
-  go(step: number): void {
+  showStep(step: number): void {
     void this.shell.attempt(this.shell.client.call('walkthrough.show', { lab: this.lab.name, step }));
   }
 
@@ -245,8 +247,8 @@ export class WalkthroughState {
     const agreed = await this.shell.questions.ask({
       title: step === view.at ? text.restartTitle : text.jumpTitle(step + 1),
       lead: (target.saved ? text.jumpLead : text.jumpLeadSlow)(target.title),
-      keep: words.common.cancel,
-      go: text.jumpGo,
+      cancelTitle: words.common.cancel,
+      confirmTitle: text.jumpGo,
       danger: true,
     });
     // Ignore a failure here, because the pane shows the error.

@@ -19,7 +19,7 @@ export class WalkthroughTasks {
    */
   async start(card: WalkthroughCard, lab?: string): Promise<void> {
     if (card.shipped) return this.startConfirmed(card.name, lab);
-    this.shell.walkthroughDialogs.open({ of: 'file', name: card.name, ...(lab === undefined ? {} : { lab }) });
+    this.shell.walkthroughDialogs.open({ kind: 'file', name: card.name, ...(lab === undefined ? {} : { lab }) });
   }
 
   /**
@@ -45,7 +45,7 @@ export class WalkthroughTasks {
         id: `walkthrough:${card.name}`,
         group: text.group,
         title: isWalkthroughInProgress(card) ? text.resumeName(card.title) : text.startName(card.title),
-        ...(this.shell.canDeploy ? {} : { unavailable: words.engine.none }),
+        ...(this.shell.canDeploy ? {} : { unavailableReason: words.engine.none }),
         run: () => void this.shell.attempt(this.start(card)),
       })),
       {

@@ -13,7 +13,7 @@ export interface AmountSpec {
   readonly min: number;
   readonly max: number;
   /** Set if the result need not be an integer. */
-  readonly fractions?: true;
+  readonly allowsFractions?: true;
   /** Set if only 0 can be written without a unit. */
   readonly needsUnit?: true;
 }
@@ -21,7 +21,7 @@ export interface AmountSpec {
 /** Why a text is not an acceptable amount. */
 export interface AmountError {
   /** Follows the name of the value, e.g. `must be at most 600 s, not 11m`. */
-  readonly why: string;
+  readonly reason: string;
   /**
    * Advice on how to write it. It never suggests a different amount than the one written, except the nearest limit for
    * a plain count.
@@ -68,17 +68,17 @@ export function parseAmount(
   if (spec.needsUnit && isUnitless && unitlessValue !== 0) return describeMissingUnit(text, spec);
   // `1.000` could mean 1 or 1000, so it is rejected. With a unit, it is read as 1 if 1000 would be out of range, since
   // scripts print seconds with three decimals.
-  if (!spec.fractions && hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max))
-    return { why: `must be ${describeInteger(unit)}, ${notGiven}`, fix: `Use ${value * 1000} or ${value}` };
+  if (!spec.allowsFractions && hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max))
+    return { reason: `must be ${describeInteger(unit)}, ${notGiven}`, fix: `Use ${value * 1000} or ${value}` };
   if (value < min || value > max) {
     const [side, limit] = value < min ? ['least', min] : ['most', max];
     const why = `must be at ${side} ${formatAmount(limit, unit)}, ${notGiven}`;
-    return findMeasure(unit) === null ? { why, ...suggestValue(limit) } : { why };
+    return findMeasure(unit) === null ? { reason: why, ...suggestValue(limit) } : { reason: why };
   }
   // The comparison with 0 turns -0 into 0.
-  if (spec.fractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
+  if (spec.allowsFractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
   return {
-    why: `must be ${describeInteger(unit)}, ${notGiven}${isUnitless ? '' : ` (${value} ${unit})`}`,
+    reason: `must be ${describeInteger(unit)}, ${notGiven}${isUnitless ? '' : ` (${value} ${unit})`}`,
   };
 }
 
@@ -90,8 +90,8 @@ export function parseAmount(
 export function requireAmount(given: string | number | boolean, spec: AmountSpec, field: string, name = field): number {
   const result = parseAmount(given, spec);
   if ('value' in result) return result.value;
-  const { why, ...advice } = result;
-  throw new LabError('input/invalid', `\`${name}\` ${why}.`, { field, ...advice });
+  const { reason, ...advice } = result;
+  throw new LabError('input/invalid', `\`${name}\` ${reason}.`, { field, ...advice });
 }
 
 /**
@@ -154,12 +154,12 @@ function parseWithUnits(text: string, unit: string): number {
 /** Builds the error for a text that is no amount at all, with advice on how to write one. */
 function describeUnreadable(text: string, spec: AmountSpec): AmountError {
   const measure = findMeasure(spec.unit);
-  const what = measure?.what ?? (spec.fractions ? 'a number' : describeInteger(spec.unit));
+  const what = measure?.description ?? (spec.allowsFractions ? 'a number' : describeInteger(spec.unit));
   const why = `must be ${what}, not ${text === '' ? 'empty' : `"${sanitiseInput(text)}"`}`;
   // Suggest `1.5` for `1,5`. Nothing is suggested for `1,500`, where the comma can also separate thousands.
   const withPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
-  if (withPoint !== text && 'value' in parseAmount(withPoint, spec)) return { why, ...suggestValue(withPoint) };
-  return { why, fix: measure === null ? 'Write it in digits.' : howToWrite(measure, spec) };
+  if (withPoint !== text && 'value' in parseAmount(withPoint, spec)) return { reason: why, ...suggestValue(withPoint) };
+  return { reason: why, fix: measure === null ? 'Write it in digits.' : howToWrite(measure, spec) };
 }
 
 function howToWrite({ units }: Measure, { unit, needsUnit }: AmountSpec): string {
@@ -174,5 +174,5 @@ function describeMissingUnit(text: string, spec: AmountSpec): AmountError {
     .map((unit) => `${text}${unit}`)
     .filter((one) => 'value' in parseAmount(one, spec));
   const why = `must be a number with its unit, not "${sanitiseInput(text)}"`;
-  return valid.length === 0 ? { why } : { why, fix: `Write ${formatList(valid, 'or')}.` };
+  return valid.length === 0 ? { reason: why } : { reason: why, fix: `Write ${formatList(valid, 'or')}.` };
 }

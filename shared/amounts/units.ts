@@ -1,7 +1,7 @@
 /** A kind of quantity (duration, size, rate, percentage), with the units that people write for it. */
 export interface Measure {
   /** Follows "must be", e.g. `a duration`. */
-  readonly what: string;
+  readonly description: string;
   /** The usual spellings, for messages and the reference. */
   readonly units: readonly string[];
   /** All spellings of a unit, as the source of a regular expression. */
@@ -30,7 +30,7 @@ const durationUnits = durationSpellings.map(
 );
 
 const duration: Measure = {
-  what: 'a duration',
+  description: 'a duration',
   units: ['us', 'ms', 's', 'min', 'h', 'd'],
   pattern: durationSpellings.map(([spellings]) => spellings).join('|'),
   hasSums: true,
@@ -41,7 +41,7 @@ const duration: Measure = {
 const getPrefixPower = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
 
 const size: Measure = {
-  what: 'a size',
+  description: 'a size',
   units: ['B', 'kB', 'MB', 'GB', 'TB', 'KiB', 'MiB', 'GiB', 'TiB'],
   pattern: '[kKmMgGtT]i?[bB]?|[bB]|bytes?',
   hasSums: false,
@@ -58,7 +58,7 @@ const size: Measure = {
 };
 
 const rate: Measure = {
-  what: 'a rate',
+  description: 'a rate',
   units: ['kbit', 'mbit', 'gbit'],
   pattern: '[kKmMgG]|[kKmMgG]?(?:bits?(?:/s)?|[bB](?:ps|/s))',
   hasSums: false,
@@ -72,7 +72,7 @@ const rate: Measure = {
 };
 
 const percentage: Measure = {
-  what: 'a percentage',
+  description: 'a percentage',
   units: ['%'],
   pattern: '%|percent',
   hasSums: false,

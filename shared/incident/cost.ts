@@ -33,7 +33,7 @@ export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: r
       settings,
       beyondPartition: nodesBeyondPartition,
     });
-    if (forecast?.split != null) return forecast.split;
+    if (forecast?.splitBrainWarning != null) return forecast.splitBrainWarning;
     if (forecast !== null && forecast.leftBehind.length > 0)
       return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => describeLag(one, node)))].join(' ');
   }

@@ -222,11 +222,11 @@ function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly Inci
  */
 function describeCutTopology(lab: FaultInput): string | null {
   const overview = buildLinkOverview(lab);
-  const { sides, ring, others } = overview;
+  const { sides, ring, otherFaults } = overview;
   if (ring !== undefined) return `Links were cut to a ring of ${ring.length} nodes`;
-  if (sides === null || others.some(({ loss }) => loss === 100)) return null;
+  if (sides === null || otherFaults.some(({ loss }) => loss === 100)) return null;
   return sides.groups.length > 2 || sides.bridges.length > 0
-    ? summariseLinkOverview({ ...overview, others: [] })
+    ? summariseLinkOverview({ ...overview, otherFaults: [] })
     : null;
 }
 

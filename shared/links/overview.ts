@@ -21,7 +21,7 @@ export interface FaultyLink extends LinkState {
    * The titles of the networks that the fault is limited to. Empty if the fault affects every network that the two
    * nodes share.
    */
-  readonly only: readonly string[];
+  readonly limitedToNetworks: readonly string[];
   /** E.g. `cut`, `50 ms, 10 % loss`, `cut on port 6643 in Management`. */
   readonly short: string;
 }
@@ -32,7 +32,7 @@ export interface PartitionSides {
   /** The members that reach all groups. */
   readonly bridges: readonly string[];
   /** The titles of the networks that the partition is limited to. Empty if it affects every shared network. */
-  readonly only: readonly string[];
+  readonly limitedToNetworks: readonly string[];
 }
 
 /** The link faults of a lab as a person would describe them: a partition, a ring, or single links. */
@@ -42,11 +42,11 @@ export interface LinkOverview {
   readonly sides: PartitionSides | null;
   /**
    * The members, if the cuts form a ring: each member only reaches its nearest neighbours. The cuts themselves are
-   * still listed in `others`.
+   * still listed in `otherFaults`.
    */
   readonly ring?: readonly string[];
   /** The faults that the partition does not explain. */
-  readonly others: readonly FaultyLink[];
+  readonly otherFaults: readonly FaultyLink[];
 }
 
 /**
@@ -63,18 +63,18 @@ export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
   const all = mergeFaults(lab);
   const fullCuts = all.filter((link) => isWholeCut(link) && link.isBothWays);
   // A partition consists of cuts in the same networks, so try each set of networks in turn.
-  for (const networkKey of new Set(fullCuts.map(({ only }) => only.join()))) {
-    const cuts = fullCuts.filter(({ only }) => only.join() === networkKey);
+  for (const networkKey of new Set(fullCuts.map(({ limitedToNetworks }) => limitedToNetworks.join()))) {
+    const cuts = fullCuts.filter(({ limitedToNetworks }) => limitedToNetworks.join() === networkKey);
     const sides = findSides(cuts, lab.nodes);
     if (sides === null) continue;
     const isListedSingly = sides.bridges.length > 0 && cuts.length <= maxCutsListedSingly;
     if (isListedSingly) continue;
     const sideOf = (node: string) => sides.groups.findIndex((group) => group.includes(node));
     const explained = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
-    return { all, sides, others: all.filter((link) => !explained.has(link)) };
+    return { all, sides, otherFaults: all.filter((link) => !explained.has(link)) };
   }
   const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
-  return { all, sides: null, others: all, ...(isRing(all.filter(isWholeCut), members) ? { ring: members } : {}) };
+  return { all, sides: null, otherFaults: all, ...(isRing(all.filter(isWholeCut), members) ? { ring: members } : {}) };
 }
 
 /** Whether these are exactly the cuts of a ring partition, which needs at least four members. */
@@ -87,12 +87,13 @@ function isRing(cuts: readonly FaultyLink[], members: readonly string[]): boolea
 
 /**
  * Recognises a bridged partition that `buildLinkOverview` has left as single links, because it has no more than
- * `maxCutsListedSingly` cuts. Returns its sides if `others` consists of full cuts in all networks, and exactly one
+ * `maxCutsListedSingly` cuts. Returns its sides if `otherFaults` consists of full cuts in all networks, and exactly one
  * member is a bridge. Otherwise returns null.
  */
-export function findBridgedSides({ nodes }: LinkOverviewLab, { others }: LinkOverview): PartitionSides | null {
-  if (!others.every((link) => isWholeCut(link) && link.isBothWays && link.only.length === 0)) return null;
-  const sides = findSides(others, nodes);
+export function findBridgedSides({ nodes }: LinkOverviewLab, { otherFaults }: LinkOverview): PartitionSides | null {
+  if (!otherFaults.every((link) => isWholeCut(link) && link.isBothWays && link.limitedToNetworks.length === 0))
+    return null;
+  const sides = findSides(otherFaults, nodes);
   return sides?.bridges.length === 1 ? sides : null;
 }
 
@@ -109,7 +110,7 @@ function findSides(cuts: readonly FaultyLink[], nodes: LinkOverviewLab['nodes'])
   const untouched = nodes.filter(({ name, auxiliary }) => !cutNodes.has(name) && auxiliary === undefined);
   const bridges = untouched.map(({ name }) => name);
   if (groups.length < 2) return null;
-  return { groups, bridges, only: cuts[0]?.only ?? [] };
+  return { groups, bridges, limitedToNetworks: cuts[0]?.limitedToNetworks ?? [] };
 }
 
 /** Merges the faults that differ only in their network or their direction. */
@@ -136,7 +137,7 @@ function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
         ...link,
         key,
         isBothWays,
-        only: limitedToNetworks,
+        limitedToNetworks,
         short: `${describeEffect(link)}${inNetworks(limitedToNetworks)}`,
       },
     ];
@@ -175,14 +176,16 @@ const formatNodes = (nodes: readonly string[]): string =>
  * Summarises link faults in one short line, e.g. `Partition node-1 | node-2, node-3`, `node-1 → node-2: 50 ms`. Empty
  * without faults.
  */
-export function summariseLinkOverview({ sides, others }: LinkOverview): string {
-  if (sides === null) return summariseLinks(others);
-  const { groups, bridges, only } = sides;
+export function summariseLinkOverview({ sides, otherFaults }: LinkOverview): string {
+  if (sides === null) return summariseLinks(otherFaults);
+  const { groups, bridges, limitedToNetworks } = sides;
   return [
     groups.length > 3 ? `Partition into ${groups.length} sides` : `Partition ${groups.map(formatNodes).join(' | ')}`,
-    inNetworks(only),
+    inNetworks(limitedToNetworks),
     bridges.length === 0 ? '' : `, bridged by ${formatNodes(bridges)}`,
-    others.length === 0 ? '' : `, and ${others.length} more bad ${plural(others.length, 'link', 'links')}`,
+    otherFaults.length === 0
+      ? ''
+      : `, and ${otherFaults.length} more bad ${plural(otherFaults.length, 'link', 'links')}`,
   ].join('');
 }
 

@@ -41,11 +41,11 @@ export const linkLimits = { delayMs: 60_000, rateKbit: 1_000_000, port: 65_535, 
  */
 export const linkAmounts = {
   delay: { unit: 'ms', min: 0, max: linkLimits.delayMs },
-  loss: { unit: '%', min: 0, max: 100, fractions: true },
+  loss: { unit: '%', min: 0, max: 100, allowsFractions: true },
   // A rate needs a unit: tc(8) would read a bare number as bits, which users rarely mean.
   rate: { unit: 'kbit', min: 1, max: linkLimits.rateKbit, needsUnit: true },
   port: { unit: '', min: 1, max: linkLimits.port },
-  for: { unit: 's', min: 1, max: linkLimits.seconds, fractions: true },
+  for: { unit: 's', min: 1, max: linkLimits.seconds, allowsFractions: true },
 } as const satisfies Record<string, AmountSpec>;
 
 const integerBetween = (least: number, most: number) =>

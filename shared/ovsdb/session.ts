@@ -78,7 +78,7 @@ export class JsonRpcSession {
         this.#pendingCalls.delete(id);
         reject(new LabError('source/silent', `${this.name} did not respond to ${method} within ${timeoutMs} ms`));
       });
-      this.#pendingCalls.set(id, { resolve, reject, cancelTimeout: cancelTimeout });
+      this.#pendingCalls.set(id, { resolve, reject, cancelTimeout });
       this.stream.write(JSON.stringify({ method, params, id }));
     });
   }

@@ -41,10 +41,9 @@ interface TalliedDatabase {
 
 /**
  * Lists all requirements that writes currently depend on: those on the entry nodes, and for each database those on its
- * replicas, its present state, its failover manager and its other components.
- * A requirement says that `count` of the nodes in `among` must survive. With `when`, it only applies if the nodes in
- * `when` are lost. `...unsatisfiable` sets `among` and `count` so that the requirement always fails. `short` is a
- * database's short name.
+ * replicas, its present state, its failover manager and its other components. A requirement says that `count` of the
+ * nodes in `among` must survive. With `onlyIfLost`, it only applies if the nodes in `onlyIfLost` are lost.
+ * `...unsatisfiable` sets `among` and `count` so that the requirement always fails. `short` is a database's short name.
  */
 export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
   const tallied = lab.databases.map((database) => ({ database, tally: getTally(database) }));
@@ -77,7 +76,7 @@ function replicaRequirements({ database, tally }: TalliedDatabase): readonly Wri
   if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return otherRequirements;
   if (database.withoutQuorum === undefined) return requirements;
   return [
-    { cause: 'no-quorum', why: `${database.short} needs one member`, among: tally.voting, count: 1 },
+    { cause: 'no-quorum', why: `${database.short} needs one member`, nodes: tally.voting, count: 1 },
     ...otherRequirements,
   ];
 }
@@ -139,7 +138,12 @@ function managerRequirements(
     .filter((manager) => manager.database.withoutQuorum === 'freezes' && manager.tally.state !== 'unknown')
     .map((manager) => {
       const managerQuorum = quorumRequirement(manager.database.short, manager.tally);
-      return { ...managerQuorum, cause: 'no-promotion', why: `${managerQuorum.why} to promote a copy`, when: [leader] };
+      return {
+        ...managerQuorum,
+        cause: 'no-promotion',
+        why: `${managerQuorum.why} to promote a copy`,
+        onlyIfLost: [leader],
+      };
     });
 }
 
@@ -168,7 +172,7 @@ function partitionRequirements(
     return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...unsatisfiable }];
   const why = `No ${getRolePhrases(database).backup} of ${database.short} is in the quorum of ${short}`;
   const among = listFailoverReadyNodes(database).filter(isOnQuorumSide);
-  return [{ cause: 'no-successor', why, among, count: 1, when: [leader] }];
+  return [{ cause: 'no-successor', why, nodes: among, count: 1, onlyIfLost: [leader] }];
 }
 
 /** Requires one working instance of each further component that writes depend on (see `NeededPart`). */
@@ -183,7 +187,7 @@ function componentRequirements({
     if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...unsatisfiable };
     const only = plural(nodes.length, 'only ', '');
     const where = nodes.length === 0 ? `${name} works on no node` : `${name} works ${only}on ${formatList(nodes)}`;
-    return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, among: nodes, count: 1 };
+    return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, nodes, count: 1 };
   });
 }
 
@@ -198,7 +202,7 @@ function entryRequirements({ nodes, state }: VerdictInput): readonly WriteRequir
     .map((node): WriteRequirement => {
       const condition = describeUnavailability(node, state === 'forming');
       if (condition !== null) return { cause: 'entry', why: `${node.name} ${condition}`, ...unsatisfiable };
-      return { cause: 'entry', why: `All clients connect through ${node.name}`, among: [node.name], count: 1 };
+      return { cause: 'entry', why: `All clients connect through ${node.name}`, nodes: [node.name], count: 1 };
     });
 }
 

@@ -16,7 +16,7 @@ import { plural } from '../text/sentences.ts';
  * elect one. `can-write.ts` adds the requirements on the rest of the lab. The fields of a requirement:
  * - `count` of the nodes in `among` must survive. `...unsatisfiable` sets both so that the requirement always fails.
  * - `when`: it only applies if all these nodes are lost.
- * - `unless`: it does not apply if this node is lost.
+ * - `unlessLost`: it does not apply if this node is lost.
  * - `maybe`: the failure is possible rather than certain.
  */
 export function listDatabaseRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
@@ -44,7 +44,7 @@ export function quorumRequirement(
   { voting, needed, voters }: Pick<Tally, 'voting' | 'needed' | 'voters'>,
 ): WriteRequirement {
   const why = `${short} needs ${needed} of ${voters} ${plural(voters, 'vote', 'votes')}`;
-  return { cause: 'no-quorum', why, among: voting, count: needed };
+  return { cause: 'no-quorum', why, nodes: voting, count: needed };
 }
 
 /**
@@ -74,7 +74,7 @@ function electionRequirements(
     // The outage already gives the reason, which each node would only repeat.
     if (outage !== undefined) return [];
     const among = voting.filter((node) => !refusing.some((one) => one.node === node));
-    return [{ cause: 'outage', why: refusing.map(({ why }) => why).join('; '), among, count: 1 }];
+    return [{ cause: 'outage', why: refusing.map(({ why }) => why).join('; '), nodes: among, count: 1 }];
   }
   if (leader === null) return [];
   return refusing.map(({ node, why }) => ({
@@ -82,8 +82,8 @@ function electionRequirements(
     why: `${node} could become the ${traits.words.leader} of ${short}, but ${why}`,
     maybe: true,
     ...unsatisfiable,
-    when: [leader],
-    unless: node,
+    onlyIfLost: [leader],
+    unlessLost: node,
   }));
 }
 
@@ -96,7 +96,12 @@ function candidateRequirements(
   const among = voting.filter((node) => node === leader || !isPassedOver(node));
   if (among.length === voting.length) return [];
   return [
-    { cause: 'no-successor', why: `No voter of ${short} can become its ${traits.words.leader}`, among, count: 1 },
+    {
+      cause: 'no-successor',
+      why: `No voter of ${short} can become its ${traits.words.leader}`,
+      nodes: among,
+      count: 1,
+    },
   ];
 }
 
@@ -113,7 +118,7 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
   const confirmationRequirement = (count: number): WriteRequirement => ({
     cause: 'unconfirmed',
     why: `Commits wait for ${phrases.backups(needsFollowers?.count ?? 0)}`,
-    among:
+    nodes:
       needsFollowers?.among?.filter((node) => !isCutFrom(primary, node)) ??
       listReplicatingBackups(database).map(({ node }) => node),
     count,
@@ -122,7 +127,7 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
   const commitRequirements = confirmationsNeeded === 0 ? [] : [confirmationRequirement(confirmationsNeeded)];
   if (promotedBy === undefined)
     return [
-      { cause: 'by-hand', why: `${phrases.areActive(when)} · promotion by hand`, ...unsatisfiable, when },
+      { cause: 'by-hand', why: `${phrases.areActive(when)} · promotion by hand`, ...unsatisfiable, onlyIfLost: when },
       ...commitRequirements,
     ];
   return [
@@ -132,15 +137,15 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
         successors > 1
           ? `${promotedBy} needs ${phrases.backups(successors)} of ${short} to promote one`
           : `No ${phrases.backup} of ${short} can take over`,
-      among: listFailoverReadyNodes(database),
+      nodes: listFailoverReadyNodes(database),
       count: successors,
-      when,
+      onlyIfLost: when,
     },
     ...unfitSuccessorRequirements(database, leader),
     // After a failover, the promoted standby no longer confirms commits, so one more is needed.
     ...(confirmationsNeeded === 0
       ? []
-      : [...commitRequirements, { ...confirmationRequirement(confirmationsNeeded + 1), when }]),
+      : [...commitRequirements, { ...confirmationRequirement(confirmationsNeeded + 1), onlyIfLost: when }]),
   ];
 }
 
@@ -163,7 +168,16 @@ function unfitSuccessorRequirements(database: DatabaseView, leader: string): rea
     const isSkippedByManager = database.promotesInSync === true && !listReplicatingBackups(database).includes(replica);
     if (why === null || isSkippedByManager) return [];
     const sentence = `${database.promotedBy} could promote ${replica.node}, but ${why}`;
-    return [{ cause: 'bad-successor', why: sentence, maybe: true, ...unsatisfiable, when, unless: replica.node }];
+    return [
+      {
+        cause: 'bad-successor',
+        why: sentence,
+        maybe: true,
+        ...unsatisfiable,
+        onlyIfLost: when,
+        unlessLost: replica.node,
+      },
+    ];
   });
 }
 
@@ -182,7 +196,7 @@ function findPredictedSuccessor({ predictions = [] }: DatabaseView, lost: readon
 function predictionRequirements(database: DatabaseView, { leader }: Tally): readonly WriteRequirement[] {
   return (database.predictions ?? []).flatMap(({ without: when, fails, active }): readonly WriteRequirement[] => {
     // Without the nodes in `when`, the manager either `fails` for this reason, or makes the node `active` the primary.
-    if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...unsatisfiable, when }];
+    if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...unsatisfiable, onlyIfLost: when }];
     if (active === undefined || active === leader || when.includes(active)) return [];
     const chosen = database.replicas.find(({ node }) => node === active);
     const isInSync = chosen !== undefined && listReplicatingBackups(database).includes(chosen);
@@ -190,6 +204,6 @@ function predictionRequirements(database: DatabaseView, { leader }: Tally): read
     const why = unfitReason ?? (isInSync ? null : `${active} is not known to be in sync`);
     if (why === null) return [];
     const sentence = `${database.promotedBy ?? 'The manager'} would promote ${active}, but ${why}`;
-    return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, when, unless: active }];
+    return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, onlyIfLost: when, unlessLost: active }];
   });
 }

@@ -68,14 +68,14 @@ export class KnownLinks {
    * Returns the combined effect of the faults in both directions.
    * @param traffic the port and network; by default the network of the databases
    */
-  between(a: string, b: string, traffic: TrafficSelector = {}): ConnectionQuality {
+  getQuality(a: string, b: string, traffic: TrafficSelector = {}): ConnectionQuality {
     const [there, back] = [this.#quality(a, b, traffic), this.#quality(b, a, traffic)];
     return { roundTripMs: there.delayMs + back.delayMs, loss: Math.max(there.loss, back.loss) };
   }
 
   /** Whether no connection is possible, which is so if either direction is cut. */
   isCut(a: string, b: string, traffic: TrafficSelector = {}): boolean {
-    return this.between(a, b, traffic).loss === 100;
+    return this.getQuality(a, b, traffic).loss === 100;
   }
 
   /** Whether packets from `from` are late or some are lost, but not all. */

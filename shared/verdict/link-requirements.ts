@@ -48,7 +48,7 @@ export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tall
   const workingVoters = listWorkingVoters(database, tally);
   const majorityRequirement = {
     cause: 'no-quorum',
-    among: workingVoters.map(({ node }) => node),
+    nodes: workingVoters.map(({ node }) => node),
     count: needed,
   } as const;
   // Only the voters that count now are electable. Any other has missed the leader's writes, so the voters that have
@@ -111,10 +111,9 @@ const describeReachingNodes = (nodes: readonly string[]) =>
 
 /**
  * Returns the requirements for clients to reach a database despite link faults. Clients run on the lab's nodes, so a
- * surviving node has to reach the server that accepts writes, both now and after a failover.
- * A replica's `reachedBy` lists the nodes whose clients reach it, and is undefined if all do. A requirement says that
- * `count` of the nodes in `among` must survive. It only applies if the nodes in `when` are lost, and the node `unless`
- * is not.
+ * surviving node has to reach the server that accepts writes, both now and after a failover. A replica's `reachedBy`
+ * lists the nodes whose clients reach it, and is undefined if all do. A requirement says that `count` of the nodes in
+ * `among` must survive. It only applies if the nodes in `onlyIfLost` are lost, and the node `unlessLost` is not.
  */
 export function listReachabilityRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
   const { replicas, traits, short } = database;
@@ -126,7 +125,7 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
     const why = `No other node reaches a server of ${short}`;
     return among.length === voting.length
       ? []
-      : [{ cause: 'outage', why, among: among.map(({ node }) => node), count: 1 }];
+      : [{ cause: 'outage', why, nodes: among.map(({ node }) => node), count: 1 }];
   }
   const leaderReplica = replicas.find(({ node }) => node === leader);
   if (leaderReplica === undefined) return [];
@@ -159,26 +158,26 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
           {
             cause: 'outage',
             why: describeClientReach(database, leaderReplica),
-            among: leaderReplica.reachedBy,
+            nodes: leaderReplica.reachedBy,
             count: 1,
-            unless: leaderReplica.node,
+            unlessLost: leaderReplica.node,
           } as const,
         ]),
     // Once the leader is lost, the same goes for each candidate that could succeed it.
     ...unreachableCandidates.map((one) => ({
       ...badSuccessor(one),
-      among: one.reachedBy ?? [],
+      nodes: one.reachedBy ?? [],
       count: 1,
-      when: [leaderReplica.node],
-      unless: one.node,
+      onlyIfLost: [leaderReplica.node],
+      unlessLost: one.node,
     })),
     // A leader that has already lost some voters can also lose its majority, and be replaced while it still runs. So
     // enough other voters must survive. One unreachable candidate is enough to give the reason.
     ...unreachableCandidates.slice(0, hasMissingVoters ? 1 : 0).map((one): WriteRequirement => ({
       ...badSuccessor(one),
-      among: voting.filter((node) => node !== leaderReplica.node),
+      nodes: voting.filter((node) => node !== leaderReplica.node),
       count: Math.max(1, tally.needed - 1),
-      unless: leaderReplica.node,
+      unlessLost: leaderReplica.node,
     })),
   ];
 }

@@ -93,7 +93,7 @@ function areCut(database: DatabaseView, links: KnownLinks, a: Replica, b: Replic
 function areTooSlowToElect(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
   if (a.votes !== true || b.votes !== true) return false;
   const { electionTimer, traits } = database;
-  const { roundTripMs, loss } = links.between(a.node, b.node, getPeerTraffic(database, b));
+  const { roundTripMs, loss } = links.getQuality(a.node, b.node, getPeerTraffic(database, b));
   // If a round trip exceeds a candidate's average election timeout, most responses to its vote requests arrive too
   // late.
   const averageElectionTimeoutMs =

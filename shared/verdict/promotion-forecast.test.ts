@@ -44,7 +44,9 @@ test('a primary that is left alone splits the lab', () => {
     split: expect.stringMatching(/^node-1 stays the active server/),
     compared: [],
   });
-  expect(forecast(working, { promotes: { ends: [] } })?.split).toMatch(/Unless the steps of the recipe demote it/);
+  expect(forecast(working, { promotes: { ends: [] } })?.splitBrainWarning).toMatch(
+    /Unless the steps of the recipe demote it/,
+  );
 });
 
 test('a primary that is down or paused causes no split now', () => {

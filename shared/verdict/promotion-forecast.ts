@@ -25,14 +25,14 @@ export interface PromotionForecast {
   /** Whole sentences about the other nodes. */
   readonly effects: readonly string[];
   /** Why there would be two primaries, in whole sentences. Null if there would not. */
-  readonly split: string | null;
+  readonly splitBrainWarning: string | null;
   /** A sentence for each unresponsive old primary, warning that the promoted node may lack its writes. */
   readonly leftBehind: readonly string[];
   /**
    * The nodes with which the guard compares the promoted node first. Only their writes can be a reason to refuse the
    * promotion.
    */
-  readonly compared: readonly string[];
+  readonly comparedNodes: readonly string[];
 }
 
 const responds = ({ answers, leads }: Replica) => answers && leads !== null;
@@ -63,7 +63,13 @@ export function forecastPromotion(
   const [first] = selectedDatabases;
   if (first === undefined) return null;
   const { theActive } = getRolePhrases(first);
-  const withoutEffects = (lead: string) => ({ lead, effects: [], split: null, leftBehind: [], compared: [] });
+  const withoutEffects = (lead: string) => ({
+    lead,
+    effects: [],
+    splitBrainWarning: null,
+    leftBehind: [],
+    comparedNodes: [],
+  });
   const candidateReplicas = selectedDatabases.map(({ replicas }) => replicas.find((one) => one.node === node));
   if (candidateReplicas.some((one) => one === undefined || !responds(one)))
     return withoutEffects(`${node} has no server that responds, so it cannot be promoted.`);
@@ -76,9 +82,9 @@ export function forecastPromotion(
   return {
     lead: `${node} becomes ${theActive} of ${formatList(databasesToPromote.map(({ short }) => short))}.`,
     effects: unique(forecasts.flatMap((one) => one.effects)),
-    split: splits.length === 0 ? null : splits.join(' '),
+    splitBrainWarning: splits.length === 0 ? null : splits.join(' '),
     leftBehind: unique(forecasts.flatMap((one) => one.leftBehind)),
-    compared: unique(forecasts.flatMap((one) => one.compared)),
+    comparedNodes: unique(forecasts.flatMap((one) => one.compared)),
   };
 }
 

@@ -70,7 +70,8 @@ function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Re
     );
     const splitCaution =
       promotes &&
-      forecastPromotion(lab.databases, { node, promotes, settings, beyondPartition: nodesBeyondPartition })?.split;
+      forecastPromotion(lab.databases, { node, promotes, settings, beyondPartition: nodesBeyondPartition })
+        ?.splitBrainWarning;
     if (splitCaution != null) return { ...remedy, caution: splitCaution };
   }
   const caution = findRemedySecondPrimaryRisk(lab, remedy, actions)?.caution;

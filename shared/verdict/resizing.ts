@@ -14,7 +14,7 @@ export interface ResizedQuorum {
   readonly voters: number;
   readonly needed: number;
   /** The number of voters that work. */
-  readonly left: number;
+  readonly workingVoters: number;
   readonly hasQuorum: boolean;
   readonly canLose: number;
 }
@@ -38,5 +38,5 @@ export function getQuorumAfterLeave({ voters, voting, members }: Tally, node: st
 function computeResizedQuorum(voters: number, voting: readonly string[]): ResizedQuorum {
   const votes = { voters, voting, needed: getMajority(voters) };
   const canLose = computeMargin([quorumRequirement('', votes)]);
-  return { voters, needed: votes.needed, left: voting.length, hasQuorum: keepsQuorum(votes, []), canLose };
+  return { voters, needed: votes.needed, workingVoters: voting.length, hasQuorum: keepsQuorum(votes, []), canLose };
 }

@@ -191,7 +191,7 @@ it('takes a voter that does not replicate for a follower only while there is no 
   expect(told(labOf(cluster(['up', 'up', 'silent', 'silent'])), 'follower')).toBe(
     '"follower" is node-2, which is not known to replicate now.',
   );
-  expect(told(labOf(changed(raft, { 3: impairedBy('behind') })), 'follower', { except: ['node-2'] })).toContain(
+  expect(told(labOf(changed(raft, { 3: impairedBy('behind') })), 'follower', { exceptNodes: ['node-2'] })).toContain(
     'has no other follower',
   );
 });

@@ -21,7 +21,7 @@ export interface RoleContext {
   /** Id of the database that a role refers to unless it names another, e.g. the one that a drill writes to. */
   readonly database?: string | undefined;
   /** Nodes that are already taken, so that `follower` resolves to another one. */
-  readonly except?: readonly string[];
+  readonly exceptNodes?: readonly string[];
   /**
    * The sides of a partition: groups of nodes that reach each other. `follower` resolves to a node of the first side
    * that has a follower, even if the leader is on another side.
@@ -87,11 +87,11 @@ export function resolveNodes(
     return parseRoleName(word, lab.databases)?.role === 'follower' ? 2 : 1;
   };
   const resolved: ResolvedNode[] = [];
-  const except = [...(context.except ?? [])];
+  const except = [...(context.exceptNodes ?? [])];
   for (const [index, word] of [...words.entries()].toSorted(
     ([, a], [, b]) => getResolutionOrder(a) - getResolutionOrder(b),
   )) {
-    const one = resolveNode(lab, word, { ...context, except });
+    const one = resolveNode(lab, word, { ...context, exceptNodes: except });
     resolved[index] = one;
     except.push(one.node);
   }
@@ -209,9 +209,9 @@ function listLeaders(
 
 /** Finds the node that leads all databases of the query. Throws if there is none, or if the leader is ambiguous. */
 function findLeader(query: RoleQuery): RoleMatch {
-  const { lab, databases, inSplit = null, except = [] } = query;
+  const { lab, databases, inSplit = null, exceptNodes = [] } = query;
   const leaderByDatabase = databases.map((database) => {
-    const leaders = listLeaders(lab, database, except);
+    const leaders = listLeaders(lab, database, exceptNodes);
     if (leaders.length < 2) return leaders[0];
     if (inSplit !== null && leaders.includes(inSplit)) return inSplit;
     const split = `${database.title} is split: ${formatList(leaders)} each take writes.`;
@@ -235,11 +235,11 @@ function findLeader(query: RoleQuery): RoleMatch {
  * that replicate come before the fallback followers. Throws if there is no such node.
  */
 function findFollower(query: RoleQuery): RoleMatch {
-  const { lab, databases, except = [], sides = [listUsableNodes(lab)] } = query;
+  const { lab, databases, exceptNodes = [], sides = [listUsableNodes(lab)] } = query;
   const listFollowersOnSide = (side: readonly string[], database: DatabaseView) => {
     const partitionSide = query.sides === undefined ? undefined : side;
     const followers = [...listRankedFollowers(lab, database), ...listFallbackFollowers(lab, database, partitionSide)];
-    return followers.filter((node) => side.includes(node) && !except.includes(node));
+    return followers.filter((node) => side.includes(node) && !exceptNodes.includes(node));
   };
   const followersByDatabase = databases.map((database) => sides.flatMap((side) => listFollowersOnSide(side, database)));
   const node = followersByDatabase[0]?.find((one) => followersByDatabase.every((nodes) => nodes.includes(one)));
@@ -249,7 +249,7 @@ function findFollower(query: RoleQuery): RoleMatch {
   }
   if (followersByDatabase.some(({ length }) => length > 0))
     throw createAmbiguousRoleError(query, `No node of ${lab.name} is a follower in all of its databases.`);
-  const isTaken = databases.some((database) => listReplicatingNodes(database).some((one) => except.includes(one)));
+  const isTaken = databases.some((database) => listReplicatingNodes(database).some((one) => exceptNodes.includes(one)));
   throw createNoSuchRoleError(query, isTaken ? 'other follower' : 'follower');
 }
 

@@ -64,7 +64,7 @@ test('does not offer to follow a primary that cannot be reached, or one that a m
   expect(findRejoinRemedy(lab(oneDown, failedOver, { cutFrom: ['node-2'] }), 'node-1', actions)).toBeNull();
   expect(findRejoinRemedy(lab(oneDown, failedOver, {}, { cut: true }), 'node-1', actions)).toBeNull();
   const managed = lab(['paused', 'running', 'running'], { ...failedOver, promotedBy: 'Patroni' });
-  expect(findSecondPrimaryRisk(managed, 'resume', ['node-1'], actions)?.safe).toEqual({
+  expect(findSecondPrimaryRisk(managed, 'resume', ['node-1'], actions)?.safeRemedy).toEqual({
     do: 'kill',
     nodes: ['node-1'],
   });

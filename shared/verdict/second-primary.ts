@@ -32,7 +32,7 @@ export interface SecondPrimaryRisk {
   /** What would happen, in whole sentences. */
   readonly caution: string;
   /** A safe alternative. Null if the recipe has none, or none that works now. */
-  readonly safe: Remedy | null;
+  readonly safeRemedy: Remedy | null;
 }
 
 /**
@@ -78,7 +78,7 @@ export function findSecondPrimaryRisk(
   return {
     nodes: riskyNodes,
     caution: risks.map(({ caution }) => caution).join(' '),
-    safe:
+    safeRemedy:
       safeNodes.length > 0
         ? { do: method, nodes: safeNodes }
         : (findRejoinRemedy(lab, firstRiskyNode, actions) ?? findKillRemedy(lab, firstRiskyNode)),
@@ -196,7 +196,10 @@ function listSuccessors(replica: Replica, database: DatabaseView): readonly stri
  * Returns a risk if several of the returning nodes would each come back as the primary, and nothing shows which was
  * promoted last.
  */
-function findRivalPrimaries(database: DatabaseView, nodes: readonly string[]): Omit<SecondPrimaryRisk, 'safe'> | null {
+function findRivalPrimaries(
+  database: DatabaseView,
+  nodes: readonly string[],
+): Omit<SecondPrimaryRisk, 'safeRemedy'> | null {
   if (hasVotes(database) || database.promotedBy !== undefined) return null;
   const rivals = database.replicas
     .filter((one) => nodes.includes(one.node) && !one.answers && willReturnAsPrimary(one) === true)

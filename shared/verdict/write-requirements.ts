@@ -39,27 +39,27 @@ export interface WriteObstacle {
 }
 
 /**
- * One condition for writes: at least `count` of the nodes in `among` must survive. The inherited fields describe the
+ * One condition for writes: at least `count` of the nodes in `nodes` must survive. The inherited fields describe the
  * obstacle that arises otherwise. Every rule has this form, so the margin can be computed without searching all sets of
  * nodes.
  */
 export interface WriteRequirement extends WriteObstacle {
-  readonly among: readonly string[];
+  readonly nodes: readonly string[];
   /** At least 1. */
   readonly count: number;
   /** The requirement only applies if all of these nodes are lost. */
-  readonly when?: readonly string[];
-  /** The requirement does not apply if this node is lost. It is never one of `among` or `when`. */
-  readonly unless?: string;
+  readonly onlyIfLost?: readonly string[];
+  /** The requirement does not apply if this node is lost. It is never one of `nodes` or `onlyIfLost`. */
+  readonly unlessLost?: string;
   /**
    * With cut links, `count` nodes must survive within one of these groups, including its centre. Such a requirement has
-   * no `when`.
+   * no `onlyIfLost`.
    */
   readonly groups?: readonly VoterGroup[];
 }
 
 /** Spread this into a requirement that no set of nodes can meet. */
-export const unsatisfiable = { among: [], count: 1 } as const;
+export const unsatisfiable = { nodes: [], count: 1 } as const;
 
 /** Lists the obstacles to writing if the `lost` nodes fail, in the order of the requirements. */
 export function listObstacles(
@@ -67,10 +67,10 @@ export function listObstacles(
   lost: readonly string[],
 ): readonly WriteObstacle[] {
   const isLost = (node: string) => lost.includes(node);
-  return requirements.flatMap(({ among, count, when = [], unless, groups, ...obstacle }) => {
-    const applies = when.every(isLost) && (unless === undefined || !isLost(unless));
+  return requirements.flatMap(({ nodes, count, onlyIfLost = [], unlessLost, groups, ...obstacle }) => {
+    const applies = onlyIfLost.every(isLost) && (unlessLost === undefined || !isLost(unlessLost));
     const survivors =
-      groups === undefined ? among.filter((node) => !isLost(node)) : findLargestSurvivingGroup(groups, lost);
+      groups === undefined ? nodes.filter((node) => !isLost(node)) : findLargestSurvivingGroup(groups, lost);
     return applies && survivors.length < count ? [obstacle] : [];
   });
 }
@@ -81,15 +81,16 @@ export function listObstacles(
  * @param neverLost nodes that are assumed not to fail
  */
 export function computeMargin(requirements: readonly WriteRequirement[], neverLost: readonly string[] = []): number {
-  // To violate a requirement, all of its `when` nodes must fail, and enough of `among` to leave fewer than `count`.
-  const failuresToViolate = requirements.map(({ among, count, when = [], groups }) => {
+  // To violate a requirement, all of its `onlyIfLost` nodes must fail, and enough of `nodes` to leave fewer than
+  // `count`.
+  const failuresToViolate = requirements.map(({ nodes, count, onlyIfLost = [], groups }) => {
     if (groups !== undefined) return countFailuresToBreakQuorum(groups, count);
-    const survivors = among.filter((node) => !when.includes(node));
+    const survivors = nodes.filter((node) => !onlyIfLost.includes(node));
     // The requirement cannot be violated if that would need the failure of a node in `neverLost`.
     const isSafe =
-      when.some((node) => neverLost.includes(node)) ||
+      onlyIfLost.some((node) => neverLost.includes(node)) ||
       survivors.filter((node) => neverLost.includes(node)).length >= count;
-    return isSafe ? Infinity : new Set(when).size + Math.max(0, survivors.length - count + 1);
+    return isSafe ? Infinity : new Set(onlyIfLost).size + Math.max(0, survivors.length - count + 1);
   });
   const fewestFatalFailures = Math.min(...failuresToViolate);
   return Math.max(0, fewestFatalFailures - 1);

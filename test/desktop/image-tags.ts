@@ -11,7 +11,11 @@ import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 export async function imageTags(folder: string): Promise<readonly string[]> {
   const resources = join(folder, 'resources');
   const recipes = createRecipeStore({ shipped: join(resources, 'recipes'), state: join(folder, 'no-state') });
-  const images = new Images({ engine: new FakeEngine(), resources: join(resources, 'images'), others: recipes.images });
+  const images = new Images({
+    engine: new FakeEngine(),
+    resources: join(resources, 'images'),
+    externalSources: recipes.images,
+  });
   const names = [...listPrebuiltImages(recipes, true), ...recipes.images.listCurrentNames()];
   const versions = recipes.values().flatMap(({ version }) => version ?? []);
   return [...(await Promise.all(names.map((name) => images.tag(name)))), ...versions];

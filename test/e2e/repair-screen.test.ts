@@ -77,8 +77,9 @@ test('without a primary, the incident offers to start it, and apart from that to
 
 test('a start that the guard refuses says why, and offers the way forward', async ({ page }) => {
   const loss = {
-    what: 'Because of the constraint cli-prefer-ovndb_servers-master, Pacemaker would promote node-1 at once, and erase all that node-2 has acknowledged without it',
-    instead: 'Remove it first: `quorate do microovn-1 clear`.',
+    description:
+      'Because of the constraint cli-prefer-ovndb_servers-master, Pacemaker would promote node-1 at once, and erase all that node-2 has acknowledged without it',
+    advice: 'Remove it first: `quorate do microovn-1 clear`.',
   };
   const consent = { force: false, howToForce: '`quorate start microovn-1 node-1 --force` in a shell' };
   await openView(page, viewOf(noPrimary), {
@@ -91,7 +92,7 @@ test('a start that the guard refuses says why, and offers the way forward', asyn
   });
   await buttons(page).first().click();
   const refusal = page.getByRole('alert').filter({ hasText: 'Data would be lost' });
-  await expect(refusal).toContainText(loss.what);
+  await expect(refusal).toContainText(loss.description);
   await expect(refusal.getByRole('button', { name: 'Clear leftover move constraints…' })).toBeVisible();
   await expect(refusal).toContainText('quorate start microovn-1 node-1 --force');
   await expect(refusal).toBeInViewport({ ratio: 1 });

@@ -28,7 +28,7 @@ it.for(['first-lab', 'active-backup', 'lxd-quorum', 'shared-database'])(
         {
           what: 'its step',
           timeout: 300_000,
-          fits: (view) => view?.work === null && view.steps[0]?.saved === true,
+          accepts: (view) => view?.work === null && view.steps[0]?.saved === true,
         },
       );
     try {

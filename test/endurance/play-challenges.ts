@@ -55,7 +55,7 @@ const chosenChallenges = challengeLevels.flatMap((level) =>
  * the commands of the third hint solve it.
  */
 export function playChallenges(name: string): void {
-  const failoverSeconds = getRecipeSubject(name).tested.canary!.failover;
+  const failoverSeconds = getRecipeSubject(name).recipeUnderTest.canary!.failover;
   const recipeChallenges = chosenChallenges.filter(({ recipe }) => recipe === name);
   if (recipeChallenges.length === 0) return test.skip(`the sample has no challenge of ${name}`);
   beforeAll(buildCli, 300_000);

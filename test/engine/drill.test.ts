@@ -137,7 +137,7 @@ test('a cancelled drill starts the node again and removes its rows', async () =>
     });
   });
   await lab.runs.cancel(runId);
-  const ended = await lab.runs.done(runId);
+  const ended = await lab.runs.waitUntilSettled(runId);
   expect(ended.state).toBe('undone');
   const node = (await lab.engine.list(name)).nodes.find((one) => one.node === led);
   expect(node?.state).toBe('running');

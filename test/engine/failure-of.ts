@@ -12,6 +12,6 @@ export async function expectRunFailure(
 ): Promise<WireError> {
   const runId = await started.then(({ runId }) => runId, toWireError);
   if (typeof runId !== 'string') return runId;
-  const run = await runs.done(runId);
+  const run = await runs.waitUntilSettled(runId);
   return run.error ?? expect.fail(`${run.title} is ${run.state}`);
 }

@@ -40,7 +40,7 @@ export class LxdActionLab {
 
   /** Runs an action and returns its run, however it ended. */
   async run(input: ActionInput): Promise<RunView> {
-    return this.open.runs.done((await this.open.runs.action(this.name, input)).runId);
+    return this.open.runs.waitUntilSettled((await this.open.runs.action(this.name, input)).runId);
   }
 
   /** Runs an action that must succeed. Returns the notes and the output of its steps, by their id. */

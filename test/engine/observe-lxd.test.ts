@@ -172,7 +172,7 @@ function observation(dialect: LxdDialect): void {
   onlyLxd('shows that nodes without a cluster respond and have no copy of the database', async () => {
     const fresh = `${name}-fresh`;
     const { runId } = await runs.deploy({ recipe: kind, name: fresh, nodes: 2, settings: { form: false } });
-    expect(await runs.done(runId)).toMatchObject({ state: 'done' });
+    expect(await runs.waitUntilSettled(runId)).toMatchObject({ state: 'done' });
     const signal = new AbortController().signal;
     await labs.waitFor(
       fresh,
@@ -185,11 +185,11 @@ function observation(dialect: LxdDialect): void {
       [true, [service]],
       [true, [service]],
     ]);
-    expect(now.databases[0]?.replicas.map(({ kind: is, votes, role }) => ({ is, votes, role }))).toEqual([
+    expect(now.databases[0]?.replicas.map(({ kind, votes, role }) => ({ is: kind, votes, role }))).toEqual([
       { is: 'none', votes: false, role: null },
       { is: 'none', votes: false, role: null },
     ]);
-    await runs.done((await runs.destroy(fresh)).runId);
+    await runs.waitUntilSettled((await runs.destroy(fresh)).runId);
   });
 
   onlyLxd('warns of the row of a join that hung, and of a server that is not a member', async () => {

@@ -37,7 +37,7 @@ async function checkTunnels(): Promise<void> {
 beforeAll(async () => {
   await targets.checkAll();
   const { runId } = await runs.deploy({ recipe: 'ovn-raft', name: lab });
-  const run = await runs.done(runId);
+  const run = await runs.waitUntilSettled(runId);
   expect(run).toMatchObject({ state: 'done' });
   labs.watchEvents(lab, (more) => events.push(...more));
   unwatch = labs.watch(
@@ -50,7 +50,7 @@ beforeAll(async () => {
 afterAll(async () => {
   unwatch();
   const { runId } = await runs.destroy(lab);
-  await runs.done(runId);
+  await runs.waitUntilSettled(runId);
   labs.close();
   await targets.close();
 });

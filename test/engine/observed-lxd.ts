@@ -67,7 +67,7 @@ export function setUpObservedLxd({ kind, service, daemon }: LxdDialect): Observe
     await targets.checkAll();
     await images.ensure(kind, () => undefined, new AbortController().signal);
     const { runId } = await runs.deploy({ recipe: kind, name, settings: { offlineThreshold: 11 } });
-    expect(await runs.done(runId)).toMatchObject({ state: 'done' });
+    expect(await runs.waitUntilSettled(runId)).toMatchObject({ state: 'done' });
     labs.watchEvents(name, (more) => events.push(...more));
     unwatch = labs.watch(
       name,
@@ -78,7 +78,7 @@ export function setUpObservedLxd({ kind, service, daemon }: LxdDialect): Observe
 
   afterAll(async () => {
     unwatch();
-    await runs.done((await runs.destroy(name)).runId);
+    await runs.waitUntilSettled((await runs.destroy(name)).runId);
     // Lets the engine respond to the run's last requests before its connection is closed.
     await labs.summaries();
     labs.close();

@@ -89,7 +89,7 @@ test('a deploy fails if no packet comes back', { timeout: 180_000 }, async () =>
   const broken: Recipe = { ...real, deploy: (lab) => real.deploy(lab).toSpliced(-1, 0, fault) };
   const lab = await openLab(name, 'ovn', new Map([['ovn-raft', broken]]));
   try {
-    const run = await lab.runs.done((await lab.runs.deploy({ recipe: 'ovn-raft', name })).runId);
+    const run = await lab.runs.waitUntilSettled((await lab.runs.deploy({ recipe: 'ovn-raft', name })).runId);
     expect(run.error?.message).toBe(
       'No packet came back through the tunnel between node-1 and node-3: vm1 cannot ping vm3 with packets of full size.',
     );
@@ -110,7 +110,7 @@ test.each([
   const slow: Recipe = { ...real, deploy: (lab) => real.deploy(lab).toSpliced(-2, 0, fault) };
   const lab = await openLab(name, image, new Map([[recipe, slow]]));
   onTestFinished(() => lab.close());
-  const run = await lab.runs.done((await lab.runs.deploy({ recipe, name })).runId);
+  const run = await lab.runs.waitUntilSettled((await lab.runs.deploy({ recipe, name })).runId);
   expect(run.error).toBeUndefined();
   const pings = run.steps.at(-1)?.commands.filter(({ line }) => line.endsWith('10.0.0.3'));
   expect(pings?.map(({ state }) => state)).toEqual(['failed', 'done']);

@@ -58,7 +58,7 @@ it('starts a killed server again as a backup after a drill, or as active if the 
     });
   });
   await lab.open.runs.cancel(runId);
-  expect((await lab.open.runs.done(runId)).state).toBe('undone');
+  expect((await lab.open.runs.waitUntilSettled(runId)).state).toBe('undone');
   await lab.healthy();
   expect(await northbound()).toEqual(['node-2']);
   await lab.action('promote', 'node-1', { database: 'nb' });

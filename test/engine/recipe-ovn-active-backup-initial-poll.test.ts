@@ -30,7 +30,7 @@ it('reads the rows from the active server, even if a backup with a full disk has
       ({ logical }) => (logical?.nb.source.endsWith(node) ? null : `read from ${logical?.nb.source}`),
       20_000,
     );
-  onTestFinished(lab.open.labs.hold(name));
+  onTestFinished(lab.open.labs.keepObserving(name));
   await lab.on('node-2', 'sh', '-c', `${stop} && ${move} && ${start}`);
   await lab.healthy();
   await lab.on('node-2', 'sh', '-c', fillSmallDisk);

@@ -88,7 +88,7 @@ export async function openLab(
     trials,
     printLogs,
     done: async (started) => {
-      const run = await runs.done((await started).runId);
+      const run = await runs.waitUntilSettled((await started).runId);
       if (run.state !== 'done') await printLogs();
       if (run.state !== 'done') throw new Error(`${run.title} ${run.state}: ${JSON.stringify(run.error)}`);
       return run;

@@ -76,12 +76,12 @@ it('does not take what is typed while a command runs for its output', async () =
 it('gives a waiting shell, and a later one, values that it never runs', async () => {
   const { enter } = await shell();
   const value = "it's $(touch /tmp/ran)\ntouch /tmp/ran";
-  await node.terminals.shells.share(node.lab, new Map(Object.entries({ token: value, PATH: '/nowhere' })));
+  await node.terminals.shells.shareVariables(node.lab, new Map(Object.entries({ token: value, PATH: '/nowhere' })));
   expect(await enter('echo "$token" | cat')).toMatchObject([{ exitCode: 0, output: value }]);
   expect(await enter('test ! -e /tmp/ran && token=mine')).toMatchObject([{ exitCode: 0 }]);
   expect(await enter('echo $token')).toMatchObject([{ output: 'mine' }]);
 
-  await node.terminals.shells.share(node.lab, new Map([['other', 'new']]));
+  await node.terminals.shells.shareVariables(node.lab, new Map([['other', 'new']]));
   expect(await enter('echo "[$token]"')).toMatchObject([{ output: '[]' }]);
   node.terminals.closeAll(node.lab);
   await node.engine.exec(node.id, ['sh', '-c', 'rm /dev/shm/quorate-values'], { timeout: 5000 });

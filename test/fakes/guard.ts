@@ -17,17 +17,19 @@ export const unusedOperator = {} as Operator;
  * Returns null if the change is allowed, and otherwise the refusal's message followed by its fix.
  */
 export const findGuardRefusal = (change: GuardedChange, copies: Partial<ReplicaComparer> = {}) =>
-  runGuard(unusedOperator, { changes: [change], copies: { ...fallbackComparer, ...copies }, consent: noConsent }).catch(
-    (error: unknown) => `${toWireError(error).message} ${toWireError(error).fix}`,
-  );
+  runGuard(unusedOperator, {
+    changes: [change],
+    comparer: { ...fallbackComparer, ...copies },
+    consent: noConsent,
+  }).catch((error: unknown) => `${toWireError(error).message} ${toWireError(error).fix}`);
 
 /**
  * Creates a stub for a product's `unsaved` or `unreplicated` check that reports data loss on every node, e.g.
  * `node-1 has a table`.
  */
 export const stubDataLoss = (what: string) => async (_: Operator, __: DatabaseView, node: string) => ({
-  what: `${node} ${what}`,
-  instead: 'Save it.',
+  description: `${node} ${what}`,
+  advice: 'Save it.',
 });
 
 /** Creates a stub replica comparison in which only the replicas on `nodes` are missing writes. */

@@ -22,7 +22,7 @@ export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Pr
     method: 'GET',
     path: '/containers/json',
     query: { all: true },
-    what: 'list containers',
+    purpose: 'list containers',
   });
   for (const { Id: id } of containers) await removeNode(api, id);
   for (const { name } of await listNetworks(api)) await removeNetwork(api, name);
@@ -30,7 +30,7 @@ export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Pr
   const { Volumes: volumes } = await api.json<{ readonly Volumes: readonly { readonly Name: string }[] | null }>({
     method: 'GET',
     path: '/volumes',
-    what: 'list volumes',
+    purpose: 'list volumes',
   });
   for (const { Name: name } of volumes ?? []) await removeVolume(api, name);
 }
@@ -52,7 +52,7 @@ export async function copyImages(
   if (engine === null) throw createNotReadyError(health);
   try {
     const recipes = createRecipeStore();
-    const images = new Images({ engine, resources, others: recipes.images });
+    const images = new Images({ engine, resources, externalSources: recipes.images });
     for (const name of names.map((one) => recipes.get(one)?.image ?? one)) {
       if (await hasImage(to.api, await images.tag(name))) continue;
       await copyImage(machine, to.api, await images.ensure(name, () => undefined, AbortSignal.timeout(900_000)));
@@ -70,7 +70,7 @@ async function copyImage(machine: HostEnvironment, api: DockerApi, tag: string):
     method: 'POST',
     path: '/images/load',
     file: save.stdout,
-    what: `load ${tag}`,
+    purpose: `load ${tag}`,
     timeout: 600_000,
   });
   try {

@@ -65,7 +65,7 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
     const { Version: version } = await api.json<{ readonly Version: string }>({
       method: 'GET',
       path: '/version',
-      what: 'read its version',
+      purpose: 'read its version',
       timeout: 120_000,
     });
     if (!(Number.parseInt(version) >= oldest))

@@ -34,7 +34,7 @@ const formats: Readonly<Record<string, Format>> = {
       const file = readLabFile(yaml);
       const { on: text, vm: truth, memoryMiB: amount } = file.input ?? {};
       const asked = { input: file.input && { ...file.input, vm: false }, elsewhere: [] };
-      const problems = toSortedProblems(checkLabFile(file, { recipes, taken: [] }, asked));
+      const problems = toSortedProblems(checkLabFile(file, { recipes, takenNames: [] }, asked));
       return { values: { text, truth, amount }, problems };
     },
     spare: ['nodes', '3'],
@@ -44,11 +44,11 @@ const formats: Readonly<Record<string, Format>> = {
     write: ({ text, truth, amount }) =>
       `experiment: ${text}\nsteps:\n  - link: [node-1, node-2]\n    oneWay: ${truth}\n    delay: ${amount}\n`,
     read(yaml) {
-      const { experiment, mistakes } = readExperiment(yaml);
+      const { experiment, errors } = readExperiment(yaml);
       const [step] = 'steps' in experiment.schedule ? experiment.schedule.steps : [];
       const link = step?.kind === 'link' ? step : undefined;
       const values = { text: experiment.title, truth: link?.oneWay, amount: link?.fault.delayMs };
-      return { values, problems: toSortedProblems(mistakes) };
+      return { values, problems: toSortedProblems(errors) };
     },
     spare: ['description', 'A'],
     amount: ['1s500ms', 1500],

@@ -76,8 +76,8 @@ describe('files of users', () => {
 
   it('keep every value of a lab file', () => {
     const check = (input: object) => {
-      const { input: read, mistakes } = readLabFile(stringify(input));
-      expect({ read, mistakes }).toEqual({ read: input, mistakes: [] });
+      const { input: read, errors } = readLabFile(stringify(input));
+      expect({ read, mistakes: errors }).toEqual({ read: input, mistakes: [] });
     };
     fc.assert(fc.property(request, check), runs);
   });
@@ -102,9 +102,9 @@ describe('files of users', () => {
     const word = fc.oneof(setting, fc.constantFrom('leader', 'all', 'ring', '5s', 'node-1,node-2', null));
     const step = fc.oneof(key, fc.dictionary(key, fc.oneof(word, fc.array(word), settings), { maxKeys: 3 }));
     const check = (steps: readonly unknown[]) => {
-      const { experiment, mistakes } = readExperiment(stringify({ experiment: 'a', steps }));
+      const { experiment, errors } = readExperiment(stringify({ experiment: 'a', steps }));
       const read = 'steps' in experiment.schedule ? experiment.schedule.steps : [];
-      expect(mistakes.length > 0 || read.length === steps.length).toBe(true);
+      expect(errors.length > 0 || read.length === steps.length).toBe(true);
     };
     fc.assert(fc.property(fc.array(step, { maxLength: 4 }), check), runs);
   });
@@ -213,7 +213,7 @@ describe('amounts', () => {
       const read = parseAmount(given, { unit: one, min: 2, max: 600, ...more });
       if ('value' in read) return read.value >= 2 && read.value <= 600;
       const advised = read.fix?.match(/\d[\d.e-]*/g) ?? [];
-      return !controlCharacter.test(read.why) && advised.every((number) => digitsOf(number) === digitsOf(given));
+      return !controlCharacter.test(read.reason) && advised.every((number) => digitsOf(number) === digitsOf(given));
     };
     fc.assert(fc.property(text, unit, fc.constantFrom({}, { needsUnit: true }, { fractions: true }), check), many);
   });

@@ -55,7 +55,7 @@ describe.each(Object.entries(settingsIn))('%s', (_where, given) => {
 });
 
 it('reads the size of a lab in the same way', () => {
-  const mistakes = (line: string) => checkLabFile(readLabFile(`recipe: lxd\n${line}`), { recipes, taken: [] });
+  const mistakes = (line: string) => checkLabFile(readLabFile(`recipe: lxd\n${line}`), { recipes, takenNames: [] });
   expect(mistakes('nodes: 3.0\nmemoryMiB: 1e3')).toEqual([]);
   expect(mistakes('nodes: 1.000')).toMatchObject([{ at: { line: 2 }, message: expect.stringContaining('not 1.000') }]);
 });
@@ -66,7 +66,7 @@ it('reads the other values of an experiment in the same way', () => {
     mistakes: [],
     experiment: { title: '1.10', schedule: { steps: [{ fault: { loss: 0.5, port: 80 } }] } },
   });
-  expect(experiment('{ link: all, cut: true, port: 8.000 }').mistakes[0]?.message).toContain('a whole number');
+  expect(experiment('{ link: all, cut: true, port: 8.000 }').errors[0]?.message).toContain('a whole number');
 });
 
 it('reads a walkthrough in the same way', () => {

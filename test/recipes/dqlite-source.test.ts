@@ -62,7 +62,7 @@ afterEach(() => {
 });
 
 test('a dqlite server that hangs has no status after less than 2 s, and has one again when it responds', async () => {
-  await expect.poll(() => source.status?.steady).toBe(true);
+  await expect.poll(() => source.status?.hasStableLeader).toBe(true);
   expect(source.status?.leader).toBe('10.77.8.11:8443');
   hangs = true;
   const start = performance.now();
@@ -72,7 +72,7 @@ test('a dqlite server that hangs has no status after less than 2 s, and has one 
   hangs = false;
   // It resumes on the same connection.
   for (const socket of connections) socket.write(leader);
-  await expect.poll(() => source.status?.steady).toBe(true);
+  await expect.poll(() => source.status?.hasStableLeader).toBe(true);
   expect([source.isLate, connections.length]).toEqual([false, 1]);
 });
 
@@ -86,11 +86,11 @@ test('reports no missing leader if the list of servers arrives before the leader
 });
 
 test('a server that ends its connection is not late, and is asked again', async () => {
-  await expect.poll(() => source.status?.steady).toBe(true);
+  await expect.poll(() => source.status?.hasStableLeader).toBe(true);
   connections[0]?.destroy();
   await expect.poll(() => statuses.at(-1)).toBeNull();
   expect(source.isLate).toBe(false);
-  await expect.poll(() => source.status?.steady, { timeout: 5000 }).toBe(true);
+  await expect.poll(() => source.status?.hasStableLeader, { timeout: 5000 }).toBe(true);
   expect(connections).toHaveLength(2);
 });
 

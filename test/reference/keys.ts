@@ -14,12 +14,14 @@ const sectionsOf = (section: SectionDefinition | undefined): readonly SectionDef
     : [section, ...Object.values(section.keys).flatMap(({ shape }) => sectionsOf(shape.section))];
 
 /** A key with its value and meaning. Required keys are bold. */
-export function rowOf([key, { shape, help, otherwise }]: readonly [string, KeyDefinition<unknown>]): readonly string[] {
-  const value = otherwise?.value;
+export function rowOf([key, { shape, help, fallback }]: readonly [string, KeyDefinition<unknown>]): readonly string[] {
+  const value = fallback?.value;
   const isShown = typeof value === 'number' || (typeof value === 'string' && value !== '');
   return [
-    otherwise === undefined ? `**${code(key)}**` : code(key),
-    shape.section === undefined ? shape.what : linkTo(headingOf(shape.section), shape.what.replaceAll('`', '')),
+    fallback === undefined ? `**${code(key)}**` : code(key),
+    shape.section === undefined
+      ? shape.description
+      : linkTo(headingOf(shape.section), shape.description.replaceAll('`', '')),
     prose(isShown ? `${help} Default: ${code(value)}.` : help),
   ];
 }

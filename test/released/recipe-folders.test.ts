@@ -27,7 +27,7 @@ function filesOf(recipe: string, release = '19e4a0b2') {
   });
   const { hash, file } = versions.getLabVersion(recipe, recipeVersion, networks);
   expect(hash).toBe(recipeVersion);
-  return { file, today: versions.shipped(recipe)?.file ?? expect.fail('not shipped') };
+  return { file, today: versions.findShipped(recipe)?.file ?? expect.fail('not shipped') };
 }
 
 const withoutPrograms = (one: RecipeFile) => ({

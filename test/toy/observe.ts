@@ -18,7 +18,7 @@ export const toyDatabase: DatabaseInfo = {
  */
 export const observeToy = observeNodes({
   service: 'toyd',
-  every: 250,
+  intervalMs: 250,
   probe: ({ node, sockets }) =>
     querySocket(sockets, { node, socket: 'tcp:127.0.0.1:7000', line: 'leader', timeout: 2000 }),
   view: (nodes) => ({ databases: [{ ...toyDatabase, electionTimer: null, replicas: nodes.map(buildReplica) }] }),

@@ -23,7 +23,7 @@ export function toyClient({ node: from, nodes, subnets, sockets }: ClientNode): 
         return response;
       };
       const keys = async () => (await query('keys')).split(' ').slice(1);
-      query('leader').then(() => events.serves('standalone'), events.ended);
+      query('leader').then(() => events.onRole('standalone'), events.onEnded);
       return {
         mark: async (series) => void (await query(`put ${series}/mark`)),
         write: async (series, n) => (await query(`put ${series}/${n} ${series}/mark`)) === 'ok',

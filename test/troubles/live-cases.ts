@@ -27,7 +27,7 @@ export const caseOptions = { timeout: 1_200_000, tags: ['independent'] };
  * Sets up a real backend for a test file, and returns a function that runs one case of `quorate recipe test` in this
  * process and returns its result and recorded moments. A lab that a case leaves intact is reused by the next case.
  */
-export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
+export function useCaseRunner({ recipe, recipeUnderTest, file }: RecipeSubject) {
   const { signal } = new AbortController();
   setMaxListeners(Infinity, signal);
   const tried = new Map<string, string>();
@@ -45,7 +45,7 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
     const names = await reserveTestLabNames();
     bench = new LabFixture({
       backend,
-      recipe: tested,
+      recipe: recipeUnderTest,
       request: { recipe: recipe.info.kind },
       nextName: () => names.next(),
       signal,
@@ -62,12 +62,12 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
     const moments: RecordedMoment[] = [];
     const witness = (moment: JudgedMoment) => void moments.push(recordMoment(moment));
     const context = {
-      recipe: tested,
+      recipe: recipeUnderTest,
       labFixture: bench,
       quick: false,
-      tried,
+      triedKills: tried,
       skipsSlowKills,
-      witness,
+      onJudgedMoment: witness,
       note: () => undefined,
     };
     const { ended, error } = await runCase(testCase, context, signal);

@@ -26,18 +26,18 @@ import { isInformationalWarning } from '../../shared/verdict/health.ts';
 
 // Every expectation comes from the trouble, or from what the real client got.
 
-function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
-  const moments = readRecording(tested.name, trouble.name).map((moment) => ({
+function replay({ recipe, recipeUnderTest }: RecipeSubject, trouble: Trouble) {
+  const moments = readRecording(recipeUnderTest.name, trouble.name).map((moment) => ({
     ...moment,
     view: replayView(recipe, moment.observed),
   }));
   const [healthy, staged, initialPoll] = moments;
   if (healthy?.is !== 'healthy' || staged?.is !== 'staged' || initialPoll?.is !== 'initial poll')
-    expect.fail(`The recording is incomplete. ${describeRecordingRenewal(tested.name)}`);
+    expect.fail(`The recording is incomplete. ${describeRecordingRenewal(recipeUnderTest.name)}`);
   const cast = new RoleAssignment(healthy.view, healthy);
   return {
     info: recipe.info,
-    tested,
+    tested: recipeUnderTest,
     trouble,
     cast,
     moments,

@@ -10,11 +10,11 @@ export interface RecipeSubject extends ChallengeRecipe {
   readonly series: readonly CaseSeries[];
 }
 
-function planAllCases(recipe: Recipe, { tested, file, troubles }: ChallengeRecipe): readonly CaseSeries[] {
+function planAllCases(recipe: Recipe, { recipeUnderTest, file, troubles }: ChallengeRecipe): readonly CaseSeries[] {
   const noFilter = { only: [], quick: false };
   const { basics, series } =
     file === null
-      ? planBuiltInTest(tested, recipe, troubles, noFilter)
+      ? planBuiltInTest(recipeUnderTest, recipe, troubles, noFilter)
       : planFolderTest(file, (_, line) => line, noFilter);
   return [{ cases: basics }, ...series];
 }

@@ -15,9 +15,9 @@ export interface CaptureOptions {
 
 const { seconds, bytes } = captureLimits;
 const optionRanges = {
-  for: { unit: 's', min: 1, max: seconds.most, fractions: true },
+  for: { unit: 's', min: 1, max: seconds.most, allowsFractions: true },
   // The size is an upper limit, so a value such as `1.1MiB` need not be a whole number of bytes.
-  'max-size': { unit: 'B', min: bytes.least, max: bytes.most, fractions: true },
+  'max-size': { unit: 'B', min: bytes.least, max: bytes.most, allowsFractions: true },
   count: { unit: '', min: 1, max: Number.MAX_SAFE_INTEGER },
 } as const;
 

@@ -87,7 +87,12 @@ async function requestChallenge(cli: CliContext, target: string | undefined, opt
 /** Waits until the challenge has been set up. @throws LabError 'command/failed' if the set-up failed */
 async function waitForSetUp(cli: CliContext, lab: string): Promise<ChallengeView> {
   const fits = (view: ChallengeView | null) => view?.state !== 'starting';
-  const view = await awaitFirstValue(cli, 'challenge', { lab }, { what: 'the trouble', timeout: setUpTimeoutMs, fits });
+  const view = await awaitFirstValue(
+    cli,
+    'challenge',
+    { lab },
+    { what: 'the trouble', timeout: setUpTimeoutMs, accepts: fits },
+  );
   if (view !== null && view.error === null) return view;
   throw new LabError('command/failed', 'The challenge could not be set up, so its lab was removed.', {
     detail: view?.error?.message ?? '',

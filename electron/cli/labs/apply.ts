@@ -65,7 +65,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   // If the file gives no node count, use the lab's count, without the nodes that its actions have added. Using the
   // recipe's default could remove nodes that nobody asked to remove.
   const nodes = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
-  const desiredRequest = readRequest({ ...input, nodes }, { recipes, taken: [] });
+  const desiredRequest = readRequest({ ...input, nodes }, { recipes, takenNames: [] });
   const { info } = getRequestedRecipe(desiredRequest, { recipes });
   // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
   const engineTarget =
@@ -217,7 +217,7 @@ async function pinLabRecipeVersion(
 ): Promise<{ readonly input: RequestInput; readonly otherVersion?: string }> {
   const recipes = withBaseDirectory(cli.recipes, resolve(dirname(path)));
   // The recipe that the file names, or null if that recipe cannot be loaded.
-  const fileRecipe = new ErrorCollector().of(() => findRecipe(input.recipe, { recipes }), null);
+  const fileRecipe = new ErrorCollector().attempt(() => findRecipe(input.recipe, { recipes }), null);
   // Only recipe folders have versions.
   const isBuiltInRecipe = fileRecipe !== null && fileRecipe.version === undefined;
   if (input.name === undefined || isBuiltInRecipe) return { input };

@@ -76,7 +76,7 @@ export async function readDeployInput(
   if (labFile !== null) {
     const validationErrors = checkLabFile(
       labFile,
-      { recipes: withBaseDirectory(cli.recipes, baseFolder), taken: [] },
+      { recipes: withBaseDirectory(cli.recipes, baseFolder), takenNames: [] },
       // `labFile.input` is null if the file names no readable recipe.
       { input: labFile.input && mergedInput, elsewhere: fieldsFromOptions },
     );

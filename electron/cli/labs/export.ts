@@ -30,7 +30,7 @@ export async function exportLab(cli: CliContext, lab: string): Promise<void> {
     printNote(cli, `warning: ${changeSinceDeploy} A lab from this file does not get it.`);
   // Validate the exported file as a deploy would.
   try {
-    readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, taken: [] });
+    readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, takenNames: [] });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     printNote(cli, `warning: The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);

@@ -52,10 +52,10 @@ export function parseWaitGoal(
   if (typeof condition === 'string') throw createGoalError(condition);
   if (condition.kind === 'view') throwIfInvalid(validateConditionPath(condition, { nodes: [], recipe: null, recipes }));
   else {
-    // `bare` is the command without its comments. `missing` names what is unclosed, such as a quote.
-    const { bare, missing } = scanShell(condition.command);
-    if (bare.trim() === '') throw createGoalError('This command is only a comment.');
-    if (missing !== null) throw createGoalError(`This command lacks ${missing}.`);
+    // `maskedText` is the command without its comments. `missingSyntax` names what is unclosed, such as a quote.
+    const { maskedText, missingSyntax } = scanShell(condition.command);
+    if (maskedText.trim() === '') throw createGoalError('This command is only a comment.');
+    if (missingSyntax !== null) throw createGoalError(`This command lacks ${missingSyntax}.`);
   }
   return { ...condition, text };
 }

@@ -7,7 +7,7 @@ import { awaitFirstValue } from '../first-value.ts';
 import { retryCommandUntilSuccess } from './wait-command.ts';
 import { checkWaitGoal, parseWaitGoal, explainUnmetGoal, type ViewGoal, type WaitControl } from './wait-goal.ts';
 
-const timeoutRange = { unit: 's', min: 0, max: 86_400, fractions: true } as const;
+const timeoutRange = { unit: 's', min: 0, max: 86_400, allowsFractions: true } as const;
 
 /** The options of `quorate wait`. */
 export interface WaitOptions {

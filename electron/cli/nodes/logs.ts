@@ -84,7 +84,7 @@ function formatLine({ at, untimed, node, file, text }: LogLine, fileColumnWidth:
   return `${untimed ? ' '.repeat(time.length) : time} ${node} ${file.padEnd(fileColumnWidth)}  ${text}`;
 }
 
-const ageRange = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit: true } as const;
+const ageRange = { unit: 'ms', min: 0, max: Infinity, allowsFractions: true, needsUnit: true } as const;
 
 /**
  * Parses `--since` into a timestamp. It is an age such as `10m`, or a time in ISO 8601, which is local if it has no

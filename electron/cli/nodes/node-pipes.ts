@@ -18,9 +18,9 @@ const startTimeoutMs = 15_000;
  * `listening` has the ports on which something listens in the node.
  */
 type PipeState =
-  | { readonly is: 'starting' }
-  | { readonly is: 'down'; readonly why: string }
-  | { readonly is: 'up'; readonly pipe: PortPipe; readonly listening: ReadonlySet<number> };
+  | { readonly kind: 'starting' }
+  | { readonly kind: 'down'; readonly reason: string }
+  | { readonly kind: 'up'; readonly pipe: PortPipe; readonly listening: ReadonlySet<number> };
 
 interface Events {
   /** The result of {@link NodePipes.findObstacle} may have changed. */
@@ -52,7 +52,7 @@ export class NodePipes extends EventEmitter<Events> {
   /** Starts maintaining a pipe to a node. Resolves when the first attempt has succeeded or failed. */
   async open(node: string): Promise<void> {
     if (this.#states.has(node)) return;
-    this.#states.set(node, { is: 'starting' });
+    this.#states.set(node, { kind: 'starting' });
     await this.#start(node);
   }
 
@@ -69,8 +69,8 @@ export class NodePipes extends EventEmitter<Events> {
    */
   findObstacle(node: string, port?: number): string | null {
     const state = this.#states.get(node);
-    if (state?.is === 'down') return state.why;
-    if (state?.is !== 'up') return `${node} has not responded yet.`;
+    if (state?.kind === 'down') return state.reason;
+    if (state?.kind !== 'up') return `${node} has not responded yet.`;
     return port === undefined || state.listening.has(port) ? null : `Nothing listens on port ${port} of ${node}.`;
   }
 
@@ -80,7 +80,7 @@ export class NodePipes extends EventEmitter<Events> {
    */
   connect(node: string, port: number, client: Socket): void {
     const state = this.#states.get(node);
-    if (state?.is === 'up') state.pipe.connect(port, client);
+    if (state?.kind === 'up') state.pipe.connect(port, client);
     else resetConnection(client);
   }
 
@@ -104,7 +104,7 @@ export class NodePipes extends EventEmitter<Events> {
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#activePipes.delete(node);
-      this.#setState(node, { is: 'down', why: error.message });
+      this.#setState(node, { kind: 'down', reason: error.message });
     }
   }
 
@@ -126,15 +126,15 @@ export class NodePipes extends EventEmitter<Events> {
         resolve();
       };
       const timeoutMessage = `${node} did not respond within ${timeoutMs / 1000} s.`;
-      const timer = setTimeout(() => setStateAndResolve({ is: 'down', why: timeoutMessage }), timeoutMs).unref();
+      const timer = setTimeout(() => setStateAndResolve({ kind: 'down', reason: timeoutMessage }), timeoutMs).unref();
       const pipe: PortPipe = new PortPipe(attached, {
-        listening: (listening) => setStateAndResolve({ is: 'up', pipe, listening }),
-        refused: (port, why) => this.emit('refused', `A connection to port ${port} of ${node} was reset: ${why}.`),
-        ended: (why) => {
+        onListening: (listening) => setStateAndResolve({ kind: 'up', pipe, listening }),
+        onRefused: (port, why) => this.emit('refused', `A connection to port ${port} of ${node} was reset: ${why}.`),
+        onEnded: (why) => {
           this.#activePipes.delete(node);
           setStateAndResolve({
-            is: 'down',
-            why:
+            kind: 'down',
+            reason:
               why === null ? `Quorate has lost its connection to ${node}.` : `Forwarding in ${node} has ended: ${why}.`,
           });
         },

@@ -27,14 +27,14 @@ export const buildPipeCommand = (
 /** The callbacks through which a {@link PortPipe} reports its state. */
 export interface PipeEvents {
   /** Reports the ports on which something listens in the node: once when the program starts, then at each change. */
-  listening(ports: ReadonlySet<number>): void;
+  onListening(ports: ReadonlySet<number>): void;
   /** A client was reset before it reached the server. @param why the reason, worded as the end of a sentence */
-  refused(port: number, why: string): void;
+  onRefused(port: number, why: string): void;
   /**
    * The program has exited. Called before the clients are reset.
    * @param why its error output or exit code; null if the node has died, or the connection to it broke
    */
-  ended(why: string | null): void;
+  onEnded(why: string | null): void;
 }
 
 /**
@@ -69,7 +69,7 @@ export class PortPipe {
     });
     attached.onEnd((code) => {
       const exitReason = code === null ? null : errorOutput.trim() || `exit code ${code}`;
-      events.ended(exitReason);
+      events.onEnded(exitReason);
       for (const connection of this.#connections.values()) connection.break();
     });
   }
@@ -81,7 +81,7 @@ export class PortPipe {
   connect(port: number, client: Socket): void {
     if (this.#connections.size >= maxConnectionsPerNode) {
       resetConnection(client);
-      return this.events.refused(port, `the limit of ${maxConnectionsPerNode} connections to one node is reached`);
+      return this.events.onRefused(port, `the limit of ${maxConnectionsPerNode} connections to one node is reached`);
     }
     const id = this.#nextId++;
     this.#connections.set(id, new PipedConnection(this.#channel, id, port, client));
@@ -94,10 +94,10 @@ export class PortPipe {
 
   #receive(type: string, id: number, bytes: Buffer): void {
     // A frame of type `L` lists the ports on which something listens.
-    if (type === 'L') return this.events.listening(new Set(bytes.toString().match(/\d+/g)?.map(Number)));
+    if (type === 'L') return this.events.onListening(new Set(bytes.toString().match(/\d+/g)?.map(Number)));
     const connection = this.#connections.get(id);
     // A frame of type `F` says why the connection to the server has failed.
-    if (type === 'F' && connection !== undefined) this.events.refused(connection.port, bytes.toString());
+    if (type === 'F' && connection !== undefined) this.events.onRefused(connection.port, bytes.toString());
     connection?.receive(type, bytes);
   }
 }

@@ -48,10 +48,10 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
   const jobs = readJobs(options);
   const quick = options.quick === true;
   const selection = { only: options.only.flatMap((names) => names.split(',')), quick };
-  const { tested, plan, file, approveAndGetHash } =
+  const { recipeUnderTest, plan, file, approveAndGetHash } =
     findBuiltInTarget(cli, target, selection) ?? (await loadFolderTarget(cli, target, selection, options));
   if (options.list) return listCases(cli, plan);
-  const { name } = tested;
+  const { name } = recipeUnderTest;
   const hash = await approveAndGetHash();
   await requireEngine(cli);
   const { on, vm } = options;
@@ -64,7 +64,7 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
   const progress = new TestProgress(cli);
   const { report, error } = await runRecipeTest(plan, {
     backend: createRecipeTestBackend(file, cli),
-    recipe: tested,
+    recipe: recipeUnderTest,
     request,
     jobs,
     quick,
@@ -89,7 +89,7 @@ export async function testRecipe(cli: CliContext, target: string, options: Recip
 
 /** The recipe under test, and the plan of the selected cases. */
 interface TestTarget {
-  readonly tested: RecipeUnderTest;
+  readonly recipeUnderTest: RecipeUnderTest;
   readonly plan: TestPlan;
   /** The parsed `recipe.yaml`, or null for a built-in recipe. */
   readonly file: RecipeFile | null;
@@ -105,7 +105,7 @@ function findBuiltInTarget({ recipes }: CliContext, target: string, selection: C
   if (recipe === undefined || troubles === undefined) return null;
   const tested = toRecipeUnderTest(recipe.info, troubles);
   const plan = planBuiltInTest(tested, recipe, troubles.troubles, selection);
-  return { tested, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
+  return { recipeUnderTest: tested, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
 }
 
 /** Reads a recipe folder, and plans its test. Approval is deferred, since `--list` needs none. */
@@ -118,7 +118,7 @@ async function loadFolderTarget(
   const review = await reviewRecipeFolder(cli, target);
   const { file, lineOf } = parseReviewedRecipeFile(review);
   const approveAndGetHash = async () => (await approveRecipeReview(cli, review, options)).hash;
-  return { tested: file, plan: planFolderTest(file, lineOf, selection), file, approveAndGetHash };
+  return { recipeUnderTest: file, plan: planFolderTest(file, lineOf, selection), file, approveAndGetHash };
 }
 
 /** Prints a hint if the machine is overloaded, since status scripts and failovers that wait for a CPU can time out. */

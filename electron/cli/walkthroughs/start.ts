@@ -50,7 +50,7 @@ export async function startWalkthrough(
       what: 'the snapshot of the first step',
       timeout: 900_000,
       // `work` is null once the walkthrough has nothing in progress.
-      fits: (value) => value === null || value.work === null,
+      accepts: (value) => value === null || value.work === null,
     },
   );
   if (view?.error) throw fromWireError(view.error);

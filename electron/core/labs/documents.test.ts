@@ -7,7 +7,7 @@ import { readRequest } from '../requests/request.ts';
 
 /** A lab with one node, described only by its labels. */
 function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay']): FoundResources {
-  const request = readRequest({ recipe: kind, name: 'a', nodes: 1 }, { recipes, taken: [] });
+  const request = readRequest({ recipe: kind, name: 'a', nodes: 1 }, { recipes, takenNames: [] });
   const labels = { [labelKeys.spec]: JSON.stringify(request) };
   return {
     missing: [],

@@ -18,7 +18,7 @@ export async function getLabDocuments(
   const found = await labs.find(lab);
   const request = readLabRequest(lab, found);
   const recipe = getLabRecipe(recipes, request, found);
-  if (recipe.documents === undefined) {
+  if (recipe.listDocuments === undefined) {
     throw new LabError(
       'input/invalid',
       `${lab} was not deployed with files: ${recipe.info.title} only uses commands.`,
@@ -34,5 +34,5 @@ export async function getLabDocuments(
     throw new LabError('engine/not-found', `The networks of ${lab} are missing.`, {
       fix: `Finish or destroy ${lab}.`,
     });
-  return { request, documents: recipe.documents({ request, subnets, found }) };
+  return { request, documents: recipe.listDocuments({ request, subnets, found }) };
 }

@@ -37,7 +37,7 @@ function opened() {
       leave();
       leave = incidents.follow('a');
     },
-    kept: () => incidents.written().then(() => [...kept.values()]),
+    kept: () => incidents.flush().then(() => [...kept.values()]),
   };
 }
 

@@ -69,7 +69,7 @@ export class IncidentRecorder {
   }
 
   /** Resolves when all pending incidents are stored. */
-  written(): Promise<void> {
+  flush(): Promise<void> {
     return this.#writing;
   }
 

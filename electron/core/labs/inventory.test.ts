@@ -59,9 +59,9 @@ it('lists again if a listing failed while the events continue', async ({ onTestF
   const none = () => undefined;
   const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
   await inventory.ensureListed();
-  expect(inventory.complete).toBe(false);
+  expect(inventory.isComplete).toBe(false);
   await vi.advanceTimersByTimeAsync(5000);
-  expect(inventory.complete).toBe(true);
+  expect(inventory.isComplete).toBe(true);
   inventory.close();
 });
 

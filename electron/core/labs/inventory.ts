@@ -88,12 +88,12 @@ export class EngineInventory {
   }
 
   /** Whether everything was listed at least once. Until then, only labs with events are known. */
-  get complete(): boolean {
+  get isComplete(): boolean {
     return this.#complete;
   }
 
   /** Why the last listing failed; empty if it succeeded. */
-  get missing(): readonly string[] {
+  get listingErrors(): readonly string[] {
     return this.#listingErrors;
   }
 

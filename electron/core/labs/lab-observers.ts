@@ -56,7 +56,7 @@ export class LabObservers {
   ) {
     const { lab, engine, recorder, records, now } = dependencies;
     const { beingTaken, watchHistory } = records;
-    recorder.observing(lab, true);
+    recorder.setObserving(lab, true);
     this.product = recipe.observe({ request: resources.request, engine, now, onChange, links: () => resources.links });
     this.startRoles =
       recipe.startsActive === undefined
@@ -102,7 +102,7 @@ export class LabObservers {
 
   close(): void {
     for (const source of [this.product, this.usage, this.snapshot, this.failedRepairs, this.openRuns]) source?.close();
-    this.dependencies.recorder.observing(this.dependencies.lab, false);
+    this.dependencies.recorder.setObserving(this.dependencies.lab, false);
   }
 
   /** Adds a snapshot to the flight recorder, unless it is a run of this backend, which records itself. */

@@ -129,7 +129,7 @@ test('nodes are shown as unreachable while the engine is, and the watch continue
 test('measures the usage of nodes for a viewer, but not for a run', async () => {
   await lab.labs.summaries();
   vi.useFakeTimers();
-  const release = lab.labs.hold('a');
+  const release = lab.labs.keepObserving('a');
   expect(lab.script.open).toBe(1);
   await vi.advanceTimersByTimeAsync(5000);
   expect(lab.engine.calls.filter((call) => call.startsWith('stats'))).toEqual([]);

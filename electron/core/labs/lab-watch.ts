@@ -31,7 +31,7 @@ export interface LabWatcher {
   /** Set if the watcher only needs one view, so that the observers close at once when it leaves. */
   readonly once?: boolean;
   /** For a watcher that only needs one view: whether that view can be made now. */
-  readonly awaits?: () => boolean;
+  readonly isReady?: () => boolean;
 }
 
 /** What views need to know about a run that begins or ends. */
@@ -102,7 +102,7 @@ export class LabWatch {
     return this.#hasExisted;
   }
 
-  get watched(): boolean {
+  get isWatched(): boolean {
     return this.#watchers.size > 0;
   }
 
@@ -148,10 +148,10 @@ export class LabWatch {
 
   /** Takes the engine's latest listing of the lab's containers and networks. */
   setFound(found: FoundResources): void {
-    this.#resources.update(found, { keepsLostNodes: this.#runId === null && this.watched });
+    this.#resources.update(found, { keepsLostNodes: this.#runId === null && this.isWatched });
     this.#hasExisted ||= !this.#resources.isEmpty;
     this.#observers?.openRuns?.poll();
-    if (this.watched || this.#observers !== null) this.#observe();
+    if (this.isWatched || this.#observers !== null) this.#observe();
     this.#changed();
   }
 
@@ -165,7 +165,7 @@ export class LabWatch {
     const view = this.#observers?.snapshot?.isKnown === false ? null : this.view();
     if (view !== null) watcher.onView(view);
     return () => {
-      if (!this.#watchers.delete(watcher) || this.watched) return;
+      if (!this.#watchers.delete(watcher) || this.isWatched) return;
       this.#closeTimer = setTimeout(() => this.#closeObservers(), watcher.once === true ? 0 : lingerMs);
       this.#closeTimer.unref();
     };
@@ -281,7 +281,7 @@ export class LabWatch {
   }
 
   #changed(): void {
-    if (this.watched || this.#observers !== null) this.#throttle.changed(this.#getViewDemand());
+    if (this.isWatched || this.#observers !== null) this.#throttle.schedule(this.#getViewDemand());
   }
 
   /**
@@ -290,9 +290,9 @@ export class LabWatch {
    */
   #getViewDemand(): ViewDemand {
     const watchers = [...this.#watchers];
-    const hasContinuousWatcher = watchers.some(({ awaits }) => awaits === undefined);
-    if (!this.watched || hasContinuousWatcher) return 'shown';
-    if (watchers.some(({ awaits }) => awaits?.() === true)) return 'awaited';
+    const hasContinuousWatcher = watchers.some(({ isReady }) => isReady === undefined);
+    if (!this.isWatched || hasContinuousWatcher) return 'shown';
+    if (watchers.some(({ isReady }) => isReady?.() === true)) return 'awaited';
     return this.settled ? 'shown' : 'unused';
   }
 

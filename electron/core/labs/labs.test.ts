@@ -109,7 +109,7 @@ test('with the scope `asked`, it lists other labs only when the list is needed',
   expect((await labs.summaries()).map(({ name }) => name)).toEqual(['a', 'b']);
 });
 
-test.for(['watchEvents', 'hold', 'setRun'] as const)(
+test.for(['watchEvents', 'keepObserving', 'setRun'] as const)(
   'with the scope `asked`, %s makes a lab known, so that its first cut is recorded',
   async (call, { onTestFinished }) => {
     lab.labs.close();

@@ -91,7 +91,7 @@ export class Labs {
     void this.#inventory.ensureAllListed().then(() => {
       if (!isSubscribed) return;
       this.#listListeners.add(onValue);
-      if (this.#inventory.missing.length === 0) onValue(this.#summaries());
+      if (this.#inventory.listingErrors.length === 0) onValue(this.#summaries());
     });
     return () => {
       isSubscribed = false;
@@ -139,7 +139,7 @@ export class Labs {
    * Keeps observing a lab during a run, so that its waits do not have to start the observers. Returns a
    * function that ends this.
    */
-  hold(lab: string): () => void {
+  keepObserving(lab: string): () => void {
     return this.#addWatcher(lab, { onView: () => undefined, onEnd: () => undefined, usage: false });
   }
 
@@ -151,8 +151,8 @@ export class Labs {
   }
 
   /** Returns the lab as it was at a given time. Also works for a destroyed lab, as long as its events are watched. */
-  past(lab: string, at: Millis): PastView {
-    return this.#recorder.past(lab, at);
+  getPastView(lab: string, at: Millis): PastView {
+    return this.#recorder.getPastView(lab, at);
   }
 
   /**
@@ -245,7 +245,7 @@ export class Labs {
 
   /** Passes a lab's new listing to its watch. If the lab is gone and no run is changing it, ends the watch instead. */
   #handleListing(lab: string, found: FoundResources): void {
-    this.#recorder.found(lab, found);
+    this.#recorder.recordListing(lab, found);
     const isGone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
     const watch = this.#watches.get(lab);
     if (!isGone) (watch ?? this.#getOrCreateWatch(lab)).setFound(found);
@@ -273,7 +273,7 @@ export class Labs {
       lab,
       engine: this.#engine,
       recipes: this.#recipes,
-      exitTracker: exitTracker,
+      exitTracker,
       recorder,
       now: this.#now,
       records: this.#records,
@@ -314,7 +314,7 @@ export class Labs {
 
   /** Schedules sending the list of labs to its listeners, unless that is already scheduled. */
   #listChanged(): void {
-    if (this.#listListeners.size === 0 || !this.#inventory.complete) return;
+    if (this.#listListeners.size === 0 || !this.#inventory.isComplete) return;
     this.#listTimer ??= setTimeout(() => {
       this.#listTimer = null;
       const list = this.#summaries();

@@ -8,7 +8,8 @@ const view = (at: number, leader: string, index = 1) =>
     name: 'a',
     databases: [{ id: 'nb', replicas: [{ node: leader, leads: true, index, observedAt: at }] }],
   }) as unknown as LabView;
-const leaderAt = (past: PastViews, at: number) => past.at(at, 1000).view?.databases[0]?.replicas[0]?.node ?? null;
+const leaderAt = (past: PastViews, at: number) =>
+  past.getViewAt(at, 1000).view?.databases[0]?.replicas[0]?.node ?? null;
 
 test('returns the last view before a moment, and how long it was valid', () => {
   const past = new PastViews();
@@ -21,16 +22,16 @@ test('returns the last view before a moment, and how long it was valid', () => {
     'node-2',
     'node-2',
   ]);
-  expect(past.at(50, 1000)).toEqual({ view: null, from: null, until: 100 });
-  expect(past.at(150, 1000)).toMatchObject({ from: 100, until: 200 });
-  expect(past.at(900, 1000)).toMatchObject({ from: 200, until: 1000 });
+  expect(past.getViewAt(50, 1000)).toEqual({ view: null, from: null, until: 100 });
+  expect(past.getViewAt(150, 1000)).toMatchObject({ from: 100, until: 200 });
+  expect(past.getViewAt(900, 1000)).toMatchObject({ from: 200, until: 1000 });
 });
 
 test('stores no view if only ages and figures changed, and no figures at all', () => {
   const past = new PastViews();
   past.store(view(100, 'node-1', 1));
   past.store(view(200, 'node-1', 2));
-  expect(past.at(250, 1000)).toMatchObject({
+  expect(past.getViewAt(250, 1000)).toMatchObject({
     from: 100,
     view: { at: 100, databases: [{ replicas: [{ index: null }] }] },
   });
@@ -43,8 +44,8 @@ test('returns no view for a time without observation', () => {
   past.pause(200);
   past.store(view(300, 'node-1'));
   expect([150, 250, 350].map((at) => leaderAt(past, at))).toEqual(['node-1', null, 'node-1']);
-  expect(past.at(250, 1000)).toEqual({ view: null, from: 200, until: 300 });
-  expect(past.at(60, 1000).from).toBeNull();
+  expect(past.getViewAt(250, 1000)).toEqual({ view: null, from: 200, until: 300 });
+  expect(past.getViewAt(60, 1000).from).toBeNull();
 });
 
 test('drops the oldest views above the limit', () => {

@@ -54,7 +54,7 @@ export class PastViews {
   }
 
   /** Returns the view that was valid at `moment`. @param now the end of the last view's validity */
-  at(moment: Millis, now: Millis): PastView {
+  getViewAt(moment: Millis, now: Millis): PastView {
     const nextIndex = this.#views.findIndex((stored) => stored.at > moment);
     const viewCountUpToMoment = nextIndex === -1 ? this.#views.length : nextIndex;
     const stored = this.#views[viewCountUpToMoment - 1];

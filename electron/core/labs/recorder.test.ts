@@ -54,12 +54,12 @@ test('always records disconnected networks, and marks when observation starts an
     attached: attached.map((network) => ({ network, address: '' })),
   });
   const found = (attached: string[]): FoundResources => ({ nodes: [node(attached)], networks: [], missing: [] });
-  recorder.found('a', found(['a-mgmt', 'a-underlay']));
-  recorder.found('a', found(['a-mgmt']));
-  recorder.observing('a', true);
-  recorder.observing('a', true);
-  recorder.found('a', found(['a-mgmt', 'a-underlay']));
-  recorder.observing('a', false);
+  recorder.recordListing('a', found(['a-mgmt', 'a-underlay']));
+  recorder.recordListing('a', found(['a-mgmt']));
+  recorder.setObserving('a', true);
+  recorder.setObserving('a', true);
+  recorder.recordListing('a', found(['a-mgmt', 'a-underlay']));
+  recorder.setObserving('a', false);
   recorder.engineEvent({ at: 2_000, kind: 'node', action: 'die', lab: 'a', name: 'node-1', id: 'x', exitCode: 137 });
   let record: readonly LabEvent[] = [];
   recorder.subscribe('a', (events) => (record = events));
@@ -89,8 +89,8 @@ test('records no cut while the networks of a new node are connected', () => {
     attached: attached.map((network) => ({ network, address: '' })),
   });
   const found = (one: FoundNode): FoundResources => ({ nodes: [one], networks: [], missing: [] });
-  recorder.found('a', found(node(['a-mgmt'], 'created')));
-  recorder.found('a', found(node(['a-mgmt', 'a-underlay'], 'running')));
+  recorder.recordListing('a', found(node(['a-mgmt'], 'created')));
+  recorder.recordListing('a', found(node(['a-mgmt', 'a-underlay'], 'running')));
   const record: LabEvent[] = [];
   recorder.subscribe('a', (events) => record.push(...events));
   expect(record).toEqual([]);
@@ -112,17 +112,17 @@ test('returns the lab as it was at a moment, and nothing for a time without obse
       logical,
     } as unknown as LabView);
   seen('unknown');
-  recorder.observing('a', true);
+  recorder.setObserving('a', true);
   seen('forming');
   now = 2_000;
   seen('complete');
   now = 3_000;
-  recorder.observing('a', false);
+  recorder.setObserving('a', false);
   now = 4_000;
-  const states = [900, 1_500, 2_500, 3_500].map((at) => recorder.past('a', at).view?.state ?? null);
+  const states = [900, 1_500, 2_500, 3_500].map((at) => recorder.getPastView('a', at).view?.state ?? null);
   expect(states).toEqual([null, 'forming', 'complete', null]);
-  expect(recorder.past('a', 3_500)).toEqual({ view: null, from: 3_000, until: 4_000 });
-  expect(recorder.past('elsewhere', 2_500)).toEqual({ view: null, from: null, until: 4_000 });
+  expect(recorder.getPastView('a', 3_500)).toEqual({ view: null, from: 3_000, until: 4_000 });
+  expect(recorder.getPastView('elsewhere', 2_500)).toEqual({ view: null, from: null, until: 4_000 });
 });
 
 function recordedKill(diedAt: number): FlightRecorder {
@@ -131,7 +131,7 @@ function recordedKill(diedAt: number): FlightRecorder {
     const view = labView({ name: 'a', nodes: 3, fate: node2 === null ? {} : { 2: node2 } });
     recorder.view({ ...view, at }, buildTestNetwork({ switches: [buildTestSwitch(node2 ?? 'running')] }));
   };
-  recorder.observing('a', true);
+  recorder.setObserving('a', true);
   see(1000, null);
   recorder.engineEvent({ at: diedAt, kind: 'node', action: 'die', lab: 'a', name: 'node-2', id: 'x', exitCode: 137 });
   see(9500, 'silent');
@@ -148,7 +148,7 @@ test.each([
   'if a node has died at %i and a view shows that at 10000, the past at %i has it %s',
   (diedAt, at, state, network) => {
     const recorder = recordedKill(diedAt);
-    expect(recorder.past('a', at).view?.nodes[1]?.state).toBe(state);
+    expect(recorder.getPastView('a', at).view?.nodes[1]?.state).toBe(state);
     expect(recorder.pastNetwork('a', at)?.switches[0]?.name).toBe(network);
   },
 );
@@ -157,9 +157,9 @@ test('records only the logical ports that are bound', () => {
   const recorder = new FlightRecorder(() => 0);
   const view = labView({ name: 'a', nodes: 3 });
   const unbound = { name: 'p', parent: 'ls0', type: '', addresses: [], node: null, up: false };
-  recorder.observing('a', true);
+  recorder.setObserving('a', true);
   recorder.view({ ...view, logical: { ...view.logical, ports: [...view.logical.ports, unbound] } });
-  expect(recorder.past('a', view.at).view?.logical.ports.map(({ name }) => name)).toEqual(['vm1', 'vm2', 'vm3']);
+  expect(recorder.getPastView('a', view.at).view?.logical.ports.map(({ name }) => name)).toEqual(['vm1', 'vm2', 'vm3']);
 });
 
 const source = { answers: true, node: 'node-1', socket: '' };
@@ -200,10 +200,10 @@ test.each([true, false])('records the changes of views, whether it keeps the vie
     LabView,
     LabView,
   ];
-  recorder.observing(before.name, true);
+  recorder.setObserving(before.name, true);
   for (const view of [before, after]) recorder.view(view);
   let record: readonly LabEvent[] = [];
   recorder.subscribe(before.name, (events) => (record = events));
   expect(actions(record)).toContain('leader');
-  expect(recorder.past(before.name, after.at).view !== null).toBe(keepsPast);
+  expect(recorder.getPastView(before.name, after.at).view !== null).toBe(keepsPast);
 });

@@ -103,7 +103,7 @@ export class FlightRecorder {
   }
 
   /** Records that the observation of a lab starts or ends. */
-  observing(lab: string, isObserving: boolean): void {
+  setObserving(lab: string, isObserving: boolean): void {
     const record = this.#getOrCreateRecord(lab);
     const wasObserving = record.changes !== null;
     if (isObserving === wasObserving) return;
@@ -137,9 +137,9 @@ export class FlightRecorder {
   }
 
   /** Returns the lab as it was at a given time. */
-  past(lab: string, at: Millis): PastView {
+  getPastView(lab: string, at: Millis): PastView {
     const now = this.now();
-    return this.#records.get(lab)?.past.at(at, now) ?? { view: null, from: null, until: now };
+    return this.#records.get(lab)?.past.getViewAt(at, now) ?? { view: null, from: null, until: now };
   }
 
   pastNetwork(lab: string, at: Millis): LogicalNetwork | null {
@@ -158,7 +158,7 @@ export class FlightRecorder {
   }
 
   /** Records which nodes were disconnected or reconnected since the engine's last listing. */
-  found(lab: string, found: FoundResources): void {
+  recordListing(lab: string, found: FoundResources): void {
     const record = this.#getOrCreateRecord(lab);
     // Ignore nodes that were never started: their networks are connected one after the other, which would look like a
     // reconnect.

@@ -24,7 +24,7 @@ export class ViewThrottle {
   constructor(private readonly send: () => void) {}
 
   /** Schedules the next view after a change, unless one is already due earlier. */
-  changed(demand: ViewDemand): void {
+  schedule(demand: ViewDemand): void {
     const now = performance.now();
     const dueAt = {
       shown: this.#earliestShownAt,

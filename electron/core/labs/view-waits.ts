@@ -45,7 +45,7 @@ export function waitForSettledView(lab: string, watch: LabWatch, options: Settle
     unsubscribe = watch.add({
       usage: options.usage === true,
       once: options.once === true,
-      awaits: isSettled,
+      isReady: isSettled,
       onView: (view) => {
         latestView = view;
         if (isSettled()) queueMicrotask(finish);

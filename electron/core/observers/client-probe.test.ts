@@ -86,7 +86,7 @@ test('asks from no node that a cut link keeps from the server', async () => {
 });
 
 test('a refused write is an outage with the words of the server, once it has lasted', async () => {
-  const { after, part } = probing(({ writes }) => writes && Promise.reject(refused));
+  const { after, part } = probing(({ acceptsWrites }) => acceptsWrites && Promise.reject(refused));
   expect((await after(1500)).warnings).toEqual([]);
   expect(part.waiting).toBe(true);
   const { database, warnings } = await after(2000);
@@ -114,7 +114,9 @@ test('a client that hangs is not taken for a broken server', async () => {
 });
 
 test('a failure is not kept for the next leader, and nothing is asked after the end', async () => {
-  const { after, part, tried } = probing(({ node, writes }) => node === 'node-1' && writes && Promise.reject(refused));
+  const { after, part, tried } = probing(
+    ({ node, acceptsWrites }) => node === 'node-1' && acceptsWrites && Promise.reject(refused),
+  );
   expect((await after(4000)).database.outage).toBeDefined();
   expect((await after(1, 'node-2')).database.outage).toBeUndefined();
   part.close();
@@ -178,7 +180,7 @@ test('a wrong address stays wrong for the other clients when one is repaired', a
   let wrong = names;
   const attempt = ({ address }: ClientAttempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
   const configured = (from: string) => (wrong.includes(from) ? 'tcp:wrong' : undefined);
-  const { after } = probing(attempt, {}, noLinks, undefined, { configured });
+  const { after } = probing(attempt, {}, noLinks, undefined, { getConfiguredAddress: configured });
   expect((await after(5000)).warnings).toHaveLength(1);
   wrong = names.slice(1);
   expect((await after(0)).warnings).toHaveLength(1);
@@ -195,6 +197,8 @@ test('when one server begins to fail, the others are asked at once, so an outage
 test('one client with a wrong address gets a warning, and is no outage', async () => {
   const attempt = ({ address }: ClientAttempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
   const configured = (from: string) => (from === 'node-3' ? 'tcp:wrong' : undefined);
-  const { database, warnings } = await probing(attempt, {}, noLinks, undefined, { configured }).after(5000);
+  const { database, warnings } = await probing(attempt, {}, noLinks, undefined, {
+    getConfiguredAddress: configured,
+  }).after(5000);
   expect([canWriteTo(database, []), warnings.map(({ quote }) => quote?.node)]).toEqual([{ can: true }, ['node-3']]);
 });

@@ -22,7 +22,7 @@ export interface ClientTarget {
   /** E.g. `tcp:172.28.31.11:6641`. */
   readonly address: string;
   /** True if the server currently accepts writes. */
-  readonly writes: boolean;
+  readonly acceptsWrites: boolean;
   /** Set if this is not the server's usual address: the nodes whose clients are configured with it. */
   readonly configuredOn?: readonly string[];
   /** Set if this target tests one client's own login: the node of that client. See {@link ClientProbe.hasOwnLogin}. */
@@ -59,7 +59,7 @@ export interface ClientProbe {
    * Returns the address that the client on a node is configured with, if that differs from `getAddress`. Such clients
    * are tried separately, but only with the server that accepts writes.
    */
-  configured?(from: string, target: ClientTarget): string | undefined;
+  getConfiguredAddress?(from: string, target: ClientTarget): string | undefined;
   /**
    * Set if the client on each node has its own login or certificate, so one that works says nothing about the others.
    */
@@ -157,8 +157,8 @@ class ClientPaths implements ObserverPart {
     // If all such servers fail, the writer is the first of them.
     const forwardsWrites = database.traits.forwardsWrites === true;
     const writers = sharedPaths
-      .filter(({ target }) => target.writes || forwardsWrites)
-      .toSorted((a, b) => Number(b.target.writes) - Number(a.target.writes));
+      .filter(({ target }) => target.acceptsWrites || forwardsWrites)
+      .toSorted((a, b) => Number(b.target.acceptsWrites) - Number(a.target.acceptsWrites));
     const writer = writers.find(({ path }) => !isFailing(path)) ?? writers[0];
     const writerResult = writer?.path.result ?? null;
     this.#hasEverWorked ||= writerResult?.error === null;
@@ -209,7 +209,7 @@ class ClientPaths implements ObserverPart {
       const address = this.probe.getAddress(replica, writes);
       return address === null || this.#listPreferredClients(node).length === 0
         ? []
-        : this.#expandTarget({ node, address, writes });
+        : this.#expandTarget({ node, address, acceptsWrites: writes });
     });
   }
 
@@ -229,13 +229,15 @@ class ClientPaths implements ObserverPart {
     }));
     const { hasOwnLogin = false, sharesLogins = false } = this.probe;
     const loginTargets =
-      usual.writes && hasOwnLogin && !sharesLogins ? possibleClients.map((loginOf) => ({ ...usual, loginOf })) : [];
+      usual.acceptsWrites && hasOwnLogin && !sharesLogins
+        ? possibleClients.map((loginOf) => ({ ...usual, loginOf }))
+        : [];
     const isUsualAddressUsed = this.#listTargetClients(usual).length > 0;
     return [...(isUsualAddressUsed ? [usual] : []), ...configuredTargets, ...loginTargets];
   }
 
   #getConfiguredAddress(from: string, target: ClientTarget): string | undefined {
-    return target.writes ? this.probe.configured?.(from, target) : undefined;
+    return target.acceptsWrites ? this.probe.getConfiguredAddress?.(from, target) : undefined;
   }
 
   /**
@@ -279,7 +281,7 @@ class ClientPaths implements ObserverPart {
     const { lab, probe } = this;
     const isUsualTarget = (target.loginOf ?? target.configuredOn) === undefined;
     return new ClientPath({
-      frequency: target.writes && target.loginOf === undefined ? 'often' : 'rarely',
+      frequency: target.acceptsWrites && target.loginOf === undefined ? 'often' : 'rarely',
       // A refusal may be due to one client's login, so the client on the server's own node then repeats the attempt.
       witness: probe.hasOwnLogin === true && isUsualTarget ? target.node : undefined,
       clients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
@@ -288,7 +290,7 @@ class ClientPaths implements ObserverPart {
         return probe.attempt({ ...target, from, sockets, timeout: attemptTimeoutMs * sockets.timeoutFactor });
       },
       now: lab.now,
-      onChange: lab.changed,
+      onChange: lab.reportChange,
       // The same fault may keep clients from the other servers, whose next check can be 20 s away.
       onFirstFailure: () => this.#paths.forEach((path) => path.checkNow()),
     });
@@ -325,9 +327,9 @@ class ClientPaths implements ObserverPart {
   }
 
   #buildWarning({ id, title, traits }: DatabaseView, failure: ClientFailure): Warning {
-    const { node, address, writes, error, quote } = failure;
+    const { node, address, acceptsWrites, error, quote } = failure;
     const isRefusal = error.code === 'source/unreadable';
-    const refusedVerb = writes || traits.forwardsWrites === true ? 'write to' : 'use';
+    const refusedVerb = acceptsWrites || traits.forwardsWrites === true ? 'write to' : 'use';
     const verb = isRefusal ? refusedVerb : 'reach';
     return {
       code: isRefusal ? 'client/refused' : 'client/unreachable',

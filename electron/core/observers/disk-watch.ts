@@ -17,11 +17,11 @@ const pollTimesMs = { timeout: 3000, interval: 1000 };
  * @returns a function that adds them to a recipe's observations
  */
 export function watchDisks(lab: ObservedLab): (observations: Observations) => Observations {
-  const sources = lab.sources((options) => new DiskSource(options));
+  const sources = lab.openSources((options) => new DiskSource(options));
   return (observations) => {
     const disks = new Map(
       lab.nodes.names.flatMap((node) => {
-        const faults = sources.of(node)?.faults ?? null;
+        const faults = sources.get(node)?.faults ?? null;
         return faults === null ? [] : [[node, faults] as const];
       }),
     );

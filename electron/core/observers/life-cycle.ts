@@ -61,9 +61,9 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
 
 /**
  * Runs one watch and its parts, which are helpers such as sources and probes. The watch registers parts through `add`,
- * `sources` and `nest`. This class then passes each new list of nodes to the parts (`follow`), reports their changes
- * (`changed`), and closes them. It is `settled` when all parts have their first results, and `waiting` while any part
- * may soon raise a warning.
+ * `sources` and `nestWatch`. This class then passes each new list of nodes to the parts (`follow`), reports their
+ * changes (`reportChange`), and closes them. It is `settled` when all parts have their first results, and `waiting`
+ * while any part may soon raise a warning.
  */
 class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
@@ -87,7 +87,7 @@ class LifeCycle implements ObservedLab {
     this.request = context.request;
     this.engine = context.engine;
     this.now = context.now;
-    this.#debouncer = this.add(new ProblemDebouncer(this.changed));
+    this.#debouncer = this.add(new ProblemDebouncer(this.reportChange));
     this.#watch = this.add(open(this));
   }
 
@@ -101,7 +101,7 @@ class LifeCycle implements ObservedLab {
   readonly sockets = (id: string): NodeSockets => this.shared.getForNode(id);
 
   /** Lets each part react to a change, and then requests a new view at once, in place of any delayed view. */
-  readonly changed = (): void => {
+  readonly reportChange = (): void => {
     this.#cancelDelayedView?.();
     this.#cancelDelayedView = null;
     if (this.#isMuted || this.#closed) return;
@@ -111,8 +111,8 @@ class LifeCycle implements ObservedLab {
   };
 
   /** Reports a response that changed nothing. The new view is delayed, unless a real change comes first. */
-  readonly confirmed = (): void => {
-    if (!this.#closed) this.#cancelDelayedView ??= nodeTimers.after(confirmDelayMs, this.changed);
+  readonly reportUnchanged = (): void => {
+    if (!this.#closed) this.#cancelDelayedView ??= nodeTimers.after(confirmDelayMs, this.reportChange);
   };
 
   add<P extends ObserverPart>(part: P): P {
@@ -124,8 +124,8 @@ class LifeCycle implements ObservedLab {
    * Maintains one source on each node that `includes` accepts. A source is frozen (stops polling) while its node is
    * paused.
    */
-  sources<S extends ObserverSource>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
-    const { now, changed: onChange } = this;
+  openSources<S extends ObserverSource>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
+    const { now, reportChange: onChange } = this;
     const sources = new NodeSources((node) =>
       open({ node: node.name, sockets: this.sockets(node.id), now, onChange }, node),
     );
@@ -134,10 +134,10 @@ class LifeCycle implements ObservedLab {
         const nodes = toWatchedNodes(this.nodes.all.filter(includes));
         sources.set(nodes);
         // While the engine does not respond, the state of its nodes is unknown, so their sources stay as they are.
-        for (const { name, state } of nodes) if (state !== 'unreachable') sources.of(name)?.freeze(state === 'paused');
+        for (const { name, state } of nodes) if (state !== 'unreachable') sources.get(name)?.freeze(state === 'paused');
       },
       get settled() {
-        return sources.nodes.every(({ name, state }) => state !== 'running' || sources.of(name)?.settled !== false);
+        return sources.nodes.every(({ name, state }) => state !== 'running' || sources.get(name)?.settled !== false);
       },
       close: () => sources.close(),
     });
@@ -145,8 +145,8 @@ class LifeCycle implements ObservedLab {
   }
 
   /** Runs another watch on some of the nodes, and returns a function that gets its observations. */
-  nest(open: OpenWatch, includes: NodeFilter = () => true): () => Observations {
-    const inner = new LifeCycle({ ...this.context, onChange: this.changed }, this.shared, open);
+  nestWatch(open: OpenWatch, includes: NodeFilter = () => true): () => Observations {
+    const inner = new LifeCycle({ ...this.context, onChange: this.reportChange }, this.shared, open);
     this.add({
       follow: () => inner.follow(this.nodes.all.filter(includes)),
       get settled() {
@@ -167,7 +167,7 @@ class LifeCycle implements ObservedLab {
     this.#isMuted = true;
     for (const part of this.#parts) part.follow?.(watched);
     this.#isMuted = false;
-    this.changed();
+    this.reportChange();
   }
 
   current(): Observations {

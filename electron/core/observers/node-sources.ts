@@ -50,7 +50,7 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
     return [...this.#entries.values()].map(({ source }) => source);
   }
 
-  of(node: string): S | undefined {
+  get(node: string): S | undefined {
     return this.#entries.get(node)?.source;
   }
 
@@ -90,7 +90,7 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
   /** Whether a node's initial poll is still pending, so that it is too early to call the node unresponsive. */
   asking(node: string): boolean {
     const state = this.#nodes.find((one) => one.name === node)?.state;
-    return state === 'running' && this.#runningSinceStart?.has(node) === true && this.of(node)?.asking === true;
+    return state === 'running' && this.#runningSinceStart?.has(node) === true && this.get(node)?.asking === true;
   }
 
   close(): void {

@@ -146,7 +146,7 @@ describe('a nested watch', () => {
       (inner?: OpenWatch): OpenWatch =>
       (lab) => {
         const seen = pollNodes(lab, { probe: ({ sockets }) => text(sockets.stream(`file:${file}`)) });
-        const nested = inner === undefined ? () => nothing : lab.nest(inner);
+        const nested = inner === undefined ? () => nothing : lab.nestWatch(inner);
         return { current: () => ({ ...nothing, clients: [seen()[0]?.report ?? '', ...(nested().clients ?? [])] }) };
       };
     const { observer } = watch(observeWith(reading(reading(reading()))), node.engine);
@@ -159,13 +159,13 @@ describe('a nested watch', () => {
 
   it('gets only its own nodes, is waited for, and is part of the same single change', () => {
     const inner: OpenWatch = (lab) => ({
-      follow: lab.changed,
+      follow: lab.reportChange,
       settled: false,
       waiting: true,
       current: () => ({ ...nothing, clients: lab.nodes.names }),
     });
     const { observer, views } = watch(
-      observeWith((lab) => ({ current: lab.nest(inner, ({ node }) => node !== 'n2') })),
+      observeWith((lab) => ({ current: lab.nestWatch(inner, ({ node }) => node !== 'n2') })),
     );
     observer.nodes([found('n1'), found('n2')]);
     expect(views.map(({ clients }) => clients)).toEqual([['n1']]);
@@ -182,12 +182,12 @@ it('gives one view for many answers that contain nothing new, and none if a chan
   const labs: Parameters<OpenWatch>[0][] = [];
   const { observer, views } = watch(observeWith((lab) => (labs.push(lab), { current: () => nothing })));
   observer.nodes([found('n1')]);
-  for (let answer = 0; answer < 10; answer++) labs[0]?.confirmed();
+  for (let answer = 0; answer < 10; answer++) labs[0]?.reportUnchanged();
   expect(views).toHaveLength(1);
   await vi.advanceTimersByTimeAsync(5000);
   expect(views).toHaveLength(2);
-  labs[0]?.confirmed();
-  labs[0]?.changed();
+  labs[0]?.reportUnchanged();
+  labs[0]?.reportChange();
   await vi.advanceTimersByTimeAsync(5000);
   expect(views).toHaveLength(3);
 });

@@ -80,21 +80,21 @@ export interface ObservedLab {
    */
   readonly sockets: (id: string) => NodeSockets;
   /** Reports that the observations have changed. */
-  readonly changed: () => void;
+  readonly reportChange: () => void;
   /**
    * Reports a response that equals the last one. Only timestamps change, so many of these are batched into one view.
    */
-  readonly confirmed: () => void;
+  readonly reportUnchanged: () => void;
   /** Includes a part in the life cycle. Parts are called in the order in which they were added, the watch last. */
   add<P extends ObserverPart>(part: P): P;
   /**
    * Maintains one source on each node, or on the nodes that `includes` accepts. A source is opened when its node
    * starts, and frozen while its node is paused. The observer is not settled until every source has a first result.
    */
-  sources<S extends ObserverSource>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
+  openSources<S extends ObserverSource>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
   /**
    * Observes another product in the same lab, on all nodes or on those that `includes` accepts.
    * @returns a function for its current observations
    */
-  nest(open: OpenWatch, includes?: NodeFilter): () => Observations;
+  nestWatch(open: OpenWatch, includes?: NodeFilter): () => Observations;
 }

@@ -137,7 +137,7 @@ class PeerProbe implements ObserverPart {
       const host = findNodeAddress(nodes.findByName(to), links.mainNetwork ?? 'mgmt');
       if (port === undefined || host === null) return [];
       return followers.flatMap(({ node: from }) => {
-        const { loss, roundTripMs } = links.between(from, to, { port });
+        const { loss, roundTripMs } = links.getQuality(from, to, { port });
         const hasLinkFault = loss + roundTripMs > 0;
         return from === to || hasLinkFault ? [] : { database, from, to, address: `${host}:${port}` };
       });
@@ -171,11 +171,11 @@ class PeerProbe implements ObserverPart {
     };
     const frequency = check.isCheap ? 'often' : 'rarely';
     return new ClientPath({
-      frequency: frequency,
+      frequency,
       clients: () => [route.from],
       attempt,
       now: lab.now,
-      onChange: lab.changed,
+      onChange: lab.reportChange,
     });
   }
 }

@@ -13,7 +13,7 @@ export interface NodePoll<Report> {
    */
   probe(node: { readonly node: string; readonly sockets: NodeSockets }): Promise<Report>;
   /** Milliseconds between two polls; 1000 if absent. */
-  readonly every?: number;
+  readonly intervalMs?: number;
 }
 
 /** A node, with the result of polling it. */
@@ -29,10 +29,10 @@ export interface NodePollResult<Report> extends WatchedNode {
 
 /** Polls all nodes of a lab. @returns a function that gives the latest result for each */
 export function pollNodes<Report>(lab: ObservedLab, poll: NodePoll<Report>): () => readonly NodePollResult<Report>[] {
-  const sources = lab.sources((options) => new ProbeSource(options, poll));
+  const sources = lab.openSources((options) => new ProbeSource(options, poll));
   return () =>
     sources.nodes.map((node) => {
-      const source = sources.of(node.name);
+      const source = sources.get(node.name);
       return {
         ...node,
         answers: node.state === 'running' && source?.answers === true,
@@ -79,6 +79,6 @@ class ProbeSource<Report> extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    return this.query.every ?? 1000;
+    return this.query.intervalMs ?? 1000;
   }
 }

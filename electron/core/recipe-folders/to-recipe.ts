@@ -70,12 +70,14 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     ...(data && { data: buildFolderRecipeData(file, data) }),
     ...(diskParts.length > 0 && { disk: { parts: diskParts } }),
     ...(canary === null ? {} : { canary }),
-    copies: (lab) => new FolderReplicaComparer(file, lab),
+    createComparer: (lab) => new FolderReplicaComparer(file, lab),
     observe: createStatusObserver(file),
     logs: listRecipeLogs(file),
     ports: () => listKnownPorts(file),
     // Matches exactly the name of one of the recipe's programs, or of Quorate's own helpers in the node.
-    programs: new RegExp(`^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`),
+    programPattern: new RegExp(
+      `^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`,
+    ),
     // A node is idle once no script of a step runs in it. The timeout is in seconds.
     waitUntilIdle: waitForExitCommand('run-script', 180),
     respondsUnformed: true,

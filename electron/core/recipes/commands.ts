@@ -51,4 +51,4 @@ export const waitForExitCommand =
  * the first one in this list.
  */
 export const runConcurrently = (steps: readonly Step[]): readonly Step[] =>
-  steps.map((step, index) => (index > 0 && step.kind === 'commands' ? { ...step, beside: true } : step));
+  steps.map((step, index) => (index > 0 && step.kind === 'commands' ? { ...step, runsWithPrevious: true } : step));

@@ -127,7 +127,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
         },
       );
     }
-    const { voters, left: respondingVoters, needed, hasQuorum } = getQuorumAfterLeave(quorum, node);
+    const { voters, workingVoters: respondingVoters, needed, hasQuorum } = getQuorumAfterLeave(quorum, node);
     if (voters === 0) {
       throw new LabError('input/invalid', `${database.short} would lose its quorum: ${node} is its only voter.`, {
         field: 'node',

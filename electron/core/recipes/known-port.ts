@@ -12,7 +12,7 @@ export interface KnownPort {
   /** Set if the product encrypts this traffic with its own scheme instead of TLS. */
   readonly encrypted?: true;
   /** Makes a reader for one direction of a TCP connection. */
-  readonly messages?: () => MessageReader;
+  readonly createMessageReader?: () => MessageReader;
   /**
    * For a tunnel: describes the header of a datagram, and returns the Ethernet frame in it. Returns null if it contains
    * no frame.

@@ -84,7 +84,7 @@ export interface NodeKind {
   readonly pids: number;
   readonly environment?: (addresses: NodeAddresses) => Readonly<Record<string, string>>;
   /** Returns the host name of a node, and its entries for /etc/hosts. */
-  readonly names?: (addresses: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
+  readonly getHostNames?: (addresses: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
   /** A folder that is stored in a volume, so that the container can be replaced by one with another image. */
   readonly data?: string;
   /** If true, new containers reuse the existing volumes. */
@@ -111,7 +111,7 @@ export function nodesStep(
     // 12 seconds for each node, but at least two minutes.
     timeout: Math.max(120_000, nodes.length * 12_000),
     nodes: nodes.map((addresses) => nodeSpec(request, addresses, kind)),
-    ...(first === undefined ? {} : { first }),
+    ...(first === undefined ? {} : { startFirst: first }),
   };
 }
 
@@ -126,7 +126,7 @@ export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: No
     name: `${request.name}-${node}`,
     lab: request.name,
     node,
-    ...kind.names?.(addresses),
+    ...kind.getHostNames?.(addresses),
     image: kind.image,
     networks,
     needs: kind.needs,

@@ -30,9 +30,9 @@ export interface ActionRequest extends LabContext {
   /** Tag of `Recipe.upgrade.image`, if the recipe has one. */
   readonly nextImage?: string;
   /** Nodes whose containers already have that image. */
-  readonly upgraded?: readonly string[];
+  readonly upgradedNodes?: readonly string[];
   /** Set on a retry: the plan then leaves out what the first attempt has done. */
-  readonly again?: true;
+  readonly isRetry?: true;
   /**
    * Set if an earlier attempt of the action passed its checks and was then interrupted: the nodes that this attempt was
    * going to delete (`RecipeAction.listDeletedNodes`).

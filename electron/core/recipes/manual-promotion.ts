@@ -9,7 +9,7 @@ export interface ManualRoleNames {
   /** The role that accepts writes, e.g. `primary`. */
   readonly active: string;
   /** The plural of that role, to follow "are", e.g. `primaries`. */
-  readonly several: string;
+  readonly activePlural: string;
   /** The role that replicates, e.g. `standby`. */
   readonly follower: string;
   /** A sentence that says how to resolve split brain (several active servers). */
@@ -37,7 +37,7 @@ export function requireSingleActive(database: DatabaseView | undefined, roleName
   const [node, secondLeader] = leaders;
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
   if (secondLeader !== undefined)
-    throw refuse(`${formatList(leaders)} are ${roleNames.several} now.`, roleNames.endSplit);
+    throw refuse(`${formatList(leaders)} are ${roleNames.activePlural} now.`, roleNames.endSplit);
   if (node !== undefined) return node;
   const unresponsive = database?.replicas.find(mayBeActive);
   if (unresponsive === undefined)
@@ -58,7 +58,7 @@ export function checkActiveWithFollowers(
   checkFollower: (node: string) => string | null,
 ): string | null {
   const { state, leader, leaders } = getQuorum(database);
-  if (state === 'split') return `${formatList(leaders)} are ${roleNames.several}`;
+  if (state === 'split') return `${formatList(leaders)} are ${roleNames.activePlural}`;
   if (state === 'unknown') return `it is unknown which server is the ${roleNames.active}`;
   if (leader === null) return `there is no ${roleNames.active}`;
   for (const node of nodes) {

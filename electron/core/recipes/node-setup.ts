@@ -10,14 +10,16 @@ import { getDeployedVersion } from './versions.ts';
 type SetupRecipe = Pick<Recipe, 'image' | 'versions' | 'disk'>;
 
 /**
- * Returns the name of the image with which the nodes of a lab are created. `versions.other` is the version (`previous`
- * or `current`) that the recipe's default image does not contain.
+ * Returns the name of the image with which the nodes of a lab are created. `versions.secondImage` is the version
+ * (`previous` or `current`) that the recipe's default image does not contain.
  */
 export const getNodeImageName = (
   { image, versions }: SetupRecipe,
   request: Pick<LabContext['request'], 'settings'>,
 ): string =>
-  versions !== undefined && getDeployedVersion(versions, request) === versions.other.is ? versions.other.image : image;
+  versions !== undefined && getDeployedVersion(versions, request) === versions.secondImage.version
+    ? versions.secondImage.image
+    : image;
 
 /**
  * Adapts a plan to the settings `version` and `diskFaults`: selects the image, and inserts a setup step after each step
@@ -58,7 +60,7 @@ function buildSetupStep(
   const versionsToInstall = isUpgrading ? versions : undefined;
   // A node is new if the step replaces its container, or its container has never been started.
   const isNew = (node: string) =>
-    step.replaces?.includes(node) === true ||
+    step.replacedNodes?.includes(node) === true ||
     resources.nodes.every((one) => one.node !== node || one.state === 'created');
   const listInstallCommands = (node: string) => (isNew(node) ? (versionsToInstall?.install?.(node) ?? []) : []);
   const chains = step.nodes

@@ -71,7 +71,7 @@ export interface Recipe {
    * Returns the comparer with which the guard checks the replicas of a database without a quorum. If it is missing,
    * every change of a primary needs `force`.
    */
-  copies?(lab: LabContext): ReplicaComparer;
+  createComparer?(lab: LabContext): ReplicaComparer;
   /** How `quorate data` saves and loads the database. If this is missing, both are refused. */
   readonly data?: RecipeData;
   /** Present if a lab can start on an older version, and be upgraded. */
@@ -88,11 +88,11 @@ export interface Recipe {
    */
   ports?(request: LabRequest): readonly KnownPort[];
   /** Matches the names of the product's programs. Walkthroughs use it to tell commands from prose. */
-  readonly programs?: RegExp;
+  readonly programPattern?: RegExp;
   /** Present if blocks of SQL in walkthroughs can run. */
   readonly sql?: SqlClient;
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
-  documents?(lab: Pick<LabContext, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
+  listDocuments?(lab: Pick<LabContext, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**
    * Returns a command that waits in a node until the commands of a killed backend have exited, and prints those that
    * are running. It fails if they take too long. Needed if such commands could disturb the next plan.
@@ -237,9 +237,9 @@ export interface CanarySpec {
 /** How an experiment uses the recipe's actions to promote a standby, and to repair the split brain afterwards. */
 export interface ManualFailover {
   /** Id of the action that promotes its node. */
-  readonly promote: string;
+  readonly promoteActionId: string;
   /** Returns the action that makes a node follow `survivor`. @param leads whether the node accepts writes, too */
-  follow(
+  chooseFollowAction(
     node: string,
     survivor: string,
     leads: boolean,
@@ -252,8 +252,8 @@ export interface ManualFailover {
   /** Computes a digest of a replica's data. Missing if replicas cannot be compared without the rows of test clients. */
   readonly digest?: ReplicaDigester;
   /**
-   * Returns the commands that make an old primary read-only (`hold`), and those that undo this (`release`). `follow`
-   * and `rejoin` still work on a held node.
+   * Returns the commands that make an old primary read-only (`hold`), and those that undo this (`release`).
+   * `chooseFollowAction` and `rejoin` still work on a held node.
    */
   readonly holdWrites?: (node: string) => {
     readonly hold: readonly NodeCommand[];

@@ -25,7 +25,7 @@ export interface QuorumRecovery {
   readonly comparedByFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
   readonly disposableDatabases: readonly string[];
-  copies(request: NodeActionRequest): ReplicaComparer;
+  createComparer(request: NodeActionRequest): ReplicaComparer;
   /**
    * Returns the steps that make the survivor (`request.node`) the only voter. Steps that are checks run first. The
    * other steps run once the lost members are turned off, and run again after an interruption.
@@ -105,9 +105,9 @@ function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, node
   };
   const guarded = {
     changes: requireView(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
-    copies: recovery.copies(request),
+    comparer: recovery.createComparer(request),
     consent: getActionConsent(recoverQuorumId, request),
-    instead: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
+    advice: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
   };
   return guardSteps('compare', guarded, `Check that ${survivor} has every write`);
 }

@@ -12,5 +12,5 @@ export function resolveNodeSetting(
   except: readonly string[] = [],
 ): string {
   const lab = view ?? { name: request.name, nodes: found.nodes.map(({ node }) => ({ name: node })), databases: [] };
-  return resolveNode(lab, String(settings[key] ?? '').trim(), { except, field: `settings.${key}` }).node;
+  return resolveNode(lab, String(settings[key] ?? '').trim(), { exceptNodes: except, field: `settings.${key}` }).node;
 }

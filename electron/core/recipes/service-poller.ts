@@ -135,10 +135,10 @@ export class ServicePoller implements ObserverPart {
     const pollAgain = () => {
       if (lab.now() - polled.lastRequestedAt <= timesMs.linger) return void this.#poll(node, polled);
       this.#forget(node);
-      lab.changed();
+      lab.reportChange();
     };
     polled.cancelNextPoll = nodeTimers.after(isInconclusive(polled) ? timesMs.quick : timesMs.usual, pollAgain);
-    lab.changed();
+    lab.reportChange();
   }
 
   /** Runs the script in a node. Returns null if the node does not respond, which its status already shows. */

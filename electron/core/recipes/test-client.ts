@@ -73,14 +73,14 @@ export type ServerRole = 'leader' | 'follower' | 'forwarder' | 'copy' | 'standal
 /** The callbacks through which a {@link TestConnection} reports its state. */
 export interface ConnectionEvents {
   /** The server has responded for the first time, or its role has changed. Null: it does not have the database. */
-  serves(role: ServerRole | null): void;
+  onRole(role: ServerRole | null): void;
   /**
    * Reports when the data that comes next arrived in the node, or null if the socket does not know. The caller cannot
    * use its own clock, since this process may handle the data late.
    */
-  arrived(at: Millis | null): void;
+  onArrival(at: Millis | null): void;
   /** The connection broke, or could not be opened. */
-  ended(): void;
+  onEnded(): void;
 }
 
 /**

@@ -28,7 +28,7 @@ export const hasUpgradeBegun = ({ current }: ProductVersions, view: LabView | nu
 
 /** Lists the members that still have to be upgraded. */
 function listOlderNodes(versions: ProductVersions, actionRequest: ActionRequest): readonly string[] {
-  if (versions.older !== undefined) return versions.older(actionRequest);
+  if (versions.listOutdatedNodes !== undefined) return versions.listOutdatedNodes(actionRequest);
   const isCurrent = (node: NodeView) =>
     listVersions(node).length > 0 && listVersions(node).every((version) => isRelease(version, versions.current));
   return (
@@ -87,7 +87,7 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
     check: ({ request }) => refuseCurrent(versions, request),
     caution: (actionRequest) => versions.caution?.(actionRequest, listOlderNodes(versions, actionRequest)) ?? null,
     plan: (actionRequest) => {
-      const { node, again: isRetry } = actionRequest;
+      const { node, isRetry } = actionRequest;
       const olderNodes = listOlderNodes(versions, actionRequest);
       if (isRetry !== true && !olderNodes.includes(node) && versions.isUnfinished?.(actionRequest) !== true)
         throw new LabError('input/invalid', `${node} already has ${versions.product} ${versions.current}.`, {
@@ -103,7 +103,7 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
  * @throws LabError 'input/invalid' if a replica on another node does not respond, so that writes could stop. Force and
  *   retries skip this check.
  */
-export function refuseUnsafeRestart({ view, node, settings, again: isRetry }: NodeActionRequest): void {
+export function refuseUnsafeRestart({ view, node, settings, isRetry }: NodeActionRequest): void {
   if (view?.nodes.find(({ name }) => name === node)?.state !== 'running')
     throw new LabError('input/invalid', `${node} is not running.`, { field: 'node', fix: 'Start it first.' });
   if (isRetry === true || settings[forceParameter.key] === true) return;

@@ -18,7 +18,7 @@ export interface ProductVersions extends Readonly<Record<Version, string>> {
   /** E.g. `OVN`. */
   readonly product: string;
   /** The version that `Recipe.image` does not have, and its image. */
-  readonly other: { readonly is: Version; readonly image: string };
+  readonly secondImage: { readonly version: Version; readonly image: string };
   /** What the upgrade of a node does, in one or two sentences. */
   readonly help: string;
   readonly parameters?: readonly Parameter[];
@@ -26,7 +26,7 @@ export interface ProductVersions extends Readonly<Record<Version, string>> {
    * The nodes that have the previous version. By default, those with a program whose version does not begin with
    * `current`.
    */
-  older?(request: ActionRequest): readonly string[];
+  listOutdatedNodes?(request: ActionRequest): readonly string[];
   /** Whether work remains although the node already has the current version, e.g. converting a schema. */
   isUnfinished?(request: NodeActionRequest): boolean;
   /** What goes wrong if this node is upgraded now, in whole sentences. Null if the order is right. */
@@ -45,12 +45,12 @@ export interface ProductVersions extends Readonly<Record<Version, string>> {
 export const versionKey = 'version';
 
 /** Returns the version of a lab that does not set one: the version in `Recipe.image`. */
-export const getDefaultVersion = ({ other }: ProductVersions): Version =>
-  other.is === 'previous' ? 'current' : 'previous';
+export const getDefaultVersion = ({ secondImage }: ProductVersions): Version =>
+  secondImage.version === 'previous' ? 'current' : 'previous';
 
 /** Returns the version with which a lab was deployed. */
 export const getDeployedVersion = (versions: ProductVersions, { settings }: Pick<LabRequest, 'settings'>): Version =>
-  settings[versionKey] === versions.other.is ? versions.other.is : getDefaultVersion(versions);
+  settings[versionKey] === versions.secondImage.version ? versions.secondImage.version : getDefaultVersion(versions);
 
 /** Builds the deploy setting that selects the version. */
 export const versionParameter = (versions: ProductVersions): Parameter => ({

@@ -10,12 +10,12 @@ export interface DrillWorkloads {
    * Extra drill targets by role, e.g. `gateway`. Each function refuses a drill that could measure nothing.
    * @throws LabError 'input/invalid'
    */
-  readonly targets: Readonly<Record<string, (view: LabView, fault: DrillFault) => void>>;
+  readonly targetValidators: Readonly<Record<string, (view: LabView, fault: DrillFault) => void>>;
   /**
    * Returns the endpoints to ping during a drill, or null if there are none.
    * @param writer the node that the test client runs on
    */
-  ping(view: LabView, broken: string, writer: string): PingEndpoints | null;
+  choosePingEndpoints(view: LabView, broken: string, writer: string): PingEndpoints | null;
   /**
    * Lists the resources that must fail over from a broken node before traffic flows again.
    * @param view from before the fault

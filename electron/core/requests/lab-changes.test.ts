@@ -7,7 +7,7 @@ import { findRecipe, readRequest } from './request.ts';
 import { exportLabFile, formatLabFile } from './write-lab-file.ts';
 
 const read = (input: Partial<RequestInput>) =>
-  readRequest({ recipe: 'lxd', name: 'a', ...input }, { recipes, taken: [] });
+  readRequest({ recipe: 'lxd', name: 'a', ...input }, { recipes, takenNames: [] });
 const infoOf = (recipe: string) => findRecipe(recipe, { recipes }).info;
 const voters = { do: 'max-voters', with: { value: '5' } };
 const none = { needsReplace: [], add: 0, remove: [], actions: [] };

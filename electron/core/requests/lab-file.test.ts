@@ -5,7 +5,7 @@ import { checkLabFile, readLabFile } from './lab-file.ts';
 
 /** Place, message and fix of each mistake. */
 const mistakes = (text: string) =>
-  toSortedProblems(readLabFile(text).mistakes).map(
+  toSortedProblems(readLabFile(text).errors).map(
     ({ line, column, message, fix = '' }) => `${line}:${column}: ${message} ${fix}`,
   );
 
@@ -114,7 +114,7 @@ then:
   - { do: evacuate, on: node-12 }
   - { do: explode }
 `;
-  const found = toSortedProblems(checkLabFile(readLabFile(text), { recipes, taken: [] }));
+  const found = toSortedProblems(checkLabFile(readLabFile(text), { recipes, takenNames: [] }));
   expect(found.map(({ line, column }) => `${line}:${column}`)).toEqual([
     ...['2:7', '3:8', '4:1', '5:12', '7:14', '8:21', '9:10', '13:40', '17:21', '18:5', '19:25', '20:11'],
   ]);

@@ -13,12 +13,12 @@ import { readRequest, type RequestContext } from './request.ts';
 /** A parsed lab file: as much of it as could be read, and its validation errors. */
 export interface ParsedLabFile {
   /**
-   * The deploy request, without the values that {@link mistakes} rejects. Null if the file names no readable recipe.
+   * The deploy request, without the values that {@link errors} rejects. Null if the file names no readable recipe.
    */
   readonly input: RequestInput | null;
-  readonly mistakes: readonly ValidationError[];
+  readonly errors: readonly ValidationError[];
   /** If the file belongs to another program, the lab that comes closest to what it describes. */
-  readonly nearest: RequestInput | null;
+  readonly closestLab: RequestInput | null;
   /**
    * Adds the position in the file to those errors of a later check that have a field, e.g. `nodes` or `settings.tls`.
    * @param overriddenFields the fields whose values do not come from the file
@@ -32,24 +32,24 @@ export function readLabFile(text: string): ParsedLabFile {
   // A file without the key `recipe` may belong to another program.
   const foreignFile = yaml.find(['recipe']) === undefined ? recogniseForeignFile(text, yaml) : null;
   if (foreignFile !== null)
-    return { input: null, mistakes: [foreignFile.mistake], nearest: foreignFile.nearest, locate: (errors) => errors };
-  const { value, found: findings } = checkYaml(yaml, labFileShape);
+    return { input: null, errors: [foreignFile.error], closestLab: foreignFile.closestLab, locate: (errors) => errors };
+  const { value, findings } = checkYaml(yaml, labFileShape);
   return buildLabFile(value, findings);
 }
 
 /**
  * Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked.
- * @param findings the result of that check: the validation errors (`mistakes`), and the position of each value
+ * @param findings the result of that check: the validation errors (`errors`), and the position of each value
  */
 export function buildLabFile(
-  values: Partial<typeof labFileShape.blank> | null,
+  values: Partial<typeof labFileShape.placeholder> | null,
   findings: ValidationFindings,
 ): ParsedLabFile {
-  const { recipe, then, ...otherValues } = pickWrittenValues(values ?? {}, { path: [], found: findings });
+  const { recipe, then, ...otherValues } = pickWrittenValues(values ?? {}, { path: [], findings });
   return {
     input: recipe === undefined ? null : { recipe, ...otherValues, ...(then && { then: [...then] }) },
-    mistakes: findings.mistakes,
-    nearest: null,
+    errors: findings.errors,
+    closestLab: null,
     locate: (errors, overriddenFields = []) => errors.map((one) => locate(findings, one, overriddenFields)),
   };
 }
@@ -68,9 +68,9 @@ export function checkLabFile(
   },
 ): readonly ValidationError[] {
   const errors = new ErrorCollector();
-  // Only the errors matter here: `errors.of` records what the function throws.
-  if (overrides.input !== null) errors.of(() => readRequest(overrides.input as RequestInput, context), null);
-  return [...file.mistakes, ...locateRequestErrors(file, errors.all, overrides.elsewhere)];
+  // Only the errors matter here: `errors.attempt` records what the function throws.
+  if (overrides.input !== null) errors.attempt(() => readRequest(overrides.input as RequestInput, context), null);
+  return [...file.errors, ...locateRequestErrors(file, errors.all, overrides.elsewhere)];
 }
 
 /**
@@ -82,7 +82,7 @@ export function locateRequestErrors(
   errors: readonly WireError[],
   overriddenFields: readonly string[] = [],
 ): readonly ValidationError[] {
-  const rejectedFields = new Set(file.mistakes.map(({ field }) => getDeduplicationKey(field)));
+  const rejectedFields = new Set(file.errors.map(({ field }) => getDeduplicationKey(field)));
   return file.locate(errors, overriddenFields).filter(({ field }) => !rejectedFields.has(getDeduplicationKey(field)));
 }
 

@@ -9,13 +9,13 @@ import { amountShape, settingValue, settingValues, rawTextShape, booleanShape } 
  * limits depend on the recipe, and a command line option can override the value.
  */
 function deferredAmount(limits: AmountSpec): YamlShape<number | string> {
-  const { what, schema } = amountShape(limits);
+  const { description, schema } = amountShape(limits);
   const typed = transformShape(settingValue, (value) => {
     const parsed = parseAmount(value, limits);
     if ('value' in parsed) return parsed.value;
     return typeof value === 'number' ? value : String(value);
   });
-  return { ...typed, what, schema };
+  return { ...typed, description, schema };
 }
 
 const action = refineShape(
@@ -55,7 +55,7 @@ export const labKeys = {
     'Values for the settings of the recipe. A choice can also be written as its title in the app, e.g. `tls` for `ssl`.',
   ),
   then: optional(
-    listShape(action, 'a list of actions', { most: maxFollowUpActions }),
+    listShape(action, 'a list of actions', { max: maxFollowUpActions }),
     null,
     `Up to ${maxFollowUpActions} actions that run one after another once the lab is healthy.`,
   ),

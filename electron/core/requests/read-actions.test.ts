@@ -26,7 +26,7 @@ const info = {
   canResize: true,
   actions: [action('max-voters', 'lab', ['value']), action('evacuate', 'node', [])],
 } satisfies RecipeInfo;
-const context = { recipes: new Map([['lxd', { info }]]), taken: [] };
+const context = { recipes: new Map([['lxd', { info }]]), takenNames: [] };
 
 function read(then: RequestInput['then'], nodes = 3) {
   return readRequest({ recipe: 'lxd', nodes, ...(then === undefined ? {} : { then }) }, context);

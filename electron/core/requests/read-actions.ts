@@ -85,7 +85,10 @@ function unknownAction(recipe: RecipeInfo, requested: string, field: string): La
 }
 
 /** The parts of a recipe that are needed to validate a request or a walkthrough before there is a lab. */
-export interface RecipeRules extends Pick<Recipe, 'info' | 'version' | 'check' | 'settingsFrom' | 'programs' | 'sql'> {
+export interface RecipeRules extends Pick<
+  Recipe,
+  'info' | 'version' | 'check' | 'settingsFrom' | 'programPattern' | 'sql'
+> {
   readonly actions?: readonly Pick<RecipeAction, 'info' | 'check'>[];
 }
 
@@ -128,9 +131,9 @@ export function validateFollowUps(
     }
     return { do: actionInfo.id, ...(node === null ? {} : { on: node }), with: settings };
   };
-  // `errors.of` records an error and returns the placeholder, so that the later actions are validated too.
+  // `errors.attempt` records an error and returns the placeholder, so that the later actions are validated too.
   return inputs.map((followUp, index) =>
-    errors.of(() => validateFollowUp(followUp, index), { do: followUp.do, with: {} }),
+    errors.attempt(() => validateFollowUp(followUp, index), { do: followUp.do, with: {} }),
   );
 }
 

@@ -20,7 +20,7 @@ export function validateSettings(
 ): Readonly<Record<string, Setting>> {
   const errors = new ErrorCollector();
   const settings = collectSettings(given, parameters, errors, owner, parentField);
-  errors.end();
+  errors.throwIfAny();
   return settings;
 }
 
@@ -45,7 +45,10 @@ export function collectSettings(
   const settings = parameters.map((parameter) => {
     const { key } = parameter;
     const value = (Object.hasOwn(given, key) ? given[key] : undefined) ?? parameter.default;
-    return [key, errors.of(() => readSetting(value, parameter, `${parentField}.${key}`), parameter.default)] as const;
+    return [
+      key,
+      errors.attempt(() => readSetting(value, parameter, `${parentField}.${key}`), parameter.default),
+    ] as const;
   });
   return Object.fromEntries(settings);
 }

@@ -8,7 +8,7 @@ import { readRequest } from './request.ts';
 
 const context = {
   recipes: new Map([microovn, ovnRaft].map((recipe) => [recipe.info.kind, recipe])),
-  taken: ['ovn-raft-1', 'mine'],
+  takenNames: ['ovn-raft-1', 'mine'],
 };
 const read = (input: object) => readRequest({ recipe: 'ovn-raft', ...input } as RequestInput, context);
 

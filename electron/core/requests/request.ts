@@ -21,7 +21,7 @@ import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 export interface RequestContext {
   readonly recipes: Catalogue<RecipeRules>;
   /** The names of the existing labs. */
-  readonly taken: readonly string[];
+  readonly takenNames: readonly string[];
 }
 
 /**
@@ -45,21 +45,24 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const nodeBounds = { unit: '', ...getNodeLimits(info) };
   // `errors.of` records what its function throws, and then returns its second argument, so that all errors are found.
   const request = {
-    name: errors.of(() => (name === undefined ? findFreeName(kind, context.taken) : readName(name, context.taken)), ''),
+    name: errors.attempt(
+      () => (name === undefined ? findFreeName(kind, context.takenNames) : readName(name, context.takenNames)),
+      '',
+    ),
     recipe: kind,
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version }),
     // If the number is invalid, continue with the maximum, so that no follow-up action is refused merely because of it.
-    nodes: errors.of(() => requireAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
-    memoryMiB: errors.of(
+    nodes: errors.attempt(() => requireAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
+    memoryMiB: errors.attempt(
       () => requireAmount(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryLimits, 'memoryMiB'),
       0,
     ),
     settings: collectSettings(settings ?? {}, info.parameters, errors),
-    ...errors.of(() => readEngineTarget(on, vm), {}),
+    ...errors.attempt(() => readEngineTarget(on, vm), {}),
   };
   const areValuesValid = errors.all.length === 0;
   const recipeErrors = new ErrorCollector();
-  recipeErrors.of(() => recipe.check?.(request), undefined);
+  recipeErrors.attempt(() => recipe.check?.(request), undefined);
   // If a value was rejected and replaced with its default, the recipe's check may find conflicts that are not real. In
   // that case, only report errors inside the text of one setting (they have a position, `at`), since those do not
   // depend on other settings.
@@ -67,7 +70,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   // The actions' own checks could find such false conflicts too. Passing only `{ info }` leaves those checks out.
   const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : { info }, request, errors);
   // Throws if any error was recorded.
-  errors.end();
+  errors.throwIfAny();
   return followUps.length === 0 ? request : { ...request, then: followUps };
 }
 

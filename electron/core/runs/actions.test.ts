@@ -44,7 +44,7 @@ describe('an action', () => {
     const { runId } = await toy.runs.action('a', { action: 'set' });
     await expect(toy.runs.action('a', { action: 'set' })).rejects.toMatchObject({ code: 'lab/busy' });
     hold.resolve();
-    expect((await toy.runs.done(runId)).state).toBe('done');
+    expect((await toy.runs.waitUntilSettled(runId)).state).toBe('done');
   });
 
   it('runs all its steps again if it is retried after a failure', async () => {

@@ -69,7 +69,7 @@ async function findObstacle(
   // download.
   const builder = isContainerEngine(engine.traits) ? engine : await engines.getByTarget();
   const downloadObstacle = findDownloadObstacle(builder);
-  const supportsEverything = downloadObstacle === undefined && (engine.traits.lacks ?? []).length === 0;
+  const supportsEverything = downloadObstacle === undefined && (engine.traits.unsupportedFeatures ?? []).length === 0;
   if (supportsEverything) return undefined;
   const steps = await lab.plan();
   const obstacle = findUnsupportedFeature(engine, listRequiredAbilities(steps, lab.formsCluster));

@@ -50,7 +50,7 @@ describe('deploying microovn', () => {
     refuse = false;
     fake.typed = [];
     const { runId } = await fake.runs.retry(failed.id);
-    const done = await fake.runs.done(runId);
+    const done = await fake.runs.waitUntilSettled(runId);
     expect([done.id, done.state]).toEqual([failed.id, 'done']);
     expect(fake.typed).toContain('node-1: microovn cluster add node-2');
     expect(await fake.countResources()).toBe(4);
@@ -126,7 +126,7 @@ describe('deploying ovn-raft', () => {
     ]);
     expect(fake.typed.some((line) => line.startsWith('node-2'))).toBe(false);
     const { runId } = await fake.runs.retry(failed.id);
-    expect((await fake.runs.done(runId)).state).toBe('done');
+    expect((await fake.runs.waitUntilSettled(runId)).state).toBe('done');
     expect(fake.typed).toContain('node-2: sv up ovn-nb ovn-sb');
   });
 
@@ -160,7 +160,7 @@ describe('deploying ovn-raft', () => {
     const begun = await Promise.all(
       [one, other].map((each) => each.deploy({ recipe: 'ovn-raft', name: 'a', nodes: 2 })),
     );
-    const ended = await Promise.all([one.done(begun[0]!.runId), other.done(begun[1]!.runId)]);
+    const ended = await Promise.all([one.waitUntilSettled(begun[0]!.runId), other.waitUntilSettled(begun[1]!.runId)]);
     expect(ended.map(({ state }) => state).toSorted()).toEqual(['done', 'failed']);
     const lost = ended.findIndex(({ state }) => state === 'failed');
     expect(ended[lost]?.error).toMatchObject({ code: 'input/taken', field: 'name' });

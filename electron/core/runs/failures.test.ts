@@ -27,7 +27,7 @@ describe('a deploy in which one call of the engine fails', () => {
     expect(run.state).toBe('failed');
     expect(run.steps.filter(({ state }) => state === 'failed')).toHaveLength(1);
     await fake.runs.undo(run.id);
-    const undone = await fake.runs.done(run.id);
+    const undone = await fake.runs.waitUntilSettled(run.id);
     expect(undone.state).toBe('undone');
     expect(undone.receipt?.remained).toEqual([]);
     expect(await fake.countResources()).toBe(0);
@@ -38,7 +38,7 @@ describe('a deploy in which one call of the engine fails', () => {
     const run = await fake.deploy(recipe);
     expect(run.state).toBe('failed');
     const { runId } = await fake.runs.retry(run.id);
-    expect((await fake.runs.done(runId)).state).toBe('done');
+    expect((await fake.runs.waitUntilSettled(runId)).state).toBe('done');
     expect(await fake.countResources()).toBe(5);
   });
 
@@ -50,10 +50,10 @@ describe('a deploy in which one call of the engine fails', () => {
       fake.runs = fake.makeRuns();
       skip((await fake.countResources()) === 0, 'Nothing was created before this call, so there is no lab to finish.');
       const finish = await fake.runs.finish('a');
-      expect((await fake.runs.done(finish.runId)).state).toBe('done');
+      expect((await fake.runs.waitUntilSettled(finish.runId)).state).toBe('done');
       expect(await fake.countResources()).toBe(5);
       const destroy = await fake.runs.destroy('a');
-      const gone = await fake.runs.done(destroy.runId);
+      const gone = await fake.runs.waitUntilSettled(destroy.runId);
       expect(gone.receipt?.removed.map(({ kind, name }) => `${kind} ${name}`).toSorted()).toEqual([
         'container a-node-1',
         'container a-node-2',
@@ -75,11 +75,11 @@ describe('a deploy in which one call of the engine fails', () => {
     const halfMade = (await fake.engine.list('a')).nodes.find(({ state }) => state === 'created');
     await fake.engine.nodes.disconnect(halfMade?.id ?? '', 'a-underlay');
     const { runId } = await fake.runs.finish('a');
-    expect((await fake.runs.done(runId)).state).toBe('done');
+    expect((await fake.runs.waitUntilSettled(runId)).state).toBe('done');
     expect(await attached()).toEqual([all, all]);
     await fake.engine.nodes.disconnect(halfMade?.id ?? '', 'a-underlay');
     const again = await fake.runs.finish('a');
-    await fake.runs.done(again.runId);
+    await fake.runs.waitUntilSettled(again.runId);
     expect((await attached()).map(({ length }) => length).toSorted()).toEqual([2, 3]);
   });
 
@@ -88,9 +88,9 @@ describe('a deploy in which one call of the engine fails', () => {
     const answer = fake.engine.onExec;
     fake.engine.onExec = (exec) => (exec.command.includes('join') ? { exitCode: 1, stderr: 'no' } : answer(exec));
     const { runId } = await fake.runs.addMember('a');
-    expect((await fake.runs.done(runId)).state).toBe('failed');
+    expect((await fake.runs.waitUntilSettled(runId)).state).toBe('failed');
     await fake.runs.undo(runId);
-    const { state, receipt } = await fake.runs.done(runId);
+    const { state, receipt } = await fake.runs.waitUntilSettled(runId);
     expect(state).toBe('undone');
     expect(receipt).toMatchObject({ removed: [{ kind: 'container', name: 'a-node-4' }], remained: [] });
   });
@@ -113,11 +113,11 @@ describe('a deploy in which one call of the engine fails', () => {
     await fake.deploy('ovn-raft', 2);
     fake.engine.fail('removeNode', 2, new LabError('engine/refused', 'device busy', { detail: 'device busy' }));
     const { runId } = await fake.runs.destroy('a');
-    const run = await fake.runs.done(runId);
+    const run = await fake.runs.waitUntilSettled(runId);
     expect(run.state).toBe('failed');
     expect(run.error?.message).toContain('device busy');
     await fake.runs.retry(runId);
-    expect((await fake.runs.done(runId)).state).toBe('done');
+    expect((await fake.runs.waitUntilSettled(runId)).state).toBe('done');
     expect(await fake.countResources()).toBe(0);
     expect(fake.closed).toContain('a');
   });

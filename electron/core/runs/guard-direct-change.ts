@@ -32,10 +32,10 @@ export async function findReplicaComparer(
 ): Promise<ReplicaComparer | null> {
   const request = readRequestOrGuess(lab, found);
   const recipe = findLabRecipe(deps.recipes, request, found);
-  if (recipe?.copies === undefined || recipe.info.databases.every(hasVotes)) return null;
+  if (recipe?.createComparer === undefined || recipe.info.databases.every(hasVotes)) return null;
   const subnets = deriveLabSubnets(found, listNetworkRoles(recipe, request));
   if (subnets === null) return null;
-  return recipe.copies({
+  return recipe.createComparer({
     request,
     subnets,
     found,
@@ -58,7 +58,7 @@ export async function guardDirectChange(
   const changes = listChanges(await deps.labs.inspect(lab, { timeout: inspectTimeoutMs }));
   await runGuard(createUnrecordedOperator(deps.engine, found), {
     changes,
-    copies,
+    comparer: copies,
     consent: { force: false, howToForce },
   });
 }

@@ -87,7 +87,7 @@ function createPartitionTest(view: LabView, faults: readonly LabLink[]): (a: str
   const trafficKinds = [{}, ...view.databases.filter(hasVotes).map((one) => getPeerTraffic(one, { address: null }))];
   return (a, b) =>
     trafficKinds.some((traffic) => {
-      const { loss, roundTripMs } = links.between(a, b, traffic);
+      const { loss, roundTripMs } = links.getQuality(a, b, traffic);
       return loss >= partitionThreshold.lossPercent || roundTripMs >= partitionThreshold.roundTripMs;
     });
 }

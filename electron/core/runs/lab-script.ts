@@ -25,7 +25,7 @@ export async function buildLabScript(
   const found = 'lab' in target ? await labs.find(target.lab) : null;
   const request =
     'recipe' in target
-      ? readRequest(target, { recipes, taken: await listLabNames(engine) })
+      ? readRequest(target, { recipes, takenNames: await listLabNames(engine) })
       : readLabRequest(target.lab, found);
   const steps = await planDeploy(deps, subnetChoice, request, found);
   const { traits } = await ('lab' in target ? engine.getForLab(target.lab) : engine.getByTarget());

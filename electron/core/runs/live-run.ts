@@ -46,7 +46,7 @@ const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore
 export class LiveRun {
   readonly startedAt = Date.now();
   readonly record: ExecutionRecord;
-  readonly asRemedy: RunPlan['asRemedy'];
+  readonly equivalentRemedy: RunPlan['equivalentRemedy'];
   #steps: PlannedSteps;
   #state: RunState = 'running';
   #endedAt: number | null = null;
@@ -66,7 +66,7 @@ export class LiveRun {
   ) {
     this.record = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
     this.#steps = this.#createPlannedSteps(plan);
-    this.asRemedy = plan.asRemedy;
+    this.equivalentRemedy = plan.equivalentRemedy;
   }
 
   get lab(): string {
@@ -80,8 +80,8 @@ export class LiveRun {
   /**
    * The plan of a later run that repairs what this run left broken, such as the node of a drill. Null if there is none.
    */
-  get after(): RunPlan | null {
-    return this.plan.after?.() ?? null;
+  get planRepair(): RunPlan | null {
+    return this.plan.planRepair?.() ?? null;
   }
 
   get state(): RunState {
@@ -95,7 +95,7 @@ export class LiveRun {
 
   /** Whether the run has failed and can be retried, kept or undone. This is never true of a conducted run. */
   get canResume(): boolean {
-    return this.plan.conducted === undefined && (this.#state === 'failed' || this.#state === 'kept');
+    return this.plan.conductedRun === undefined && (this.#state === 'failed' || this.#state === 'kept');
   }
 
   view(): RunView {
@@ -111,7 +111,7 @@ export class LiveRun {
   }
 
   /** Resolves with the view once the run is neither running nor being undone. */
-  async settled(): Promise<RunView> {
+  async waitUntilSettled(): Promise<RunView> {
     while (this.isBusy) await this.#untilSettled.promise;
     return this.view();
   }
@@ -119,25 +119,25 @@ export class LiveRun {
   /** Executes all steps. Never throws: the outcome is reported in `state`. */
   async run(): Promise<void> {
     this.#recordEvent('start');
-    if (this.plan.conducted !== undefined) return this.#conduct(this.plan.conducted);
+    if (this.plan.conductedRun !== undefined) return this.#conduct(this.plan.conductedRun);
     // Terminals die with their nodes, so close and count them before the nodes are removed.
     if (this.kind === 'destroy') this.#closedTerminals += this.plan.closeTerminals();
     try {
       await this.#steps.run(this.#abort.signal);
-      // A plan can continue with a second plan (`becomes`). The steps of the first can then no longer be undone.
-      while (this.plan.becomes !== undefined) {
+      // A plan can continue with a second plan (`planNext`). The steps of the first can then no longer be undone.
+      while (this.plan.planNext !== undefined) {
         for (const step of this.record.steps) step.isFinal = true;
-        this.plan = await this.plan.becomes();
+        this.plan = await this.plan.planNext();
         this.record.replan(this.plan.steps);
         this.#steps = this.#createPlannedSteps(this.plan);
-        if (this.plan.conducted !== undefined) return await this.#conduct(this.plan.conducted);
+        if (this.plan.conductedRun !== undefined) return await this.#conduct(this.plan.conductedRun);
         await this.#steps.run(this.#abort.signal);
       }
       // The plan of a destroy has the lab's inventory in `before`. Check that the engine has really removed all of it.
       // If not, `#takeReceipt` sets `#error`.
-      if (this.plan.before !== undefined) await this.#takeReceipt(this.plan.before, this.startedAt);
+      if (this.plan.objectsToRemove !== undefined) await this.#takeReceipt(this.plan.objectsToRemove, this.startedAt);
       if (this.kind === 'remove-node') this.plan.closeTerminals();
-      if (this.#error === null) await this.plan.ended?.();
+      if (this.#error === null) await this.plan.onDone?.();
       this.#end(this.#error === null ? 'done' : 'failed');
     } catch (thrown) {
       const error = asLabError(thrown);
@@ -173,8 +173,8 @@ export class LiveRun {
   /** Cancels the run. Resolves when none of its work is still running and any undo has finished. */
   async cancel(): Promise<void> {
     if (this.#state === 'running') this.#abort.abort();
-    if (this.#state === 'running' && this.plan.conducted !== undefined) this.#setState('undoing');
-    await this.settled();
+    if (this.#state === 'running' && this.plan.conductedRun !== undefined) this.#setState('undoing');
+    await this.waitUntilSettled();
   }
 
   /** Keeps what a failed run has created, so that the user can look for the cause. */
@@ -190,14 +190,14 @@ export class LiveRun {
       const startedAt = Date.now();
       const before = await takeInventory(this.deps.engine, this.lab);
       // `made` lists the names of the containers and networks that a step has created.
-      const createdNames = new Set(this.record.steps.flatMap((step) => step.made));
+      const createdNames = new Set(this.record.steps.flatMap((step) => step.createdNames));
       this.#closedTerminals += this.plan.closeTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
       // A `remove-nodes` step with `again` is undone by recreating the container. That container lacks the stored
-      // states of the follow-up actions, and may be the lab's only node. So call `nodesMade`, which writes the states
-      // again.
-      if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
-        await this.plan.nodesMade?.().catch(() => undefined);
+      // states of the follow-up actions, and may be the lab's only node. So call `onNodesRunning`, which writes the
+      // states again.
+      if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.recreateOnUndo !== undefined))
+        await this.plan.onNodesRunning?.().catch(() => undefined);
       // Actions and snapshots get no receipt of removed objects. Their steps show what was undone.
       if (this.kind !== 'action' && this.kind !== 'take-snapshot')
         await this.#takeReceipt(before, startedAt, createdNames);
@@ -246,7 +246,7 @@ export class LiveRun {
   /** Appends the plan's advice on how to continue to the fix of an error. */
   async #addAdvice(error: LabError): Promise<LabError> {
     // If the advice cannot be computed (e.g. the engine is unreachable), report the run's own error unchanged.
-    const advice = (await this.plan.advice?.().catch(() => null)) ?? null;
+    const advice = (await this.plan.getFailureAdvice?.().catch(() => null)) ?? null;
     if (advice === null) return error;
     const fix = error.fix === undefined ? advice : `${error.fix} ${advice}`;
     return new LabError(error.code, error.message, { ...toWireError(error), fix, cause: error });
@@ -298,7 +298,7 @@ export class LiveRun {
     });
   }
 
-  /** Sets the state, and resolves or renews the promise that `settled` waits for. */
+  /** Sets the state, and resolves or renews the promise that `waitUntilSettled` waits for. */
   #setState(state: RunState): void {
     const wasBusy = this.isBusy;
     this.#state = state;
@@ -339,7 +339,7 @@ export class LiveRun {
   #buildView(): RunView {
     const { record } = this;
     const countCreated = (kind: 'nodes' | 'networks') =>
-      record.steps.filter(({ step }) => step.kind === kind).reduce((sum, step) => sum + step.made.length, 0);
+      record.steps.filter(({ step }) => step.kind === kind).reduce((sum, step) => sum + step.createdNames.length, 0);
     return {
       id: this.id,
       lab: this.lab,
@@ -350,14 +350,14 @@ export class LiveRun {
       startedAt: this.startedAt,
       endedAt: this.#endedAt,
       steps: record.views(),
-      ...(this.plan.conducted === undefined ? {} : { addsSteps: true }),
+      ...(this.plan.conductedRun === undefined ? {} : { addsSteps: true }),
       ...(this.#error === null ? {} : { error: record.maskError(toWireError(this.#error)) }),
       made: { containers: countCreated('nodes'), networks: countCreated('networks') },
       ...(this.#receipt === null ? {} : { receipt: this.#receipt }),
-      ...(this.plan.drill === undefined ? {} : { drill: this.plan.drill() }),
-      ...(this.plan.experiment === undefined ? {} : { experiment: this.plan.experiment() }),
-      ...(this.plan.proof === undefined ? {} : { proof: this.plan.proof() }),
-      ...(this.plan.loaded === undefined ? {} : { loaded: this.plan.loaded() }),
+      ...(this.plan.getDrillView === undefined ? {} : { drill: this.plan.getDrillView() }),
+      ...(this.plan.getExperimentView === undefined ? {} : { experiment: this.plan.getExperimentView() }),
+      ...(this.plan.getProofView === undefined ? {} : { proof: this.plan.getProofView() }),
+      ...(this.plan.getLoadResult === undefined ? {} : { loaded: this.plan.getLoadResult() }),
     };
   }
 }

@@ -33,13 +33,13 @@ export interface TrialHooks {
    */
   refuseWhileRunning(deps: RunsDeps, lab: string): Promise<void>;
   /** Called before a run changes the lab. */
-  changed(deps: RunsDeps, lab: string): Promise<void>;
+  beforeChange(deps: RunsDeps, lab: string): Promise<void>;
   /** Announces a run to the clients of Keep writing, and resolves when they are ready for it. */
-  announce(deps: RunsDeps, lab: string, kind: RunKind): Promise<void>;
+  announceRun(deps: RunsDeps, lab: string, kind: RunKind): Promise<void>;
   /** Returns the step that removes the rows left behind by the clients of Keep writing, or null if there are none. */
   planLeftoverRowRemoval(deps: RunsDeps, lab: string): Promise<Step | null>;
   /** Called after the lab was destroyed. */
-  destroyed(lab: string): Promise<void>;
+  afterDestroy(lab: string): Promise<void>;
 }
 
 /** The dependencies of `LiveRuns`. Unlike in `RunsDeps`, `engine` covers all engines, not that of one lab. */
@@ -117,8 +117,8 @@ export class LiveRuns {
   }
 
   /** Resolves when the run is neither running nor being undone. */
-  async done(runId: string): Promise<RunView> {
-    return this.getRun(runId).settled();
+  async waitUntilSettled(runId: string): Promise<RunView> {
+    return this.getRun(runId).waitUntilSettled();
   }
 
   /**
@@ -132,14 +132,14 @@ export class LiveRuns {
   protected async begin(
     lab: string,
     prepare: PreparePlan,
-    { at, always }: { at?: Promise<Engine>; always?: true } = {},
+    { engine: at, ignoresLock }: { engine?: Promise<Engine>; ignoresLock?: true } = {},
   ): Promise<string> {
     this.refuseBusy(lab);
     this.#preparing.add(lab);
     let unlock = () => {};
     try {
       const deps = { ...this.deps, engine: await (at ?? this.deps.engine.getForLab(lab)) };
-      unlock = await this.#lock(deps, lab, always);
+      unlock = await this.#lock(deps, lab, ignoresLock);
       const plan = await prepare(new RunPlanner(deps, this.subnets), deps);
       const approve = (steps: readonly Step[]) =>
         refuseUnapprovedSteps(deps.recipes, steps, () => deps.engine.list(lab));

@@ -50,7 +50,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
         const words = unmet(await inspect());
         if (words !== null) throw new LabError('step/timeout', words);
       },
-      hold: () => () => undefined,
+      keepObserving: () => () => undefined,
       setRun: () => undefined,
       record: () => undefined,
     },
@@ -59,7 +59,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
     openChanges: new OpenChanges(createFolderWithFiles()),
     closeTerminals: () => 0,
   });
-  const done = async (begun: Promise<{ readonly runId: string }>) => runs.done((await begun).runId);
+  const done = async (begun: Promise<{ readonly runId: string }>) => runs.waitUntilSettled((await begun).runId);
   return {
     lab,
     runs,
@@ -86,7 +86,7 @@ describe('member add', () => {
     for (const script of scripts) failing.add(script);
     const { id } = await done(runs.addMember('a'));
     await runs.undo(id);
-    expect([(await runs.done(id)).state, (await nodes()).length]).toEqual([state, count]);
+    expect([(await runs.waitUntilSettled(id)).state, (await nodes()).length]).toEqual([state, count]);
   });
 
   it('is not undone if another voter has failed, so that the quorum needs the new one', async () => {
@@ -95,7 +95,7 @@ describe('member add', () => {
     const { id } = await done(runs.addMember('a'));
     await lab.engine.nodes.kill(await lab.getNodeId(2));
     await runs.undo(id);
-    expect((await runs.done(id)).error?.message).toContain('node-3 is kept');
+    expect((await runs.waitUntilSettled(id)).error?.message).toContain('node-3 is kept');
     expect(await nodes()).toHaveLength(3);
   });
 });

@@ -17,7 +17,7 @@ it('finds the nodes with the next version by their image, even if the image was 
 
 it('gives a new node the version of the others, and refuses it if they have different versions', () => {
   const image = (upgraded: readonly string[], later: typeof next | null = next) =>
-    chooseNewNodeImage(nodes, { usual, next: later, upgraded });
+    chooseNewNodeImage(nodes, { defaultImage: usual, upgradeImage: later, upgradedNodes: upgraded });
   expect(image([])).toBe(usual);
   expect(image([], null)).toBe(usual);
   expect(image(['node-1', 'node-2'])).toBe(next);

@@ -18,13 +18,13 @@ export interface NodeImage {
 
 /**
  * The images that a lab's nodes can run: the recipe's usual image, and the `next` image that an upgrade switches to.
- * `upgraded` names the nodes that already run the `next` image.
+ * `upgradedNodes` names the nodes that already run the `next` image.
  */
 export interface LabImages {
-  readonly usual: NodeImage;
+  readonly defaultImage: NodeImage;
   /** The image of the next version, or null if the recipe has no upgrade. */
-  readonly next: NodeImage | null;
-  readonly upgraded: readonly string[];
+  readonly upgradeImage: NodeImage | null;
+  readonly upgradedNodes: readonly string[];
 }
 
 /** Resolves the tags of a lab's images, and finds which of its nodes have been upgraded. */
@@ -35,9 +35,13 @@ export async function getLabImages(
 ): Promise<LabImages> {
   const resolveImage = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
   const usual = await resolveImage(getNodeImageName(recipe, request));
-  if (recipe.upgrade === undefined) return { usual, next: null, upgraded: [] };
+  if (recipe.upgrade === undefined) return { defaultImage: usual, upgradeImage: null, upgradedNodes: [] };
   const next = await resolveImage(recipe.upgrade.image);
-  return { usual, next, upgraded: listNodesWithImage(found.nodes, await engine.images.list(), next) };
+  return {
+    defaultImage: usual,
+    upgradeImage: next,
+    upgradedNodes: listNodesWithImage(found.nodes, await engine.images.list(), next),
+  };
 }
 
 /** Returns the part of an image tag before the last colon, e.g. `postgres` for `postgres:17`. */
@@ -63,10 +67,13 @@ export function listNodesWithImage(
  * members of another version.
  * @throws LabError 'input/invalid' with field `node` in the middle of an upgrade
  */
-export function chooseNewNodeImage(nodes: readonly FoundNode[], { usual, next, upgraded }: LabImages): NodeImage {
-  if (next === null || upgraded.length === 0) return usual;
-  const older = nodes.map(({ node }) => node).filter((node) => !upgraded.includes(node));
-  if (older.length === 0) return next;
+export function chooseNewNodeImage(
+  nodes: readonly FoundNode[],
+  { defaultImage, upgradeImage, upgradedNodes }: LabImages,
+): NodeImage {
+  if (upgradeImage === null || upgradedNodes.length === 0) return defaultImage;
+  const older = nodes.map(({ node }) => node).filter((node) => !upgradedNodes.includes(node));
+  if (older.length === 0) return upgradeImage;
   const names = formatList(older);
   throw new LabError(
     'input/invalid',

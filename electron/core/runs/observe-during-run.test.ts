@@ -19,7 +19,7 @@ function openDuring(kind: 'deploy' | 'action', ...steps: readonly Step[]): reado
   };
   const release = observeDuringRun(
     { kind, lab: 'a', record, watch },
-    { hold: () => ((isOpen = true), () => (isOpen = false)) },
+    { keepObserving: () => ((isOpen = true), () => (isOpen = false)) },
   );
   const seen = [isOpen];
   for (const step of record.steps) {

@@ -13,12 +13,12 @@ import type { LiveRun } from './live-run.ts';
  */
 export function observeDuringRun(
   run: Pick<LiveRun, 'kind' | 'lab' | 'record' | 'watch'>,
-  labs: Pick<Labs, 'hold'>,
+  labs: Pick<Labs, 'keepObserving'>,
 ): () => void {
   let release: (() => void) | null = null;
   const unwatch = run.watch(() => {
     const leadSteps = run.kind === 'deploy' ? 0 : 1;
-    if (isWaitNear(run.record.steps, leadSteps)) release ??= labs.hold(run.lab);
+    if (isWaitNear(run.record.steps, leadSteps)) release ??= labs.keepObserving(run.lab);
   });
   return () => {
     unwatch();

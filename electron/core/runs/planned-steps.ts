@@ -28,7 +28,8 @@ export class PlannedSteps {
   /** Whether the steps of the current follow-up action have been appended to `record`, the run's list of steps. */
   #isFollowUpInRecord = false;
   /**
-   * The promise of the plan's `nodesMade` hook, which stores data on new nodes. Null until the hook has been called.
+   * The promise of the plan's `onNodesRunning` hook, which stores data on new nodes. Null until the hook has been
+   * called.
    */
   #nodesMadeHookResult: Promise<void> | null = null;
 
@@ -143,11 +144,11 @@ export class PlannedSteps {
   }
 
   /**
-   * Calls the plan's `nodesMade` hook once, as soon as the nodes are running. In a deploy, the hook stores in the nodes
-   * that all follow-up actions are still to run.
+   * Calls the plan's `onNodesRunning` hook once, as soon as the nodes are running. In a deploy, the hook stores in the
+   * nodes that all follow-up actions are still to run.
    */
   #startNodesMadeHook(): void {
-    this.#nodesMadeHookResult ??= this.plan.nodesMade?.() ?? null;
+    this.#nodesMadeHookResult ??= this.plan.onNodesRunning?.() ?? null;
     // Avoid an unhandled rejection. `#runPlanSteps` awaits the promise and throws its error.
     this.#nodesMadeHookResult?.catch(() => undefined);
   }

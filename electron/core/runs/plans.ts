@@ -43,7 +43,7 @@ import { endReplacements } from './snapshots/replaced-disks.ts';
  * Besides its steps, a plan has hooks that the run calls:
  * - `replan` plans the remaining steps again, for a retry or after a subnet conflict.
  * - `nodesMade` is called as soon as new nodes are running, to store records on them.
- * - `ended` is called when all steps are done.
+ * - `onDone` is called when all steps are done.
  * - `closeTerminals` closes the terminals that the run makes unusable, and returns their number.
  */
 export class RunPlanner {
@@ -119,7 +119,7 @@ export class RunPlanner {
       steps: await planSteps(),
       replan: planSteps,
       ...followUpFields,
-      ended: () => endReplacements(this.deps, lab),
+      onDone: () => endReplacements(this.deps, lab),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -134,7 +134,7 @@ export class RunPlanner {
     request: LabRequest,
     from: number,
     storedFollowUps: Pick<FollowUpList, 'actions' | 'seq'>,
-  ): Pick<RunPlan, 'followUps' | 'nodesMade'> {
+  ): Pick<RunPlan, 'followUps' | 'onNodesRunning'> {
     const { name: lab, then = [] } = request;
     if (then.length === 0) return {};
     const planFollowUp = async (index: number) => {
@@ -144,7 +144,7 @@ export class RunPlanner {
       return steps.map((step) => ({ ...step, id: `then-${index + 1}:${step.id}` }));
     };
     const followUps = new FollowUps(this.deps.engine, lab, from, storedFollowUps, planFollowUp);
-    return { followUps, nodesMade: () => followUps.storeInitialStates() };
+    return { followUps, onNodesRunning: () => followUps.storeInitialStates() };
   }
 
   /** Plans the steps of one follow-up action. */
@@ -193,8 +193,8 @@ export class RunPlanner {
       title: `Add ${node} to ${lab}`,
       steps: joinSteps,
       replan: planSteps,
-      nodesMade: await this.#preserveRecords(lab, joinSteps),
-      ended: () => endReplacements(this.deps, lab, node),
+      onNodesRunning: await this.#preserveRecords(lab, joinSteps),
+      onDone: () => endReplacements(this.deps, lab, node),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -218,7 +218,7 @@ export class RunPlanner {
    * @throws LabError 'input/*' before anything runs
    */
   async action(lab: string, input: ActionInput): Promise<RunPlan> {
-    const planNow = async (overrides: Pick<ActionRequest, 'again'>) => {
+    const planNow = async (overrides: Pick<ActionRequest, 'isRetry'>) => {
       const planned = await this.actionSteps(lab, input, {
         ...overrides,
         ...(await findResumedRecovery(this.deps, lab, input)),
@@ -229,17 +229,25 @@ export class RunPlanner {
     const replan = async () => {
       // If an upgrade failed after it had removed a container, the node is missing.
       await recreateMissingNodes(this.deps, lab);
-      return (await planNow({ again: true })).steps;
+      return (await planNow({ isRetry: true })).steps;
     };
     const nodesMade = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
-    const plan: RunPlan = { kind: 'action', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
+    const plan: RunPlan = {
+      kind: 'action',
+      lab,
+      title,
+      steps,
+      replan,
+      onNodesRunning: nodesMade,
+      closeTerminals: () => 0,
+    };
     // Only a recovery has `gaveUp`, the list of the nodes that it deletes.
     if (gaveUp === undefined) return plan;
     return {
       ...plan,
-      advice: () => getRecoveryAdvice(this.deps, lab),
-      ended: async () => this.deps.openChanges?.forget(lab),
+      getFailureAdvice: () => getRecoveryAdvice(this.deps, lab),
+      onDone: async () => this.deps.openChanges?.forget(lab),
     };
   }
 
@@ -263,7 +271,7 @@ export class RunPlanner {
   async actionSteps(
     lab: string,
     input: ActionInput,
-    overrides: Pick<ActionRequest, 'again' | 'gaveUp'> = {},
+    overrides: Pick<ActionRequest, 'isRetry' | 'gaveUp'> = {},
   ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly gaveUp?: readonly string[] }> {
     const { title, action, node, settings } = await this.readAction(lab, input);
     const labState = await this.actionRequest(lab);
@@ -283,8 +291,8 @@ export class RunPlanner {
   /** Reads everything that the plan of an action depends on, apart from the user's input. */
   async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const labState = await readLab(this.deps, lab);
-    const { next: nextImage, upgraded } = await getLabImages(this.deps, labState.recipe, labState);
-    return { ...labState, ...(nextImage === null ? {} : { nextImage: nextImage.tag, upgraded }) };
+    const { upgradeImage: nextImage, upgradedNodes } = await getLabImages(this.deps, labState.recipe, labState);
+    return { ...labState, ...(nextImage === null ? {} : { nextImage: nextImage.tag, upgradedNodes }) };
   }
 
   /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */
@@ -328,7 +336,7 @@ export class RunPlanner {
       steps: buildDestroySteps(engine, lab, before),
       replan: async () => buildDestroySteps(engine, lab, await readInventory()),
       found: before.found,
-      before,
+      objectsToRemove: before,
       ...(keepSnapshots ? { keepsSnapshots: true } : {}),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };

@@ -83,9 +83,9 @@ export async function planReplace(
       containers: listContainerIds(found, [node]),
       rest: { do: 'replace-member', node, old: oldContainerId },
     },
-    advice: () => getReplacementAdvice(deps, lab, node),
+    getFailureAdvice: () => getReplacementAdvice(deps, lab, node),
     // After the removal, the run continues with the join.
-    becomes: () => {
+    planNext: () => {
       removal.closeTerminals();
       return planJoin(deps, plans, lab, node, { isSettling: true });
     },
@@ -121,7 +121,11 @@ async function planJoin(
   { isSettling }: { readonly isSettling: boolean },
 ): Promise<RunPlan> {
   const plan = await plans.addMember(lab, node, isSettling);
-  return { ...plan, title: formatReplaceTitle(lab, node), advice: () => getReplacementAdvice(deps, lab, node) };
+  return {
+    ...plan,
+    title: formatReplaceTitle(lab, node),
+    getFailureAdvice: () => getReplacementAdvice(deps, lab, node),
+  };
 }
 
 /**

@@ -41,7 +41,7 @@ export interface RunPlan {
   /** The title shown to the user, e.g. `Deploy microovn-1`. */
   readonly title: string;
   /** This change expressed as a remedy, i.e. in the form in which a warning would offer it. */
-  readonly asRemedy?: Remedy;
+  readonly equivalentRemedy?: Remedy;
   /** The name of the snapshot that the run takes or restores. */
   readonly snapshot?: string;
   readonly steps: readonly Step[];
@@ -56,36 +56,36 @@ export interface RunPlan {
   /**
    * Returns advice after a failure, in full sentences: what was retained and how to continue. Null if there is none.
    */
-  readonly advice?: () => Promise<string | null>;
+  readonly getFailureAdvice?: () => Promise<string | null>;
   /**
    * Returns a second plan with which the run continues after these steps, for work that can only be planned then.
    * Undoing the second plan does not undo these steps.
    */
-  readonly becomes?: () => Promise<RunPlan>;
+  readonly planNext?: () => Promise<RunPlan>;
   /** For a run that decides its steps as it goes. It is used instead of `steps`. */
-  readonly conducted?: ConductedRun;
+  readonly conductedRun?: ConductedRun;
   /** The follow-up actions of a lab file, which run after the deploy. Each is planned when the previous one is done. */
   readonly followUps?: FollowUps;
   /** Called as soon as the nodes of this plan are running, to store data on them. */
-  readonly nodesMade?: () => Promise<void>;
+  readonly onNodesRunning?: () => Promise<void>;
   /** Called when all steps are done. */
-  readonly ended?: () => Promise<void>;
+  readonly onDone?: () => Promise<void>;
   /** The lab's nodes and networks at the time the plan was made, if known. */
   readonly found?: FoundResources;
   /** For a destroy: the objects that it has to remove. */
-  readonly before?: LabInventory;
+  readonly objectsToRemove?: LabInventory;
   /** For a destroy: set if the lab's snapshots are retained. */
   readonly keepsSnapshots?: true;
   /** For a drill: its measurements so far. */
-  readonly drill?: () => DrillView;
+  readonly getDrillView?: () => DrillView;
   /** For a drill: returns the plan that repairs the broken node, or null if nothing is broken. */
-  readonly after?: () => RunPlan | null;
+  readonly planRepair?: () => RunPlan | null;
   /** For an experiment: its report so far. */
-  readonly experiment?: () => ExperimentView;
+  readonly getExperimentView?: () => ExperimentView;
   /** For a proof: its results so far. */
-  readonly proof?: () => ProofView;
+  readonly getProofView?: () => ProofView;
   /** For a load: its result, once it has succeeded. */
-  readonly loaded?: () => LoadResult | null;
+  readonly getLoadResult?: () => LoadResult | null;
   /** Closes the terminals that cannot be used after this run. @returns the number of closed terminals */
   readonly closeTerminals: () => number;
 }

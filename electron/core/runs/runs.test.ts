@@ -21,7 +21,7 @@ describe('a run', () => {
     });
     await waiting;
     await fake.runs.cancel(runId);
-    const run = await fake.runs.done(runId);
+    const run = await fake.runs.waitUntilSettled(runId);
     expect(run.state).toBe('undone');
     expect(run.receipt?.removed).toHaveLength(5);
     expect(await fake.countResources()).toBe(0);
@@ -43,14 +43,16 @@ describe('a run', () => {
     await asked.promise;
     await fake.runs.cancel(runId);
     await made;
-    expect((await fake.runs.done(runId)).receipt).toMatchObject({ removed: [{ kind: 'network', name: 'a-mgmt' }] });
+    expect((await fake.runs.waitUntilSettled(runId)).receipt).toMatchObject({
+      removed: [{ kind: 'network', name: 'a-mgmt' }],
+    });
     expect(await fake.countResources()).toBe(0);
   });
 
   it('keeps other processes from changing its lab until it ends, but not from destroying it', async () => {
     const lab = `locked-${process.pid}`;
     const [one, other] = [fake.makeRuns({ lockLab }), fake.makeRuns({ lockLab })] as const;
-    await one.done((await one.deploy({ recipe: 'ovn-raft', name: lab })).runId);
+    await one.waitUntilSettled((await one.deploy({ recipe: 'ovn-raft', name: lab })).runId);
     fake.unmet = 'waiting';
     const first = await one.addMember(lab);
     await expect(other.addMember(lab)).rejects.toThrow(`Another Quorate process is changing ${lab}.`);
@@ -61,7 +63,7 @@ describe('a run', () => {
     await expect.poll(elsewhere).toEqual([false, false]);
     fake.unmet = 'waiting';
     const second = await other.addMember(lab);
-    expect((await one.done((await one.destroy(lab)).runId)).kind).toBe('destroy');
+    expect((await one.waitUntilSettled((await one.destroy(lab)).runId)).kind).toBe('destroy');
     fake.unmet = null;
     await other.cancel(second.runId);
   });
@@ -80,7 +82,7 @@ describe('a run', () => {
   it('reports which snapshots a destroy has kept or removed', async () => {
     const destroy = async (keep: boolean) => {
       const { runId } = await fake.runs.destroy('a', keep);
-      return (await fake.runs.done(runId)).receipt;
+      return (await fake.runs.waitUntilSettled(runId)).receipt;
     };
     await fake.deploy('ovn-raft', 1);
     await fake.engine.snapshots.begin({ lab: 'a', name: 'before-upgrade' }, '{}');
@@ -97,16 +99,16 @@ describe('a run', () => {
     await fake.deploy('ovn-raft', 2);
     fake.engine.imageTags.delete('quorate/ovn:1');
     const { runId } = await fake.runs.addMember('a');
-    const run = await fake.runs.done(runId);
+    const run = await fake.runs.waitUntilSettled(runId);
     expect([run.state, run.steps[0]?.id]).toEqual(['done', 'image']);
     const again = await fake.runs.addMember('a');
-    expect((await fake.runs.done(again.runId)).steps.map(({ id }) => id)).not.toContain('image');
+    expect((await fake.runs.waitUntilSettled(again.runId)).steps.map(({ id }) => id)).not.toContain('image');
   });
 
   it('chooses different names and subnets for labs that are deployed at the same time', async () => {
     const started = await Promise.all([1, 2, 3].map(() => fake.runs.deploy({ recipe: 'microovn', nodes: 1 })));
     expect(started.map(({ lab }) => lab).toSorted()).toEqual(['microovn-1', 'microovn-2', 'microovn-3']);
-    const ended = await Promise.all(started.map(({ runId }) => fake.runs.done(runId)));
+    const ended = await Promise.all(started.map(({ runId }) => fake.runs.waitUntilSettled(runId)));
     expect(ended.map(({ state }) => state)).toEqual(['done', 'done', 'done']);
   });
 

@@ -46,7 +46,7 @@ import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.
  *
  * A run starts through the inherited `begin`, which locks the lab and creates the plan, or through `change`, which adds
  * the checks for an existing lab. `asRemedy` describes a run in the form in which a warning would offer it.
- * `trials.announce` tells the clients of Keep writing that a run is coming.
+ * `trials.announceRun` tells the clients of Keep writing that a run is coming.
  */
 export class Runs extends LiveRuns {
   /**
@@ -68,9 +68,9 @@ export class Runs extends LiveRuns {
     const request = this.#readRequest(input, names);
     const lab = request.name;
     const runId = await this.begin(lab, (plans) => plans.deploy(request), {
-      at: this.#chooseEngine(request),
+      engine: this.#chooseEngine(request),
       // A deploy does not depend on the lab's lock, because the engine itself refuses a second lab with the same name.
-      always: true,
+      ignoresLock: true,
     });
     return { runId, lab };
   }
@@ -92,7 +92,7 @@ export class Runs extends LiveRuns {
     if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
-      await this.deps.trials?.announce(deps, lab, 'finish');
+      await this.deps.trials?.announceRun(deps, lab, 'finish');
       const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
       // First removes any rows that Keep writing has left behind. The run then continues with the plan from `becomes`.
       const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
@@ -103,7 +103,7 @@ export class Runs extends LiveRuns {
           ...runIdentity,
           steps: [rowRemoval],
           replan: () => Promise.resolve(null),
-          becomes,
+          planNext: becomes,
           closeTerminals: () => 0,
         };
       };
@@ -113,7 +113,7 @@ export class Runs extends LiveRuns {
         (await planRestOfChange(deps, plans, lab)) ??
         planFinishAfterRowRemoval();
       const planned = await planWhenIdle(deps, runIdentity, chooseFinishPlan);
-      return { ...planned, asRemedy: { do: 'finish' } };
+      return { ...planned, equivalentRemedy: { do: 'finish' } };
     });
     return { runId };
   }
@@ -133,7 +133,7 @@ export class Runs extends LiveRuns {
     const maxNodes = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, found), found)?.info.maxNodes;
     const node = chooseFreeNodeName(found, listMembersWithoutContainer(found, view), maxNodes);
     const runId = await this.change(
-      { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, asRemedy: { do: 'add-member' } },
+      { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, equivalentRemedy: { do: 'add-member' } },
       (plans) => plans.addMember(lab, node),
     );
     return { runId, node };
@@ -151,7 +151,10 @@ export class Runs extends LiveRuns {
     const plan = (plans: RunPlanner) => plans.removeMember(lab, { node, force });
     const asRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
-      runId: await this.change({ kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, asRemedy }, plan),
+      runId: await this.change(
+        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy: asRemedy },
+        plan,
+      ),
     };
   }
 
@@ -174,7 +177,11 @@ export class Runs extends LiveRuns {
   async action(lab: string, input: ActionInput): Promise<{ readonly runId: string }> {
     const { title } = await (await this.#getPlans(lab)).readAction(lab, input);
     const asRemedy = actionRemedy(input.action, input.node ?? undefined);
-    return { runId: await this.change({ kind: 'action', lab, title, asRemedy }, (plans) => plans.action(lab, input)) };
+    return {
+      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy: asRemedy }, (plans) =>
+        plans.action(lab, input),
+      ),
+    };
   }
 
   /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */
@@ -185,16 +192,16 @@ export class Runs extends LiveRuns {
   /** Removes everything that carries the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
     const ended = async () => {
-      await this.deps.trials?.destroyed(lab);
+      await this.deps.trials?.afterDestroy(lab);
       await this.deps.openChanges?.forget(lab);
       await this.deps.onDestroyed?.(lab);
     };
     const plan: PreparePlan = async (plans, deps) => {
-      await this.deps.trials?.announce(deps, lab, 'destroy');
-      return { ...(await plans.destroy(lab, keepSnapshots)), ended };
+      await this.deps.trials?.announceRun(deps, lab, 'destroy');
+      return { ...(await plans.destroy(lab, keepSnapshots)), onDone: ended };
     };
     // A destroy starts even while another process holds the lab's lock.
-    return { runId: await this.begin(lab, plan, { always: true }) };
+    return { runId: await this.begin(lab, plan, { ignoresLock: true }) };
   }
 
   /** Lists the snapshots of one lab or of all labs, newest first, including those of destroyed labs. */
@@ -227,7 +234,7 @@ export class Runs extends LiveRuns {
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
     const plan: PreparePlan = async (_plans, deps) => {
       const planned = await planRestore(deps, lab, name);
-      await this.deps.trials?.announce(deps, lab, 'restore-snapshot');
+      await this.deps.trials?.announceRun(deps, lab, 'restore-snapshot');
       return planned;
     };
     return { runId: await this.begin(lab, plan) };
@@ -283,17 +290,20 @@ export class Runs extends LiveRuns {
    * @param run describes the run until its plan exists
    * @returns the id of the run
    */
-  change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'asRemedy'>, plan: PreparePlan): Promise<string> {
-    const { lab, asRemedy } = run;
+  change(
+    run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'equivalentRemedy'>,
+    plan: PreparePlan,
+  ): Promise<string> {
+    const { lab, equivalentRemedy } = run;
     return this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
-      await this.deps.trials?.announce(deps, lab, run.kind);
+      await this.deps.trials?.announceRun(deps, lab, run.kind);
       const planned = await planWhenIdle(deps, run, () => plan(plans, deps));
       await clearRestoreMarker(deps.engine, lab);
-      await this.deps.trials?.changed(deps, lab);
+      await this.deps.trials?.beforeChange(deps, lab);
       await recordOpenChange(deps, lab, planned);
-      return asRemedy === undefined ? planned : { ...planned, asRemedy };
+      return equivalentRemedy === undefined ? planned : { ...planned, equivalentRemedy };
     });
   }
 
@@ -302,7 +312,7 @@ export class Runs extends LiveRuns {
    * taken too.
    */
   #readRequest(input: RequestInput, names: readonly string[]): LabRequest {
-    return readRequest(input, { recipes: this.deps.recipes, taken: [...names, ...this.listBusyLabs()] });
+    return readRequest(input, { recipes: this.deps.recipes, takenNames: [...names, ...this.listBusyLabs()] });
   }
 
   #chooseEngine(request: LabRequest): Promise<Engine> {

@@ -13,7 +13,7 @@ describe('an upgrade', () => {
     const failed = await lab.upgrade('node-2');
     expect([failed.state, await lab.nodes()]).toEqual(['failed', ['node-1 toy running']]);
     await lab.runs.retry(failed.id);
-    expect((await lab.runs.done(failed.id)).state).toBe('done');
+    expect((await lab.runs.waitUntilSettled(failed.id)).state).toBe('done');
     expect(await lab.nodes()).toEqual(['node-1 toy running', 'node-2 toy-next running']);
     expect(await lab.data('node-2')).toBe('yes');
   });
@@ -24,7 +24,7 @@ describe('an upgrade', () => {
     const failed = await lab.upgrade('node-2');
     expect([failed.state, await lab.nodes()]).toEqual(['failed', ['node-1 toy-next running']]);
     await lab.runs.retry(failed.id);
-    const done = await lab.runs.done(failed.id);
+    const done = await lab.runs.waitUntilSettled(failed.id);
     expect([done.state, done.error]).toEqual(['done', undefined]);
     expect(await lab.nodes()).toEqual(['node-1 toy-next running', 'node-2 toy-next running']);
   });

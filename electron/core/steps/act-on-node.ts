@@ -17,7 +17,7 @@ export async function runNodeStep(
   const { node, action, file } = step;
   if (file !== undefined) record.note = await writeFileBeforeAction(file, node, execution);
   record.commands.forEach(markStarted);
-  execution.changed();
+  execution.notifyChange();
   try {
     await actOnNode({ engine, labs: { find: () => engine.list(lab) } }, lab, node, action);
   } catch (error) {

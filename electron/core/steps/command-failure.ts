@@ -21,18 +21,18 @@ const describeExit = (exitCode: number) =>
 
 /**
  * Builds the error for a command that ran out of memory, timed out, or had an unexpected exit code. The command's
- * output becomes the detail. The step's `explain` hook can replace the message and add a fix.
+ * output becomes the detail. The step's `explainFailure` hook can replace the message and add a fix.
  * @param nodeCommand the command as it was planned
  * @param command the record of its execution, in which this also stores the exit code
  */
 export function buildCommandError(
-  step: Pick<StepOf<'commands'>, 'timeout' | 'explain' | 'isCheck'>,
+  step: Pick<StepOf<'commands'>, 'timeout' | 'explainFailure' | 'isCheck'>,
   nodeCommand: NodeCommand,
   command: CommandRecord,
   result: Pick<ExecResult, 'exitCode' | 'timedOut' | 'outOfMemory'>,
 ): LabError {
   const detail = command.output;
-  const explained = step.explain?.(detail, nodeCommand, result.timedOut) ?? null;
+  const explained = step.explainFailure?.(detail, nodeCommand, result.timedOut) ?? null;
   const options = { detail, ...(explained?.fix === undefined ? {} : { fix: explained.fix }) };
   // Leave out the here-document of a command with stdin.
   const displayLine = nodeCommand.stdin === undefined ? command.line : command.line.split(' <<')[0];
@@ -44,8 +44,8 @@ export function buildCommandError(
     return new LabError('command/timeout', explained?.message ?? defaultMessage, options);
   }
   command.exitCode ??= result.exitCode;
-  // `refused` marks a command that is expected to fail.
-  const hasSucceededUnexpectedly = nodeCommand.refused === true && command.exitCode === 0;
+  // `expectsFailure` marks a command that is expected to fail.
+  const hasSucceededUnexpectedly = nodeCommand.expectsFailure === true && command.exitCode === 0;
   const defaultMessage = hasSucceededUnexpectedly
     ? `\`${displayLine}\` on ${command.on} was expected to fail, but it succeeded.`
     : `\`${displayLine}\` on ${command.on} ${describeExit(command.exitCode)}.`;

@@ -12,7 +12,7 @@ const step = (id: string, beside?: true): StepOf<'commands'> => ({
   title: id,
   timeout: 1000,
   chains: [[{ node: 'node-1', words: [id] }]],
-  ...(beside === undefined ? {} : { beside }),
+  ...(beside === undefined ? {} : { runsWithPrevious: beside }),
 });
 
 const specOf = (node: string) => ({

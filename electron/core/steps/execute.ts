@@ -15,7 +15,7 @@ import { doesCommandSucceed, undoStep } from './undo-step.ts';
  * not created again.
  *
  * Three flags of a `commands` step change how it runs:
- * - `beside`: the step runs in parallel with the previous step.
+ * - `runsWithPrevious`: the step runs in parallel with the previous step.
  * - `asNodesStart`: the step begins while the previous `nodes` step is still starting nodes.
  * - `noWayBack.mustFinish`: from this step until the next wait, cancellation is ignored, so that the change is not left
  *   half done.
@@ -54,9 +54,14 @@ export async function executeSteps(
   }
 }
 
-/** Removes and returns the leading steps that are marked `beside`, i.e. that run in parallel with the previous step. */
+/**
+ * Removes and returns the leading steps that are marked `runsWithPrevious`, i.e. that run in parallel with the previous
+ * step.
+ */
 function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
-  const firstSequential = pending.findIndex(({ step }) => !(step.kind === 'commands' && step.beside === true));
+  const firstSequential = pending.findIndex(
+    ({ step }) => !(step.kind === 'commands' && step.runsWithPrevious === true),
+  );
   return pending.splice(0, firstSequential === -1 ? pending.length : firstSequential);
 }
 
@@ -106,7 +111,7 @@ async function runAndRecordStep(
   markStarted(stepRecord);
   stepRecord.error = null;
   stepRecord.isUndone = false;
-  execution.changed();
+  execution.notifyChange();
   try {
     if (execution.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     await runStep(stepRecord, execution);
@@ -120,7 +125,7 @@ async function runAndRecordStep(
     throw error;
   } finally {
     onStep?.(stepRecord);
-    execution.changed();
+    execution.notifyChange();
   }
 }
 
@@ -138,10 +143,11 @@ export async function undoExecution(
   scope: 'all' | 'at once' = 'all',
   from = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
-  // `made` lists the objects that a step has created. `isFinal` marks a step of an earlier plan, which is never undone.
+  // `createdNames` lists the objects that a step has created. `isFinal` marks a step of an earlier plan, which is never
+  // undone.
   const started = record.steps
     .slice(from)
-    .filter(({ state, made, isFinal }) => !isFinal && (state !== 'todo' || made.length > 0));
+    .filter(({ state, createdNames, isFinal }) => !isFinal && (state !== 'todo' || createdNames.length > 0));
   // A step that undoes at once is undone in either scope, but only once. Any other step needs the scope `all`.
   const needsUndo = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : scope === 'all');
   if (scope === 'at once' && !started.some(needsUndo)) return [];
@@ -194,7 +200,7 @@ async function openExecution(
     lab: record.lab,
     record,
     signal: options.signal,
-    changed: options.changed,
+    notifyChange: options.changed,
     ids: new Map(found.nodes.map((node) => [node.node, node.id])),
     networks: new Set(found.networks.map((network) => network.name)),
     running: new Set(found.nodes.filter((node) => node.state === 'running').map((node) => node.node)),

@@ -38,7 +38,7 @@ export interface StepRecord {
   note: string;
   error: WireError | null;
   /** The names of the containers or networks that this step asked the engine to create. An undo removes them. */
-  made: string[];
+  createdNames: string[];
   /** Whether the step's undo has run. This is separate from `state`, because a failed step stays marked as failed. */
   isUndone: boolean;
   /** Set if the step belongs to an earlier plan of the run. Such a step is never undone. */
@@ -75,12 +75,13 @@ export class ExecutionRecord {
   replan(steps: readonly Step[]): void {
     const ids = new Set(steps.map((step) => step.id));
     const retainedSteps = this.#steps.filter(
-      ({ state, step, made }) => (state === 'done' || state === 'skipped' || made.length > 0) && !ids.has(step.id),
+      ({ state, step, createdNames }) =>
+        (state === 'done' || state === 'skipped' || createdNames.length > 0) && !ids.has(step.id),
     );
-    const madeByStepId = new Map(this.#steps.map((record) => [record.step.id, record.made]));
+    const madeByStepId = new Map(this.#steps.map((record) => [record.step.id, record.createdNames]));
     this.#steps = [
       ...retainedSteps,
-      ...steps.map((step) => ({ ...this.#createStepRecord(step), made: madeByStepId.get(step.id) ?? [] })),
+      ...steps.map((step) => ({ ...this.#createStepRecord(step), createdNames: madeByStepId.get(step.id) ?? [] })),
     ];
   }
 
@@ -133,7 +134,7 @@ export class ExecutionRecord {
       commands,
       note: step.note ?? '',
       error: null,
-      made: [],
+      createdNames: [],
       isUndone: false,
     };
   }
@@ -174,10 +175,10 @@ export function appendCommandOutput(command: CommandRecord, text: string): void 
 
 /**
  * Whether the step's note is its result. That is so for a finished procedure, and for a finished wait that has a
- * `tells` hook.
+ * `describeResult` hook.
  */
 function hasResult({ step, state, note }: StepRecord): boolean {
-  const reportsResult = step.kind === 'procedure' || (step.kind === 'wait' && step.tells !== undefined);
+  const reportsResult = step.kind === 'procedure' || (step.kind === 'wait' && step.describeResult !== undefined);
   return reportsResult && state === 'done' && note !== '';
 }
 

@@ -28,7 +28,7 @@ export interface ExecutionContext extends ExecutionDeps {
   readonly record: ExecutionRecord;
   readonly signal: AbortSignal;
   /** Called after each change to the record. */
-  readonly changed: () => void;
+  readonly notifyChange: () => void;
   /** The engine's ids of the nodes, by short node name, including nodes created by this execution. */
   readonly ids: Map<string, string>;
   /** The full names of the existing networks. */

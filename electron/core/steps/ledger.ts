@@ -37,7 +37,7 @@ export function listLedgerCommands(step: Step, lines: EngineCommandLines, lab: s
       return onEngine(step.networks.map((network) => lines.createNetwork(network)));
     case 'nodes':
       return onEngine([
-        ...(step.replaces ?? []).map((node) => lines.removeNode(`${lab}-${node}`, false)),
+        ...(step.replacedNodes ?? []).map((node) => lines.removeNode(`${lab}-${node}`, false)),
         ...step.nodes.map((node) => lines.createNode(node).join(' && ')),
         ...step.nodes.flatMap(({ name }) => fillNodeCommandTemplates(lines.actions, 'start', name)),
       ]);

@@ -9,22 +9,23 @@ import { skipCommand, trackCommand } from './track.ts';
 
 /**
  * Runs a step of the kind `nodes`, in three phases:
- * 1. Remove the containers of the nodes in `step.replaces`.
+ * 1. Remove the containers of the nodes in `step.replacedNodes`.
  * 2. Create all missing containers in parallel. An existing container only gets the networks that it still lacks.
- * 3. Start the nodes that are not running, beginning with `step.first`. Nodes with the `idle` label are never started.
+ * 3. Start the nodes that are not running, beginning with `step.startFirst`. Nodes with the `idle` label are never
+ *    started.
  */
 export async function runNodesStep(
   step: StepOf<'nodes'>,
   record: StepRecord,
   execution: ExecutionContext,
 ): Promise<void> {
-  const { nodes, replaces = [] } = step;
+  const { nodes, replacedNodes = [] } = step;
   // The record lists the commands in this order: one for each removal, one for each creation, and one for each start.
-  const creationCommands = record.commands.slice(replaces.length);
+  const creationCommands = record.commands.slice(replacedNodes.length);
   const startCommands = creationCommands.slice(nodes.length);
   record.note = execution.engine.traits.note ?? record.note;
   await waitForAll(
-    replaces.map((node, index) =>
+    replacedNodes.map((node, index) =>
       trackCommand(record.commands[index], execution, async () => {
         await execution.engine.nodes.remove(getNodeId(execution, node));
         execution.ids.delete(node);
@@ -46,7 +47,7 @@ export async function runNodesStep(
     return trackCommand(command, execution, async () => {
       const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
       // A replacement is neither cancelled nor recorded for the undo, so that the lab does not lose the node.
-      const creating = replaces.includes(spec.node)
+      const creating = replacedNodes.includes(spec.node)
         ? create(AbortSignal.timeout(step.timeout))
         : createAndRecord(record, spec.name, execution, create);
       execution.ids.set(spec.node, await creating);
@@ -67,7 +68,7 @@ export async function runNodesStep(
       execution.starting.get(node)?.resolve(true);
     },
   }));
-  const isFirst = ({ node }: { readonly node: string }) => node === step.first;
+  const isFirst = ({ node }: { readonly node: string }) => node === step.startFirst;
   await waitForAll(starts.filter(isFirst).map(({ start }) => start()));
   execution.signal.throwIfAborted();
   await waitForAll(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));

@@ -57,7 +57,10 @@ async function run(...steps: readonly Step[]): Promise<ExecutionRecord> {
   return record;
 }
 
-const add = { words: ['lxc', 'cluster', 'add', 'n'], capture: { name: 'token:n', secret: true, last: true } } as const;
+const add = {
+  words: ['lxc', 'cluster', 'add', 'n'],
+  capture: { name: 'token:n', secret: true, lastLineOnly: true },
+} as const;
 const join = { words: ['lxd', 'init', '--preseed'], stdin: ['cluster:\n  token: ', { captured: 'token:n' }] } as const;
 
 it('runs a command with a captured word in the same exec as the command before it', async () => {
@@ -93,7 +96,7 @@ describe('the input of a command', () => {
 });
 
 describe('a command that is expected to fail', () => {
-  const refused = { words: ['lxc', 'config', 'set', 'x', '10'], refused: true } as const;
+  const refused = { words: ['lxc', 'config', 'set', 'x', '10'], expectsFailure: true } as const;
 
   it('succeeds if it fails, and shows its output', async () => {
     answers = [{ exitCode: 1, stderr: "Value must be greater than '10'" }];
@@ -121,7 +124,7 @@ it('explains a timeout', async () => {
   answers = [{ exitCode: 124, timedOut: true }];
   const explain = (_output: string, _command: NodeCommand, timedOut: boolean) =>
     timedOut ? { message: 'It hangs.', fix: 'Retry.' } : null;
-  const [step] = (await run({ ...commands(join), explain })).views();
+  const [step] = (await run({ ...commands(join), explainFailure: explain })).views();
   expect(step?.error).toMatchObject({ code: 'command/timeout', message: 'It hangs.', fix: 'Retry.' });
 });
 
@@ -142,7 +145,7 @@ describe('a command with a second attempt', () => {
     'runs again after the preparing commands, with their output, followed by the rest of the chain: %o',
     async (answer, note) => {
       answers = [{ stdout: 'old' }, answer, {}, { stdout: token }];
-      const record = await run({ ...commands(add, join, { words: ['true'] }), again });
+      const record = await run({ ...commands(add, join, { words: ['true'] }), prepareRetry: again });
       expect(tried()).toEqual([
         ['lxc cluster add n', undefined],
         ['lxd init --preseed', 'cluster:\n  token: old\n'],
@@ -169,14 +172,14 @@ describe('a command with a second attempt', () => {
       unmet: () => unmet,
       rollback: [{ node: 'node-1', words: ['restart'] }],
     };
-    const [step] = (await run({ ...commands(join, { words: ['true'] }), again, retryGuard })).views();
+    const [step] = (await run({ ...commands(join, { words: ['true'] }), prepareRetry: again, retryGuard })).views();
     expect([step?.state, execs.slice(1).flatMap(({ words }) => words)]).toEqual([state, after]);
   });
 
   it('runs again if it shared an exec with others, followed by the ones after it', async () => {
     answers = [hangs];
     const plain = commands({ words: ['lxd', 'init', '--preseed'] }, { words: ['true'] });
-    const [step] = (await run({ ...plain, again: () => [] })).views();
+    const [step] = (await run({ ...plain, prepareRetry: () => [] })).views();
     expect(execs.map(({ words }) => words)).toEqual([execs[0]?.words, execs[0]?.words]);
     expect(execs[0]?.words.join(' ')).toContain('true');
     expect(step?.commands.map(({ line, state }) => [line, state])).toEqual([
@@ -188,12 +191,16 @@ describe('a command with a second attempt', () => {
 
   it('fails after the second attempt, and immediately if no second attempt is defined', async () => {
     answers = [hangs, {}, {}, hangs];
-    const [twice] = (await run({ ...commands(join), again })).views();
+    const [twice] = (await run({ ...commands(join), prepareRetry: again })).views();
     expect(twice).toMatchObject({ state: 'failed', error: { code: 'command/timeout' } });
     expect(execs).toHaveLength(4);
     execs = [];
     answers = [hangs, hangs, { exitCode: 1, stderr: 'Error: something else' }];
-    for (const step of [commands(join), { ...commands({ words: ['true'] }), again }, { ...commands(join), again }])
+    for (const step of [
+      commands(join),
+      { ...commands({ words: ['true'] }), prepareRetry: again },
+      { ...commands(join), prepareRetry: again },
+    ])
       expect((await run(step)).views()[0]?.state).toBe('failed');
     expect(execs).toHaveLength(3);
   });
@@ -215,7 +222,7 @@ describe('a command that is temporarily refused', () => {
   const refused = { exitCode: 1, stdout: '', stderr: 'Error: a change is in progress' };
   const step = {
     ...commands({ words: ['remove'] }, { words: ['show'], capture: { name: 'shown', secret: false } }),
-    busy,
+    isTemporaryRefusal: busy,
   };
 
   it('is repeated until it is accepted, and the first refusal stays visible', async () => {
@@ -248,7 +255,7 @@ describe('a command that is temporarily refused', () => {
       { exitCode: 1, stdout: chainOutput(0, 'fine', 0) + busyAt(1) },
       {},
     ];
-    const [view] = (await run({ ...plain, busy, timeout: 60_000 })).views();
+    const [view] = (await run({ ...plain, isTemporaryRefusal: busy, timeout: 60_000 })).views();
     expect([view?.state, view?.commands.map(({ line, state }) => `${line} ${state}`)]).toEqual([
       'done',
       ['one failed', 'one done', 'two done', 'three failed', 'three done'],
@@ -260,7 +267,12 @@ describe('a command that is temporarily refused', () => {
 
   it('can be combined with a second attempt after a failure, in either order', async () => {
     const again = (_command: NodeCommand, output: string) => (output.includes('broken') ? [] : null);
-    const plain = { ...commands({ words: ['one'] }, { words: ['two'] }), busy, again, timeout: 60_000 };
+    const plain = {
+      ...commands({ words: ['one'] }, { words: ['two'] }),
+      isTemporaryRefusal: busy,
+      prepareRetry: again,
+      timeout: 60_000,
+    };
     const broken = (index: number) => chainOutput(index, 'broken', 1);
     answers = [{ exitCode: 1, stdout: broken(0) }, { exitCode: 1, stdout: chainOutput(0, '', 0) + busyAt(1) }, {}];
     const [first] = (await run(plain)).views();
@@ -297,7 +309,7 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   });
   const nodes = ids.map((node) => ({ ...spec, lab: 'b', node, name: `b-${node}` }));
   const step = { title: '', timeout: 1000, kind: 'nodes', id: 'nodes', nodes } as const;
-  const record = new ExecutionRecord([{ ...step, first: 'node-1' }], createDockerCommandLines('docker'), 'b');
+  const record = new ExecutionRecord([{ ...step, startFirst: 'node-1' }], createDockerCommandLines('docker'), 'b');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
   const options = { signal: new AbortController().signal, changed: () => undefined };
   await executeSteps(record, deps, options);
@@ -314,7 +326,7 @@ it('passes variables beside the command, and hides all of a foreign value that l
     environments.push(options.environment);
     return { stdout: token };
   };
-  const save = { words: ['make'], capture: { name: 'value', secret: false, foreign: true } } as const;
+  const save = { words: ['make'], capture: { name: 'value', secret: false, hasUnknownFormat: true } } as const;
   const use = { words: ['use'], environment: { a: 'b c', value: { captured: 'value' } } };
   const record = await run(commands(save, use, { words: ['other'] }));
   expect(environments).toEqual([undefined, { a: 'b c', value: token }, undefined]);
@@ -323,6 +335,8 @@ it('passes variables beside the command, and hides all of a foreign value that l
 
 it('masks a secret that is longer than the output that a record keeps', async () => {
   answers = [{ stdout: 'hush'.repeat(5000) }];
-  const record = await run(commands({ words: ['read'], capture: { name: 'files', secret: true, foreign: true } }));
+  const record = await run(
+    commands({ words: ['read'], capture: { name: 'files', secret: true, hasUnknownFormat: true } }),
+  );
   expect(record.views()[0]?.commands[0]?.output).toBe('••••••');
 });

@@ -91,7 +91,7 @@ const busyRetryDelayMs = 500;
 
 /**
  * Retries a failed command, then runs the rest of its group. The step decides how:
- * - If its `busy` hook recognises a temporary refusal, the command is repeated until it is accepted.
+ * - If its `isTemporaryRefusal` hook recognises a temporary refusal, the command is repeated until it is accepted.
  * - Otherwise its `again` hook can return commands that prepare a single second attempt.
  *
  * With a `retryGuard`, the second attempt is skipped if the first turns out to have had its effect. If the preparation
@@ -108,12 +108,13 @@ async function retry(
   const failedIndex = group.findIndex(({ command }) => command.state === 'failed');
   const failed = group[failedIndex];
   if (failed === undefined || !(error instanceof LabError)) throw error;
-  if (step.busy?.(failed.command.output) === true) {
+  if (step.isTemporaryRefusal?.(failed.command.output) === true) {
     await retryWhileBusy(step, record, failed, execution, error);
     return runEntries(step, record, group.slice(failedIndex + 1), execution, { canRetry });
   }
   if (!canRetry) throw error;
-  const preparation = step.again?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
+  const preparation =
+    step.prepareRetry?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
   if (preparation === null) throw error;
   const { retryGuard } = step;
   const remaining = group.slice(failedIndex + 1);
@@ -182,7 +183,7 @@ async function retryWhileBusy(
   const note = `${refusal.message} Trying again until it is accepted.`;
   record.note = note;
   for (;;) {
-    execution.changed();
+    execution.notifyChange();
     await pause(busyRetryDelayMs, undefined, { signal: execution.signal });
     entry.command.output = '';
     entry.command.exitCode = null;
@@ -192,7 +193,7 @@ async function retryWhileBusy(
       if (record.note === note) record.note = step.note ?? '';
       return;
     } catch (error) {
-      if (step.busy?.(entry.command.output) !== true || Date.now() >= deadlineAt) throw error;
+      if (step.isTemporaryRefusal?.(entry.command.output) !== true || Date.now() >= deadlineAt) throw error;
     }
   }
 }
@@ -205,27 +206,30 @@ function createChainEntry(nodeCommand: NodeCommand, { record }: ExecutionContext
 
 /**
  * Groups consecutive commands on the same node, so that each group can run in one exec.
- * - A command with captured output, environment variables or an expected failure (`refused`) runs alone.
+ * - A command with captured output, environment variables or an expected failure (`expectsFailure`) runs alone.
  * - An exec has only one stdin, so only one command per group can read it.
  * - In a step with an `again` hook, a command that reads stdin runs alone. Such a command, e.g. one that applies a
  *   preseed, may hang, and needs the full timeout to itself.
  */
-function groupIntoExecs(entries: readonly ChainEntry[], { again }: CommandsStep): readonly (readonly ChainEntry[])[] {
+function groupIntoExecs(
+  entries: readonly ChainEntry[],
+  { prepareRetry }: CommandsStep,
+): readonly (readonly ChainEntry[])[] {
   const groups: ChainEntry[][] = [];
   for (const entry of entries) {
     const group = groups.at(-1) ?? [];
     const [first] = group;
     const canShareExec = first?.nodeCommand.node === entry.nodeCommand.node && [...group, entry].every(isGroupable);
     const stdinReaderCount = [...group, entry].filter(readsStdin).length;
-    const maxStdinReaders = again === undefined ? 1 : 0;
+    const maxStdinReaders = prepareRetry === undefined ? 1 : 0;
     if (canShareExec && stdinReaderCount <= maxStdinReaders) group.push(entry);
     else groups.push([entry]);
   }
   return groups;
 }
 
-const isGroupable = ({ nodeCommand: { capture, refused, environment } }: ChainEntry) =>
-  capture === undefined && refused === undefined && environment === undefined;
+const isGroupable = ({ nodeCommand: { capture, expectsFailure, environment } }: ChainEntry) =>
+  capture === undefined && expectsFailure === undefined && environment === undefined;
 
 const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefined;
 
@@ -265,7 +269,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
   const { nodeCommand, command } = current;
   const stdinIndex = group.findIndex(readsStdin);
   markStarted(command);
-  execution.changed();
+  execution.notifyChange();
   try {
     const result = await execution.engine.exec(
       getNodeId(execution, nodeCommand.node),
@@ -277,17 +281,17 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
         onOutput: (text) => {
           if (isSingleCommand) appendCommandOutput(command, text);
           else outputParser.feed(text);
-          execution.changed();
+          execution.notifyChange();
         },
       },
     );
-    // A command with `capture` or `refused` always runs alone, so the group's first command is the one that counts
-    // here.
+    // A command with `capture` or `expectsFailure` always runs alone, so the group's first command is the one that
+    // counts here.
     const { capture } = nodeCommand;
-    const printed = capture?.last === true ? lastLine(result.stdout) : result.stdout.trim();
-    // `foreign` output comes from a recipe's script and has no known format, so it is also masked if it looks like a
-    // secret.
-    const isForeign = capture?.foreign === true;
+    const printed = capture?.lastLineOnly === true ? lastLine(result.stdout) : result.stdout.trim();
+    // `hasUnknownFormat` output comes from a recipe's script and has no known format, so it is also masked if it looks
+    // like a secret.
+    const isForeign = capture?.hasUnknownFormat === true;
     const isCaptured = capture !== undefined && result.exitCode === 0;
     const valueName = ''; // Judge only the value, and not its name.
     if (isCaptured && (capture.secret || (isForeign && isSecret(valueName, printed)))) secrets.add(printed, isForeign);
@@ -297,7 +301,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     const hideFully = true;
     if (isSecretTruncated) secrets.add(command.output.trim(), hideFully);
     if (isSingleCommand && !result.timedOut) command.exitCode = result.exitCode;
-    const isExpectedToFail = nodeCommand.refused === true;
+    const isExpectedToFail = nodeCommand.expectsFailure === true;
     const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;
     if (result.timedOut || !hasExpectedExitCode)
       throw buildCommandError(step, current.nodeCommand, current.command, result);
@@ -311,7 +315,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     markEnded(current.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
     throw error;
   } finally {
-    execution.changed();
+    execution.notifyChange();
   }
 }
 

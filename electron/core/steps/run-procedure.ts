@@ -46,7 +46,7 @@ export async function runProcedure(
     const command = createCommandRecord({ on: node, line: formatCommandLine(nodeCommand, captured) }, printsSecret);
     record.commands.push(command);
     markStarted(command);
-    execution.changed();
+    execution.notifyChange();
     try {
       const result = await execution.engine.exec(getNodeId(execution, node), resolveArguments(words, captured), {
         timeout: step.timeout,
@@ -57,7 +57,7 @@ export async function runProcedure(
           if (mode === 'read') return;
           onOutput?.(text);
           appendCommandOutput(command, text);
-          execution.changed();
+          execution.notifyChange();
         },
       });
       if (mode === 'read') appendCommandOutput(command, result.stderr);
@@ -70,7 +70,7 @@ export async function runProcedure(
       markEnded(command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
       throw error;
     } finally {
-      execution.changed();
+      execution.notifyChange();
     }
   }
 
@@ -84,12 +84,12 @@ export async function runProcedure(
       const content = await execution.engine.copyFrom(getNodeId(execution, node), path);
       return content === null ? null : new TextDecoder().decode(content);
     },
-    names: (node, path) => execution.engine.listFolder(getNodeId(execution, node), path),
+    listFolder: (node, path) => execution.engine.listFolder(getNodeId(execution, node), path),
     folder: (node, path) => execution.engine.copyFolderFrom(getNodeId(execution, node), path),
   };
   const note = (text: string) => {
     record.note = text;
-    execution.changed();
+    execution.notifyChange();
   };
   record.note = await step.run(operator, { signal: execution.signal, note });
 }

@@ -68,7 +68,7 @@ async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution:
       (line) => {
         appendCommandOutput(command, `${line}\n`);
         record.note = line;
-        execution.changed();
+        execution.notifyChange();
       },
       execution.signal,
     );
@@ -109,8 +109,9 @@ async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: 
     const reason = step.unmet(view);
     if (reason !== null) return reason;
     // The condition is met. Take the step's result text and its captured values from this view.
-    result = step.tells?.(view) ?? '';
-    for (const [name, value] of Object.entries(step.captures?.(view) ?? {})) execution.record.captured.set(name, value);
+    result = step.describeResult?.(view) ?? '';
+    for (const [name, value] of Object.entries(step.captureValues?.(view) ?? {}))
+      execution.record.captured.set(name, value);
     return null;
   };
   await execution.labs.waitFor(execution.lab, unmet, {
@@ -118,7 +119,7 @@ async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: 
     signal: execution.signal,
     onUnmet: (reason) => {
       record.note = reason;
-      execution.changed();
+      execution.notifyChange();
     },
   });
   record.note = result;
@@ -140,10 +141,10 @@ async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, executio
  * through `onCommand`.
  */
 async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
-  const { signal, changed } = execution;
+  const { signal, notifyChange } = execution;
   const note = (text: string) => {
     record.note = text;
-    changed();
+    notifyChange();
   };
   const onCommand: EngineCallRecorder = (line, done) => {
     const printsSecret = false;
@@ -156,7 +157,7 @@ async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: 
   const declaredCommands = [...record.commands];
   declaredCommands.forEach(markStarted);
   try {
-    await step.run({ signal, note, changed }, onCommand);
+    await step.run({ signal, note, notifyChange }, onCommand);
     for (const command of declaredCommands) {
       command.exitCode = 0;
       markEnded(command);

@@ -36,12 +36,12 @@ export interface NodeCommand {
     readonly name: string;
     readonly secret: boolean;
     /** Captures only the last line. */
-    readonly last?: true;
+    readonly lastLineOnly?: true;
     /**
      * Set if nothing is known about the value's format. It is then also treated as a secret if it looks like one, and a
      * secret is masked in full.
      */
-    readonly foreign?: true;
+    readonly hasUnknownFormat?: true;
   };
   /**
    * The command's stdin: these parts concatenated, with a newline at the end. An exported script uses a here-document.
@@ -56,7 +56,7 @@ export interface NodeCommand {
    * Set if the command is meant to demonstrate a failure: the step succeeds if the exit code is not zero, and fails if
    * it is zero.
    */
-  readonly refused?: true;
+  readonly expectsFailure?: true;
 }
 
 /** A recipe's explanation of why a command failed, and optionally how to fix it. */
@@ -83,7 +83,7 @@ export interface StepTaskContext {
   /** Shows this text next to the step's title. */
   note(text: string): void;
   /** Notifies the run's watchers of a change that is not part of its steps. */
-  changed(): void;
+  notifyChange(): void;
 }
 
 /** Adds an engine call to the record of a `work` step as it starts, together with the equivalent command line. */
@@ -131,7 +131,7 @@ export interface Operator {
    */
   folder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
   /** Lists the names in a folder, including those of subfolders and links. Returns null if there is no such folder. */
-  names(node: string, path: string): Promise<readonly string[] | null>;
+  listFolder(node: string, path: string): Promise<readonly string[] | null>;
 }
 
 /** A file that is edited in a stopped node before the node is started. */
@@ -183,18 +183,18 @@ export type Step =
   | (StepBase & { readonly kind: 'networks'; readonly networks: readonly NetworkSpec[] })
   /**
    * Creates all nodes in parallel, then starts them in parallel. A node that was never started therefore shows that the
-   * lab was never fully deployed. The node `first` is started before the others. Set it if the others connect to that
-   * node as soon as they run: connecting to an address that does not exist yet costs a second.
+   * lab was never fully deployed. The node `startFirst` is started before the others. Set it if the others connect to
+   * that node as soon as they run: connecting to an address that does not exist yet costs a second.
    */
   | (StepBase & {
       readonly kind: 'nodes';
       readonly nodes: readonly NodeSpec[];
-      readonly first?: string;
+      readonly startFirst?: string;
       /**
        * The short names of nodes whose containers are removed first. An undo keeps their new containers, so that the
        * lab loses no node.
        */
-      readonly replaces?: readonly string[];
+      readonly replacedNodes?: readonly string[];
       /** The commands that inform the other nodes after an undo has removed these nodes. */
       readonly afterUndo?: readonly NodeCommand[];
     })
@@ -239,25 +239,29 @@ export type Step =
        */
       readonly asNodesStart?: true;
       /** Runs this step in parallel with the previous one. The next step waits for both. */
-      readonly beside?: true;
+      readonly runsWithPrevious?: true;
       /**
        * Explains a failure or timeout, and how to fix it. Returns null if the command's own output is the best
        * explanation.
        */
-      readonly explain?: (output: string, command: NodeCommand, timedOut: boolean) => FailureExplanation | null;
+      readonly explainFailure?: (output: string, command: NodeCommand, timedOut: boolean) => FailureExplanation | null;
       /**
        * Returns the commands that prepare the nodes for a second attempt after a failure or timeout. After them, the
        * failed command runs again with a new timeout, followed by the rest of the chain. The step's record lists all of
        * these after the failed command. Returning null fails the step at once, as does a second failure.
        */
-      readonly again?: (command: NodeCommand, output: string, timedOut: boolean) => readonly NodeCommand[] | null;
-      /** Guards the second attempt. Required if the commands of `again` erase something. */
+      readonly prepareRetry?: (
+        command: NodeCommand,
+        output: string,
+        timedOut: boolean,
+      ) => readonly NodeCommand[] | null;
+      /** Guards the second attempt. Required if the commands of `prepareRetry` erase something. */
       readonly retryGuard?: RetryGuard;
       /**
        * Whether this output means that the command is only refused temporarily. If so, it is repeated until the step's
        * timeout.
        */
-      readonly busy?: (output: string) => boolean;
+      readonly isTemporaryRefusal?: (output: string) => boolean;
     })
   /**
    * Runs commands that depend on the output of earlier ones, e.g. to compare two replicas before one is erased. `run`
@@ -284,9 +288,9 @@ export type Step =
       readonly unmet: (view: LabView) => string | null;
       readonly script: readonly NodeCommand[];
       /** Describes the result, from the first view that meets the condition. The text becomes the step's note. */
-      readonly tells?: (view: LabView) => string;
+      readonly describeResult?: (view: LabView) => string;
       /** Extracts values from that view, by the names under which later commands refer to them as captured values. */
-      readonly captures?: (view: LabView) => Readonly<Record<string, string>>;
+      readonly captureValues?: (view: LabView) => Readonly<Record<string, string>>;
     })
   /** Kills nodes without a clean shutdown. Undo starts them again. */
   | (StepBase & { readonly kind: 'power-cut'; readonly nodes: readonly string[] })
@@ -321,14 +325,14 @@ export type Step =
     })
   /**
    * Removes nodes, given by their short names, in parallel. With `keepVolumes`, their data is retained for a new
-   * container (`NodeSpec.takesOver`). An undo creates and starts the containers in `again` with that data, unless they
-   * exist.
+   * container (`NodeSpec.takesOver`). An undo creates and starts the containers in `recreateOnUndo` with that data,
+   * unless they exist.
    */
   | (StepBase & {
       readonly kind: 'remove-nodes';
       readonly nodes: readonly string[];
       readonly keepVolumes?: true;
-      readonly again?: readonly NodeSpec[];
+      readonly recreateOnUndo?: readonly NodeSpec[];
     })
   /** Removes networks, given by their full names, in parallel. */
   | (StepBase & { readonly kind: 'remove-networks'; readonly networks: readonly string[] })

@@ -36,7 +36,7 @@ const write = (...words: NodeCommand['words']) => ({ words: ['tee', out()], stdi
 it('passes captured values unchanged in here-documents', () => {
   const print = ['printf', 'Member join token:\\neyJ$(id)`id`\\\\ ==\\n'];
   const code = run(
-    { words: print, capture: { name: 'token:n', secret: true, last: true } },
+    { words: print, capture: { name: 'token:n', secret: true, lastLineOnly: true } },
     { words: ['cat'], stdin: ['a $b\n'], capture: { name: 'read', secret: false } },
     write('cost: $5 `id`\ntoken: ', { captured: 'token:n' }, ' ', { captured: 'read' }),
   );
@@ -45,16 +45,16 @@ it('passes captured values unchanged in here-documents', () => {
 });
 
 it('continues after an expected failure, and ends if the command succeeds', () => {
-  expect(run({ words: ['false'], refused: true }, write('after'))).toBe(0);
+  expect(run({ words: ['false'], expectsFailure: true }, write('after'))).toBe(0);
   expect(readFileSync(out(), 'utf8')).toBe('after\n');
-  expect(run({ words: ['true'], refused: true }, { words: ['rm', out()] })).toBe(1);
+  expect(run({ words: ['true'], expectsFailure: true }, { words: ['rm', out()] })).toBe(1);
   expect(readFileSync(out(), 'utf8')).toBe('after\n');
-  expect(run({ words: ['grep', 'x'], stdin: ['y'], refused: true })).toBe(0);
+  expect(run({ words: ['grep', 'x'], stdin: ['y'], expectsFailure: true })).toBe(0);
 });
 
 it('ends if a captured command fails, even if only its last line is used', () => {
   const code = run(
-    { words: ['sh', '-c', 'echo words; exit 3'], capture: { name: 't', secret: true, last: true } },
+    { words: ['sh', '-c', 'echo words; exit 3'], capture: { name: 't', secret: true, lastLineOnly: true } },
     write('never'),
   );
   expect(code).toBe(3);

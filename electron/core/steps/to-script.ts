@@ -80,7 +80,7 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
 /**
  * Formats one command in a node, with its here-document. A failure ends the script (`set -e`). There are two special
  * cases:
- * - A command that is expected to fail (`refused`) ends the script if it succeeds.
+ * - A command that is expected to fail (`expectsFailure`) ends the script if it succeeds.
  * - Captured output is assigned to a variable. If only its last line is wanted, a separate command extracts that line,
  *   because a pipe would hide the exit code.
  */
@@ -90,7 +90,7 @@ function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string
   const execPrefix = lines.exec(`${lab}-${command.node}`, readsStdin);
   const line = `${execPrefix} ${open}`;
   const hereDocument = body === null ? '' : `\n${body}`;
-  if (command.refused === true) {
+  if (command.expectsFailure === true) {
     const message = formatShellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
     return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${hereDocument}`;
   }
@@ -98,6 +98,6 @@ function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string
   const variable = toShellVariableName(command.capture.name);
   // The delimiter of a here-document must be alone on its line, so the `)` then goes on the next one.
   const assignment = `${variable}=$(${line}${hereDocument}${body === null ? '' : '\n'})`;
-  if (command.capture.last !== true) return assignment;
+  if (command.capture.lastLineOnly !== true) return assignment;
   return `${assignment}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;
 }

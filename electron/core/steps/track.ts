@@ -10,7 +10,7 @@ export async function trackCommand(
 ): Promise<void> {
   if (command === undefined) throw new LabError('internal', 'A step has fewer commands than it runs.');
   markStarted(command);
-  execution.changed();
+  execution.notifyChange();
   try {
     await work(command);
     command.exitCode ??= 0;
@@ -21,7 +21,7 @@ export async function trackCommand(
     markEnded(command, error);
     throw error;
   } finally {
-    execution.changed();
+    execution.notifyChange();
   }
 }
 

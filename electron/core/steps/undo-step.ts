@@ -34,31 +34,34 @@ export async function undoStep(record: StepRecord, execution: ExecutionContext):
     await step.undo();
     return true;
   }
-  if (step.kind === 'remove-nodes' && step.again !== undefined) return recreateNodes(step.again, execution);
-  // `made` lists the containers or networks that the step has created.
-  if (record.made.length === 0) return false;
+  if (step.kind === 'remove-nodes' && step.recreateOnUndo !== undefined)
+    return recreateNodes(step.recreateOnUndo, execution);
+  // `createdNames` lists the containers or networks that the step has created.
+  if (record.createdNames.length === 0) return false;
   const found = await execution.engine.list(execution.lab);
   if (step.kind === 'nodes') {
     // Keep containers that took over existing data: they may have upgraded it, and the old container could then not
     // read it.
     const tookOverData = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
-    const nodesToRemove = found.nodes.filter(({ name }) => record.made.includes(name) && !tookOverData.has(name));
+    const nodesToRemove = found.nodes.filter(
+      ({ name }) => record.createdNames.includes(name) && !tookOverData.has(name),
+    );
     // A node that has been started may have joined the cluster, which may now depend on it.
     const hasAnyStarted = nodesToRemove.some(({ state }) => state !== 'created');
     if (hasAnyStarted) await waitForUndoGuard(record, execution);
     await Promise.all(nodesToRemove.map(({ id }) => execution.engine.nodes.remove(id)));
     if (step.afterUndo !== undefined) {
-      record.made = []; // The containers are gone, even if the commands below throw.
+      record.createdNames = []; // The containers are gone, even if the commands below throw.
       // `afterUndo` tells the other nodes that these nodes are gone. None of its failures may be ignored.
       const isHarmlessFailure = () => false;
       await runUndoCommands(step.afterUndo, isHarmlessFailure, record, execution);
     }
   }
   if (step.kind === 'networks') {
-    const networksToRemove = found.networks.filter((network) => record.made.includes(network.name));
+    const networksToRemove = found.networks.filter((network) => record.createdNames.includes(network.name));
     await Promise.all(networksToRemove.map((network) => execution.engine.networks.remove(network.name)));
   }
-  record.made = [];
+  record.createdNames = [];
   return true;
 }
 
@@ -150,7 +153,7 @@ export async function runUndoCommands(
     if (result.exitCode === 0) {
       // An undo command can store its output for later commands (`capture`). A secret output is masked.
       const { capture } = command;
-      if (capture?.secret === true) execution.record.secrets.add(result.stdout.trim(), capture.foreign);
+      if (capture?.secret === true) execution.record.secrets.add(result.stdout.trim(), capture.hasUnknownFormat);
       if (capture !== undefined) execution.record.captured.set(capture.name, result.stdout.trim());
       continue;
     }

@@ -62,7 +62,7 @@ export function createUnrecordedOperator(
       const content = await engine.copyFrom(getNode(node).id, path);
       return content === null ? null : new TextDecoder().decode(content);
     },
-    names: (node, path) => engine.listFolder(getNode(node).id, path),
+    listFolder: (node, path) => engine.listFolder(getNode(node).id, path),
     folder: (node, path) => engine.copyFolderFrom(getNode(node).id, path),
   };
 }

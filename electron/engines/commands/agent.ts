@@ -108,7 +108,7 @@ export class NodeAgent {
   }
 
   #send(type: string, id: number, bytes?: Uint8Array): void {
-    const { connection: connection } = this;
+    const { connection } = this;
     if (!connection.writable) return;
     // Each write wakes the engine, its shim and the agent, so frames from the same tick are batched.
     connection.cork();

@@ -11,12 +11,11 @@ import {
 } from '../node-sessions.ts';
 
 /**
- * Starts a command in a node and attaches to its streams. A command with a terminal or the option `direct` gets its own
- * engine exec; any other runs under the node's agent. `process.mark` is an id in the command's environment, by which
- * its processes are found and killed.
- * Output is buffered until the first listener is added. When 64 KiB are buffered, or while the stream is paused,
- * nothing more is read, so the command blocks. The command is killed when the signal aborts or this process exits, even
- * by SIGKILL.
+ * Starts a command in a node and attaches to its streams. A command with a terminal or the option `bypassesAgent` gets
+ * its own engine exec; any other runs under the node's agent. `process.mark` is an id in the command's environment, by
+ * which its processes are found and killed. Output is buffered until the first listener is added. When 64 KiB are
+ * buffered, or while the stream is paused, nothing more is read, so the command blocks. The command is killed when the
+ * signal aborts or this process exits, even by SIGKILL.
  * @throws LabError 'node/not-running'
  */
 export async function attachToCommand(
@@ -26,7 +25,7 @@ export async function attachToCommand(
   options: AttachOptions,
 ): Promise<AttachedProcess> {
   const process: NodeProcess & Partial<ExecSession> =
-    options.tty || options.direct === true
+    options.tty || options.bypassesAgent === true
       ? await sessions.start(id, command, { ...options, stdin: true })
       : await agents.start(id, command, { ...options, stdin: true });
   const attached = new AttachedStream(process.stream, options.tty, {

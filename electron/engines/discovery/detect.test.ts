@@ -98,7 +98,7 @@ describe('detectEngine', () => {
     await serve(own, engine('Engine'));
     await serve(other, engine('Podman Engine'));
     const found = await detectEngine(host({ XDG_RUNTIME_DIR: home, QUORATE_ENGINE: 'docker' }));
-    const names = [found, ...(found.others ?? [])].map(({ target }) => target?.name);
+    const names = [found, ...(found.otherEngines ?? [])].map(({ target }) => target?.name);
     expect(names).toEqual(expect.arrayContaining(['rootless', 'desktop-linux']));
     await found.close();
   });

@@ -66,11 +66,11 @@ function getTargetTitle(targetName: string): string {
  *    same engine, which its `identity` reveals.
  * 2. Podman, if its service may be started and then responds.
  * 3. No engine, with a health that explains the failures.
- * `refused` has one message for each of the user's settings that could not be used.
+ * `settingErrors` has one message for each of the user's settings that could not be used.
  */
 async function probeCandidates(
   host: HostEnvironment,
-  { candidates, refused }: EngineCandidateList,
+  { candidates, settingErrors }: EngineCandidateList,
   canStartPodman: boolean,
 ): Promise<DetectedEngine> {
   const failures: EngineProbeFailure[] = [];
@@ -84,18 +84,18 @@ async function probeCandidates(
     else
       enginesByIdentity.set(
         result.identity,
-        await createDetectedEngine(host, candidate, result, [...refused, ...describeFailures(failures)]),
+        await createDetectedEngine(host, candidate, result, [...settingErrors, ...describeFailures(failures)]),
       );
   }
   const [first, ...others] = enginesByIdentity.values();
-  if (first !== undefined) return others.length === 0 ? first : { ...first, others };
+  if (first !== undefined) return others.length === 0 ? first : { ...first, otherEngines: others };
   if (canStartPodman && host.platform === 'linux' && (await hasProgram(host, 'podman'))) {
-    const started = await startPodman(host, [...refused, ...describeFailures(failures)]);
+    const started = await startPodman(host, [...settingErrors, ...describeFailures(failures)]);
     if (!isProbeFailure(started)) return started;
     failures.push(started);
   }
   return {
-    health: await explainDiscoveryFailure(host, failures, refused),
+    health: await explainDiscoveryFailure(host, failures, settingErrors),
     engine: null,
     close: () => Promise.resolve(),
   };
@@ -110,14 +110,14 @@ export function createNotReadyError(health: EngineHealth): LabError {
 }
 
 /**
- * Creates the engine client for a candidate that responded. `lacks` lists the engine's unsupported features, and
- * `candidate.text` is its address as users see it.
+ * Creates the engine client for a candidate that responded. `unsupportedFeatures` lists the engine's unsupported
+ * features, and `candidate.text` is its address as users see it.
  * @param tried one line for each setting or candidate that failed before this one
  */
 async function createDetectedEngine(
   host: HostEnvironment,
   candidate: EngineCandidate,
-  { health, lacks, identity, apiVersion, address, ...connection }: EngineProbeSuccess,
+  { health, unsupportedFeatures, identity, apiVersion, address, ...connection }: EngineProbeSuccess,
   tried: readonly string[],
 ): Promise<DetectedEngine> {
   // Podman can be behind a Docker socket (package podman-docker), so the kind is taken from the engine's own response.
@@ -130,7 +130,7 @@ async function createDetectedEngine(
     cli,
     isLocal: isLocalCandidate(candidate),
     service: { version: apiVersion },
-    lacks,
+    unsupportedFeatures,
     buildArguments: () => readProxyBuildArguments(host, candidate.text),
   });
   const close = () => {
@@ -145,7 +145,11 @@ async function createDetectedEngine(
     target: { name, title: getTargetTitle(name) },
     identity,
     redetect: () =>
-      probeCandidates(host, { candidates: [candidate], refused: [], isExplicit: true }, /* canStartPodman */ false),
+      probeCandidates(
+        host,
+        { candidates: [candidate], settingErrors: [], isExplicit: true },
+        /* canStartPodman */ false,
+      ),
   };
 }
 

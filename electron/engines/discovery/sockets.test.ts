@@ -71,9 +71,11 @@ describe('findSockets', () => {
   });
 
   it('refuses an address that it cannot read, without showing its password', async () => {
-    const { candidates, refused } = await findEngineCandidates(host({ env: { DOCKER_HOST: 'ftp://me:secret@far' } }));
+    const { candidates, settingErrors } = await findEngineCandidates(
+      host({ env: { DOCKER_HOST: 'ftp://me:secret@far' } }),
+    );
     expect(candidates).toEqual([]);
-    expect(refused).toEqual([expect.stringMatching(/^DOCKER_HOST ftp:\/\/me@far: must be unix:/)]);
+    expect(settingErrors).toEqual([expect.stringMatching(/^DOCKER_HOST ftp:\/\/me@far: must be unix:/)]);
   });
 
   it('uses the certificates that the variables name', async () => {
@@ -93,13 +95,15 @@ describe('findSockets', () => {
       endpoint: { host: 'far', port: 2376, tls },
     });
     expect((await findTargetCandidates(host(), 'own')).candidates[0]?.text).toBe('/run/user/1000/own.sock');
-    expect((await findTargetCandidates(host(), 'none')).refused).toEqual(['Docker context none: has no endpoint']);
+    expect((await findTargetCandidates(host(), 'none')).settingErrors).toEqual([
+      'Docker context none: has no endpoint',
+    ]);
   });
 
   it('tries only the engine in QUORATE_ENGINE, and refuses unknown ones', async () => {
     const podman = await findEngineCandidates(host({ env: { QUORATE_ENGINE: 'podman', DOCKER_HOST: 'tcp://far' } }));
     expect(podman.candidates.map(({ kind }) => kind)).toEqual(['podman', 'podman']);
-    expect((await findEngineCandidates(host({ env: { QUORATE_ENGINE: 'lxc' } }))).refused).toEqual([
+    expect((await findEngineCandidates(host({ env: { QUORATE_ENGINE: 'lxc' } }))).settingErrors).toEqual([
       'QUORATE_ENGINE=lxc: must be docker or podman',
     ]);
   });

@@ -17,7 +17,7 @@ export interface EngineCandidate {
 /** The addresses to probe, in order, and in `refused` one message for each setting that cannot be used. */
 export interface EngineCandidateList {
   readonly candidates: readonly EngineCandidate[];
-  readonly refused: readonly string[];
+  readonly settingErrors: readonly string[];
   /** Whether the user chose a specific engine, in which case no other may be used instead. */
   readonly isExplicit: boolean;
 }
@@ -32,7 +32,11 @@ const formatHint = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://
 export async function findEngineCandidates(host: HostEnvironment): Promise<EngineCandidateList> {
   const requestedKind = host.env['QUORATE_ENGINE'] ?? '';
   if (requestedKind !== '' && requestedKind !== 'docker' && requestedKind !== 'podman') {
-    return { candidates: [], refused: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`], isExplicit: true };
+    return {
+      candidates: [],
+      settingErrors: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`],
+      isExplicit: true,
+    };
   }
   for (const kind of ['docker', 'podman'] as const) {
     const candidateOrError =
@@ -53,7 +57,7 @@ export async function findEngineCandidates(host: HostEnvironment): Promise<Engin
     const isFirstOccurrence = withDuplicates.findIndex((other) => other.text === text) === index;
     return isRequestedKind && isFirstOccurrence;
   });
-  return { candidates, refused, isExplicit: false };
+  return { candidates, settingErrors: refused, isExplicit: false };
 }
 
 /** Checks whether the user has selected an engine, with an environment variable or Docker's current context. */
@@ -75,7 +79,7 @@ export async function findTargetCandidates(host: HostEnvironment, targetName: st
   if (candidateOrError !== null) return toSingleCandidate(candidateOrError);
   return {
     candidates: listDefaultCandidates(host).filter(({ kind }) => kind === targetName),
-    refused: [],
+    settingErrors: [],
     isExplicit: true,
   };
 }
@@ -85,8 +89,9 @@ export async function findTargetCandidates(host: HostEnvironment, targetName: st
  * @param candidateOrError a candidate, or the message that says why the setting is unusable
  */
 function toSingleCandidate(candidateOrError: EngineCandidate | string): EngineCandidateList {
-  if (typeof candidateOrError === 'string') return { candidates: [], refused: [candidateOrError], isExplicit: true };
-  return { candidates: [candidateOrError], refused: [], isExplicit: true };
+  if (typeof candidateOrError === 'string')
+    return { candidates: [], settingErrors: [candidateOrError], isExplicit: true };
+  return { candidates: [candidateOrError], settingErrors: [], isExplicit: true };
 }
 
 /** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if it is unset, and a message if it is invalid. */

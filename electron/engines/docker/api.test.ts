@@ -28,7 +28,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-const call = { method: 'GET', path: '/x', what: 'do it' } as const;
+const call = { method: 'GET', path: '/x', purpose: 'do it' } as const;
 
 it('encodes the query and the body, and parses the response', async () => {
   answer = (request, response) => {
@@ -67,7 +67,7 @@ it("sends the options of dockerode's calls once, and gives a deadline to those t
     'POST /networks/n/disconnect {"Container":"c"}',
   ]);
   answer = () => undefined;
-  const history = api.withClient({ what: 'do it', timeout: 50 }, (docker) => docker.getImage('i').history());
+  const history = api.withClient({ purpose: 'do it', timeout: 50 }, (docker) => docker.getImage('i').history());
   await expect(history).rejects.toMatchObject({ code: 'engine/unreachable' });
 });
 
@@ -83,7 +83,7 @@ it('returns an empty object for a response without JSON, and accepts no status b
   answer = (_request, response) => void response.end('OK\n');
   expect(await api.json(call)).toEqual({});
   answer = (_request, response) => void response.writeHead(304).end();
-  expect(await api.json({ ...call, accept: [304] })).toEqual({});
+  expect(await api.json({ ...call, acceptedStatuses: [304] })).toEqual({});
   await expect(api.json(call)).rejects.toMatchObject({ code: 'engine/refused' });
 });
 
@@ -160,6 +160,6 @@ it('starts an engine of its own again, and repeats what did not reach it', async
 });
 
 it('refuses a call with an empty id before it is sent', async () => {
-  const call = { method: 'GET', path: '/containers//json', what: 'inspect the node' } as const;
+  const call = { method: 'GET', path: '/containers//json', purpose: 'inspect the node' } as const;
   await expect(new DockerApi({ socketPath: 'unused' }).json(call)).rejects.toMatchObject({ code: 'engine/not-found' });
 });

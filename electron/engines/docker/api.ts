@@ -14,9 +14,9 @@ type DialOptions = Parameters<Modem['dial']>[0];
 /** The options that Quorate adds to a request to the Docker API. */
 export interface DockerCallOptions {
   /** What the call does, for error messages, e.g. `start the node`. */
-  readonly what: string;
+  readonly purpose: string;
   /** Further HTTP statuses that count as success, beside 200, 201 and 204. */
-  readonly accept?: readonly number[];
+  readonly acceptedStatuses?: readonly number[];
   /** Milliseconds until the response is complete, or for a stream until it begins. Default 30 000. */
   readonly timeout?: number;
   readonly signal?: AbortSignal;
@@ -83,7 +83,7 @@ export class DockerApi {
    * Calls `use` with a dockerode client whose requests all go through this class, with `options` applied. This is
    * needed because some dockerode calls take no signal, and each accepts only Docker's own status codes.
    * Do not fully trust dockerode's result types: an empty list or map can be null, and a response with a status in
-   * `accept` has none of the fields.
+   * `acceptedStatuses` has none of the fields.
    */
   async withClient<T>(options: DockerCallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
     const dial: Modem['dial'] = (request, done) => {
@@ -116,7 +116,7 @@ export class DockerApi {
   async hijack(call: DockerRequest): Promise<Socket> {
     const response = await this.#call(call, { hijack: true });
     if (response instanceof Socket) return response;
-    throw toEngineError(new Error('the engine did not upgrade the connection'), call.what);
+    throw toEngineError(new Error('the engine did not upgrade the connection'), call.purpose);
   }
 
   /**
@@ -135,7 +135,7 @@ export class DockerApi {
     const { revive } = this.service;
     // A double slash comes from an empty id. The engine would redirect such a path, and dockerode then throws outside
     // the call, which crashes the process.
-    if (call.path.includes('//')) throw new LabError('engine/not-found', `Cannot ${call.what}: its id is empty.`);
+    if (call.path.includes('//')) throw new LabError('engine/not-found', `Cannot ${call.purpose}: its id is empty.`);
     try {
       return await this.#attempt(call, kind);
     } catch (error) {
@@ -162,7 +162,7 @@ export class DockerApi {
       abort.abort();
     };
     const cancel = () => abortWith(createCancelledError());
-    const timer = setTimeout(() => abortWith(new EngineTimeoutError(call.what, timeoutMs)), timeoutMs);
+    const timer = setTimeout(() => abortWith(new EngineTimeoutError(call.purpose, timeoutMs)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       return await new Promise((resolve, reject) => {
@@ -170,14 +170,14 @@ export class DockerApi {
         modem.dial({ ...this.#toDialOptions(call), ...kind, abortSignal: abort.signal }, done);
       });
     } catch (error) {
-      throw toEngineError(abortReason ?? toHttpError(error), call.what, call.subnet);
+      throw toEngineError(abortReason ?? toHttpError(error), call.purpose, call.subnet);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
     }
   }
 
-  #toDialOptions({ method, path, query, body, file, accept = [] }: DockerRequest): DialOptions {
+  #toDialOptions({ method, path, query, body, file, acceptedStatuses = [] }: DockerRequest): DialOptions {
     // Some calls have a version in their path, e.g. those of Podman's own API.
     const { version } = this.service;
     const versionedPath = version === undefined || /^\/v\d/.test(path) ? path : `/v${version}${path}`;
@@ -189,7 +189,7 @@ export class DockerApi {
       // Without this flag, dockerode omits an empty body.
       allowEmpty: body !== undefined,
       ...(file === undefined ? {} : { file }),
-      statusCodes: Object.fromEntries([200, 201, 204, ...accept].map((status) => [status, true])),
+      statusCodes: Object.fromEntries([200, 201, 204, ...acceptedStatuses].map((status) => [status, true])),
     };
   }
 }
@@ -206,7 +206,7 @@ function canRetry({ method }: DockerRequest, error: unknown): boolean {
  * If the path ends with `?`, which is dockerode's sign of a query, the options go in the query.
  * Otherwise, and always for the `create` calls, the options go in the body, except for `name`.
  */
-function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<DockerRequest, 'what'> {
+function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<DockerRequest, 'purpose'> {
   const call = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
   if (Object.keys(options).length === 0) return call;
   const isCreateCall = /^\/(containers|networks|volumes)\/create/.test(path);

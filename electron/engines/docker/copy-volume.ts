@@ -30,7 +30,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
     Target: path,
     ReadOnly: isReadOnly,
   });
-  const { id } = await api.withClient({ what, signal }, (docker) =>
+  const { id } = await api.withClient({ purpose: what, signal }, (docker) =>
     docker.createContainer({
       Image: copy.image,
       Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
@@ -47,8 +47,8 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
     }),
   );
   try {
-    await api.withClient({ what, signal }, (docker) => docker.getContainer(id).start());
-    const { StatusCode: code } = await api.withClient({ what, timeout: copyTimeoutMs, signal }, (docker) =>
+    await api.withClient({ purpose: what, signal }, (docker) => docker.getContainer(id).start());
+    const { StatusCode: code } = await api.withClient({ purpose: what, timeout: copyTimeoutMs, signal }, (docker) =>
       docker.getContainer(id).wait(),
     );
     if (code !== 0)
@@ -56,7 +56,9 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         detail: await readLogTail(api, id),
       });
   } finally {
-    await api.withClient({ what, accept: [404] }, (docker) => docker.getContainer(id).remove({ force: true }));
+    await api.withClient({ purpose: what, acceptedStatuses: [404] }, (docker) =>
+      docker.getContainer(id).remove({ force: true }),
+    );
   }
 }
 
@@ -69,7 +71,7 @@ async function readLogTail(api: DockerApi, id: string): Promise<string> {
     method: 'GET',
     path: `/containers/${id}/logs`,
     query: { stdout: true, stderr: true, tail: 20 },
-    what: 'read why a copy failed',
+    purpose: 'read why a copy failed',
   });
   const pieces: Buffer[] = [];
   const demux = new StreamDemultiplexer((_stream, bytes) => pieces.push(bytes));

@@ -55,7 +55,7 @@ export interface DockerEngineOptions {
   readonly isLocal?: boolean;
   readonly service?: DockerServiceSettings;
   /** The unsupported features that discovery found. Each health check refreshes them. */
-  readonly lacks?: readonly UnsupportedFeature[];
+  readonly unsupportedFeatures?: readonly UnsupportedFeature[];
   /** Reads the arguments for image builds, e.g. the proxies. */
   readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
@@ -89,7 +89,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const stats = new ContainerStatsReader(api);
   const limitRemovals = pLimit(maxConcurrentRemovals);
   const staggerStart = createStaggeredScheduler(startGapMs);
-  let traits = buildTraits(options, options.lacks);
+  let traits = buildTraits(options, options.unsupportedFeatures);
   const links = new SidecarLinks(api, kind, () => traits);
   const assertSupported = (...required: readonly EngineAbility[]) => assertEngineSupports({ traits }, required);
   const isSupported = (ability: EngineAbility) => findUnsupportedFeature({ traits }, [ability]) === undefined;
@@ -99,7 +99,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     },
     health: async () => {
       const facts = await checkHealth(api, options);
-      traits = buildTraits(options, facts.lacks);
+      traits = buildTraits(options, facts.unsupportedFeatures);
       return facts.health;
     },
 
@@ -192,7 +192,7 @@ function buildTraits(
   const traits = { kind, cli, lines, script: lines, hasSidecars: true as const };
   if (lacks.length === 0) return traits;
   const hasNoMemoryLimit = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
-  return { ...traits, lacks, ...(hasNoMemoryLimit ? { note: 'no memory limit' } : {}) };
+  return { ...traits, unsupportedFeatures: lacks, ...(hasNoMemoryLimit ? { note: 'no memory limit' } : {}) };
 }
 
 /**
@@ -202,7 +202,7 @@ function buildTraits(
 async function checkHealth(
   api: DockerApi,
   { kind, text = kind, isLocal = true }: DockerEngineOptions,
-): Promise<Pick<EngineFacts, 'health' | 'lacks'>> {
+): Promise<Pick<EngineFacts, 'health' | 'unsupportedFeatures'>> {
   try {
     return await readEngineFacts(api, { tried: [`${text}: responds`], isLocal });
   } catch (error) {
@@ -218,6 +218,6 @@ async function checkHealth(
       message: error.message,
       fix: error.fix ?? '',
     };
-    return { health, lacks: [] };
+    return { health, unsupportedFeatures: [] };
   }
 }

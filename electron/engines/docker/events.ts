@@ -108,7 +108,7 @@ async function followEvents(
     // A label filter would drop all network events. Filtering by action excludes exec events, which every command
     // causes.
     query: { filters: { type: ['container', 'network'], event: Object.keys(actionsByEngineAction) } },
-    what: 'follow events',
+    purpose: 'follow events',
     signal,
   });
   const labCache = new LabLookupCache(api);

@@ -15,7 +15,7 @@ export async function openImageFiles(api: DockerApi, tag: string): Promise<Image
     Id: id,
     Architecture: architecture,
     Config: config,
-  } = await api.withClient({ what: `inspect the image ${tag}` }, (docker) => docker.getImage(tag).inspect());
+  } = await api.withClient({ purpose: `inspect the image ${tag}` }, (docker) => docker.getImage(tag).inspect());
   return { id, architecture, config, writeTo: (target, signal) => exportTo(api, tag, target, signal) };
 }
 
@@ -31,7 +31,7 @@ async function exportTo(
 ): Promise<void> {
   const what = `export the image ${tag}`;
   await removeLeftovers(api);
-  const { id } = await api.withClient({ what, signal }, (docker) =>
+  const { id } = await api.withClient({ purpose: what, signal }, (docker) =>
     docker.createContainer({
       Image: tag,
       Cmd: ['true'],
@@ -40,18 +40,23 @@ async function exportTo(
     }),
   );
   try {
-    await pipeline(await api.withClient({ what, signal }, (docker) => docker.getContainer(id).export()), target);
+    await pipeline(
+      await api.withClient({ purpose: what, signal }, (docker) => docker.getContainer(id).export()),
+      target,
+    );
   } finally {
-    await api.withClient({ what, accept: [404] }, (docker) => docker.getContainer(id).remove());
+    await api.withClient({ purpose: what, acceptedStatuses: [404] }, (docker) => docker.getContainer(id).remove());
   }
 }
 
 async function removeLeftovers(api: DockerApi): Promise<void> {
   const what = 'remove a container that was left behind';
-  const containers = await api.withClient({ what }, (docker) =>
+  const containers = await api.withClient({ purpose: what }, (docker) =>
     docker.listContainers({ all: true, filters: { label: [labelKeys.exported] } }),
   );
   for (const { Id: id, Created: created } of containers)
     if (Date.now() - created * 1000 > staleAfterMs)
-      await api.withClient({ what, accept: [404, 409] }, (docker) => docker.getContainer(id).remove());
+      await api.withClient({ purpose: what, acceptedStatuses: [404, 409] }, (docker) =>
+        docker.getContainer(id).remove(),
+      );
 }

@@ -25,7 +25,7 @@ export async function copyInto(
       mode,
     })),
   );
-  await api.withClient({ what: 'write files into the node' }, (docker) =>
+  await api.withClient({ purpose: 'write files into the node' }, (docker) =>
     docker.getContainer(id).putArchive(archive, { path: '/' }),
   );
 }
@@ -70,7 +70,7 @@ async function readFolder<T>(
 /** Downloads a file or folder as a tar stream. Returns null if the path does not exist. */
 async function downloadArchive(api: DockerApi, id: string, path: string): Promise<NodeJS.ReadableStream | null> {
   try {
-    return await api.withClient({ what: 'read a file of the node' }, (docker) =>
+    return await api.withClient({ purpose: 'read a file of the node' }, (docker) =>
       docker.getContainer(id).getArchive({ path }),
     );
   } catch (error) {

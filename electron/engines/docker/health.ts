@@ -51,7 +51,7 @@ interface PodmanInfoResponse {
 export interface EngineFacts {
   readonly health: EngineHealth;
   /** The unsupported features, each of which is also a note in `health`. */
-  readonly lacks: readonly UnsupportedFeature[];
+  readonly unsupportedFeatures: readonly UnsupportedFeature[];
   /** Identifies the engine, whichever socket it is reached through. */
   readonly identity: string;
   /** The API version to use, e.g. `1.41`. */
@@ -79,16 +79,16 @@ export async function readEngineFacts(
   const version = await api.json<VersionResponse>({
     method: 'GET',
     path: '/version',
-    what: 'read its version',
+    purpose: 'read its version',
     timeout: 6000,
   });
   const apiVersion = chooseVersion(version);
   const infoPath = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
   const isPodman = (version.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
-  const call = { method: 'GET', what: 'read its properties', timeout: 6000 } as const;
+  const call = { method: 'GET', purpose: 'read its properties', timeout: 6000 } as const;
   const [info, podmanInfo] = await Promise.all([
     api.json<InfoResponse>({ ...call, path: infoPath }),
-    isPodman ? api.json<PodmanInfoResponse>({ ...call, path: '/v4.0.0/libpod/info', accept: [404] }) : null,
+    isPodman ? api.json<PodmanInfoResponse>({ ...call, path: '/v4.0.0/libpod/info', acceptedStatuses: [404] }) : null,
   ]);
   const hasSecurityOption = (name: string) =>
     (info.SecurityOptions ?? []).some((option) => option.split(',')[0] === `name=${name}`);
@@ -124,7 +124,7 @@ export async function readEngineFacts(
     fix: '',
     ...buildHealthNotes(lacks),
   };
-  return { health, lacks, identity, apiVersion };
+  return { health, unsupportedFeatures: lacks, identity, apiVersion };
 }
 
 type EngineSpecificSetup = Omit<ContainerEngineSetup, 'title' | 'rootless' | 'tun'>;

@@ -22,7 +22,7 @@ const maxLogLines = 40;
 
 /** Checks whether the Docker or Podman engine has an image with this tag. */
 export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
-  const response = await api.withClient({ what: `inspect the image ${tag}`, accept: [404] }, (docker) =>
+  const response = await api.withClient({ purpose: `inspect the image ${tag}`, acceptedStatuses: [404] }, (docker) =>
     docker.getImage(tag).inspect(),
   );
   return response.Id !== undefined;
@@ -40,7 +40,7 @@ export async function pullImage(
 ): Promise<void> {
   const [fromImage, version] = splitTag(tag);
   try {
-    const stream = await api.withClient({ what: `pull the image ${tag}`, signal }, (docker) =>
+    const stream = await api.withClient({ purpose: `pull the image ${tag}`, signal }, (docker) =>
       docker.createImage({ fromImage, tag: version }),
     );
     await readProgress(stream, signal, (line) => {
@@ -61,8 +61,9 @@ export async function pullImage(
 /** Creates an image with one layer from the tar of a root file system. */
 export async function importImage(api: DockerApi, source: ImageSource, signal: AbortSignal): Promise<void> {
   // Podman 4.3 ignores the parameter `tag` and uses `latest`. Both engines accept the tag as part of the name.
-  const stream = await api.withClient({ what: `import the image ${source.tag}`, timeout: 600_000, signal }, (docker) =>
-    docker.importImage(source.tar, { repo: source.tag }),
+  const stream = await api.withClient(
+    { purpose: `import the image ${source.tag}`, timeout: 600_000, signal },
+    (docker) => docker.importImage(source.tar, { repo: source.tag }),
   );
   await readProgress(stream, signal, () => undefined);
 }
@@ -86,13 +87,15 @@ export async function buildImage(
     onLine(line);
   };
   try {
-    const stream = await api.withClient({ what: `build the image ${source.tag}`, timeout: 120_000, signal }, (docker) =>
-      docker.buildImage(source.tar, {
-        t: source.tag,
-        rm: true,
-        forcerm: true,
-        ...(Object.keys(buildargs).length === 0 ? {} : { buildargs }),
-      }),
+    const stream = await api.withClient(
+      { purpose: `build the image ${source.tag}`, timeout: 120_000, signal },
+      (docker) =>
+        docker.buildImage(source.tar, {
+          t: source.tag,
+          rm: true,
+          forcerm: true,
+          ...(Object.keys(buildargs).length === 0 ? {} : { buildargs }),
+        }),
     );
     await readProgress(stream, signal, (line) => {
       // The engine colours the stderr of a build step red.
@@ -110,7 +113,9 @@ export async function buildImage(
 
 /** Removes an image. Succeeds if there is no such image. @throws LabError 'engine/conflict' while a node uses it */
 export async function removeImage(api: DockerApi, tag: string): Promise<void> {
-  await api.withClient({ what: `remove the image ${tag}`, accept: [404] }, (docker) => docker.getImage(tag).remove());
+  await api.withClient({ purpose: `remove the image ${tag}`, acceptedStatuses: [404] }, (docker) =>
+    docker.getImage(tag).remove(),
+  );
 }
 
 /** How often listing images is attempted. */
@@ -123,7 +128,7 @@ export async function listImagesWithRetry(
 ): Promise<readonly ImageInfo[]> {
   for (let retriesLeft = maxListAttempts - 1; ; retriesLeft--) {
     try {
-      return await api.withClient({ what: 'list images' }, (docker) =>
+      return await api.withClient({ purpose: 'list images' }, (docker) =>
         docker.listImages(filters === undefined ? {} : { filters }),
       );
     } catch (error) {
@@ -140,7 +145,7 @@ export async function listImagesWithRetry(
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
   const [images, containers] = await Promise.all([
     listImagesWithRetry(api),
-    api.withClient({ what: 'list containers' }, (docker) => docker.listContainers({ all: true })),
+    api.withClient({ purpose: 'list containers' }, (docker) => docker.listContainers({ all: true })),
   ]);
   const stripDigestPrefix = (id: string) => id.replace(/^sha256:/, '');
   // Turns `localhost/quorate/ovn:3f2a` into `quorate/ovn:3f2a`, and any foreign tag into ''.

@@ -30,7 +30,7 @@ export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile,
   }
   const archive = new UnbufferedStream(chunks());
   const call = { method: 'PUT', path: `/containers/${id}/archive`, query: { path: dir }, file: archive, signal };
-  await api.json({ ...call, what: 'write a file into the node', timeout: 120_000 }).finally(() => archive.destroy());
+  await api.json({ ...call, purpose: 'write a file into the node', timeout: 120_000 }).finally(() => archive.destroy());
   return true;
 }
 

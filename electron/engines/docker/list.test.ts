@@ -7,8 +7,8 @@ import { labelKeys } from '../labels.ts';
 
 it('lists a node as unreachable if Docker hangs for its container', async () => {
   const Labels = { [labelKeys.lab]: 'a', [labelKeys.node]: 'node-1' };
-  const json = async ({ path, what }: DockerRequest) => {
-    if (path === '/containers/hung/json') throw new EngineTimeoutError(what, 30_000);
+  const json = async ({ path, purpose }: DockerRequest) => {
+    if (path === '/containers/hung/json') throw new EngineTimeoutError(purpose, 30_000);
     const listed = { Id: 'hung', Names: ['/a-node-1'], Created: 5, Labels, NetworkSettings: { Networks: {} } };
     return path === '/containers/json' ? [listed] : [];
   };

@@ -48,7 +48,7 @@ export async function listDockerResources(api: DockerApi, engine: string, lab?: 
 /** Lists the nodes of one lab or all labs, in any state, sorted by name. */
 export async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
   const filters = { label: [lab === undefined ? labelKeys.lab : `${labelKeys.lab}=${lab}`] };
-  const listed = await api.withClient({ what: 'list nodes' }, (docker) =>
+  const listed = await api.withClient({ purpose: 'list nodes' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
   const nodes = await Promise.all(listed.map((container) => inspectListed(api, container)));
@@ -78,7 +78,9 @@ async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<Fou
 /** Inspects one node. Returns null if it is gone or was not created by Quorate. */
 export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode | null> {
   try {
-    return readNode(await api.withClient({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()));
+    return readNode(
+      await api.withClient({ purpose: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()),
+    );
   } catch (error) {
     if (error instanceof LabError && error.code === 'engine/not-found') return null;
     throw error;

@@ -33,7 +33,7 @@ export async function createNetwork(
 ): Promise<FoundNetwork> {
   const labels = { [labelKeys.lab]: spec.lab, [labelKeys.role]: spec.role, ...spec.labels };
   const response = await api.withClient(
-    { what: `create the network ${spec.name}`, subnet: spec.subnet, signal },
+    { purpose: `create the network ${spec.name}`, subnet: spec.subnet, signal },
     (docker) =>
       docker.createNetwork({
         Name: spec.name,
@@ -106,7 +106,7 @@ export async function removeNetwork(api: DockerApi, name: string): Promise<void>
 
 async function removeByNameOrId(api: DockerApi, name: string): Promise<void> {
   try {
-    await api.withClient({ what: `remove the network ${name}`, accept: [404] }, (docker) =>
+    await api.withClient({ purpose: `remove the network ${name}`, acceptedStatuses: [404] }, (docker) =>
       docker.getNetwork(encodeURIComponent(name)).remove(),
     );
   } catch (error) {
@@ -126,7 +126,7 @@ async function removeByNameOrId(api: DockerApi, name: string): Promise<void> {
 export async function listDockerSubnets(
   api: DockerApi,
 ): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
-  const networks = await api.withClient({ what: 'list networks' }, (docker) => docker.listNetworks());
+  const networks = await api.withClient({ purpose: 'list networks' }, (docker) => docker.listNetworks());
   return networks.flatMap((network) =>
     (network.IPAM?.Config ?? []).flatMap(({ Subnet: subnet }) =>
       subnet === undefined || subnet === '' ? [] : [{ subnet, name: network.Name }],
@@ -137,7 +137,7 @@ export async function listDockerSubnets(
 /** Lists the networks of one lab or all labs, sorted by name. */
 export async function listNetworks(api: DockerApi, lab?: string): Promise<readonly FoundNetwork[]> {
   const filters = { label: [lab === undefined ? labelKeys.lab : `${labelKeys.lab}=${lab}`] };
-  const networks: readonly NetworkResponse[] = await api.withClient({ what: 'list networks' }, (docker) =>
+  const networks: readonly NetworkResponse[] = await api.withClient({ purpose: 'list networks' }, (docker) =>
     docker.listNetworks({ filters }),
   );
   // Docker returns them in random order.
@@ -160,7 +160,7 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
 export async function connectContainer(api: DockerApi, id: string, network: string, address: string): Promise<void> {
   try {
     const attach = () =>
-      api.withClient({ what: `attach the node to ${network}` }, (docker) =>
+      api.withClient({ purpose: `attach the node to ${network}` }, (docker) =>
         docker
           .getNetwork(encodeURIComponent(network))
           .connect({ Container: id, EndpointConfig: { IPAMConfig: { IPv4Address: address } } }),
@@ -174,7 +174,7 @@ export async function connectContainer(api: DockerApi, id: string, network: stri
 /** Detaches a node. Succeeds if it is not attached. */
 export async function disconnectContainer(api: DockerApi, id: string, network: string): Promise<void> {
   try {
-    await api.withClient({ what: `detach the node from ${network}` }, (docker) =>
+    await api.withClient({ purpose: `detach the node from ${network}` }, (docker) =>
       docker.getNetwork(encodeURIComponent(network)).disconnect({ Container: id, Force: false }),
     );
   } catch (error) {

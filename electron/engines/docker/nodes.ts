@@ -90,7 +90,7 @@ export async function createNode(
   try {
     if (spec.snapshot !== undefined) await fillVolumes(api, spec, signal);
     const body = buildContainerBody({ ...spec, labels: { ...spec.labels, ...labels } }, kind);
-    ({ id } = await api.withClient({ what: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
+    ({ id } = await api.withClient({ purpose: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
       docker.createContainer({ ...body, name: spec.name }),
     ));
     // Connect the networks one at a time: API 1.41 accepts one network at creation, and Podman would name several
@@ -108,15 +108,16 @@ export async function createNode(
 /** Starts a node's container. Succeeds if it is already running. */
 export async function startDockerNode(api: DockerApi, id: string): Promise<void> {
   await retryWhileAmbiguous(() =>
-    api.withClient({ what: 'start the node', accept: [304] }, (docker) => docker.getContainer(id).start()),
+    api.withClient({ purpose: 'start the node', acceptedStatuses: [304] }, (docker) => docker.getContainer(id).start()),
   );
 }
 
 /** Stops a node with SIGTERM, then SIGKILL after the grace period. Succeeds if it is not running. */
 export async function stopDockerNode(api: DockerApi, id: string, graceSeconds: number): Promise<void> {
   await evenIfPaused(api, id, () =>
-    api.withClient({ what: 'stop the node', accept: [304], timeout: graceSeconds * 1000 + 30_000 }, (docker) =>
-      docker.getContainer(id).stop({ t: graceSeconds }),
+    api.withClient(
+      { purpose: 'stop the node', acceptedStatuses: [304], timeout: graceSeconds * 1000 + 30_000 },
+      (docker) => docker.getContainer(id).stop({ t: graceSeconds }),
     ),
   );
 }
@@ -125,7 +126,7 @@ export async function stopDockerNode(api: DockerApi, id: string, graceSeconds: n
 export async function killDockerNode(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
-      api.withClient({ what: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal: 'SIGKILL' })),
+      api.withClient({ purpose: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal: 'SIGKILL' })),
     );
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'node/not-running')) throw error;
@@ -146,7 +147,7 @@ const maxPauseAttempts = 10;
  * @throws LabError 'node/not-running'
  */
 export async function pauseDockerNode(api: DockerApi, id: string): Promise<void> {
-  const request = () => api.withClient({ what: 'pause the node' }, (docker) => docker.getContainer(id).pause());
+  const request = () => api.withClient({ purpose: 'pause the node' }, (docker) => docker.getContainer(id).pause());
   const attempt = async (retriesLeft: number): Promise<unknown> => {
     try {
       return await request();
@@ -163,7 +164,7 @@ export async function pauseDockerNode(api: DockerApi, id: string): Promise<void>
 /** Resumes a paused node. Succeeds if it is already running. @throws LabError 'node/not-running' */
 export async function unpauseDockerNode(api: DockerApi, id: string): Promise<void> {
   await ensureState(api, id, 'running', () =>
-    api.withClient({ what: 'resume the node' }, (docker) => docker.getContainer(id).unpause()),
+    api.withClient({ purpose: 'resume the node' }, (docker) => docker.getContainer(id).unpause()),
   );
 }
 
@@ -182,7 +183,7 @@ export async function removeNode(
 
 /** Returns the id of the snapshot image that a restored node runs on, or null for any other node. */
 async function findRestoredImage(api: DockerApi, id: string): Promise<string | null> {
-  const container = await api.withClient({ what: 'inspect the node', accept: [404] }, (docker) =>
+  const container = await api.withClient({ purpose: 'inspect the node', acceptedStatuses: [404] }, (docker) =>
     docker.getContainer(id).inspect(),
   );
   return container.Config?.Labels?.[labelKeys.snapshot] === undefined ? null : (container.Image ?? null);
@@ -195,21 +196,24 @@ async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<
 async function removeContainer(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
-      api.withClient({ what: 'remove the node', accept: [404], timeout: 60_000 }, (docker) =>
+      api.withClient({ purpose: 'remove the node', acceptedStatuses: [404], timeout: 60_000 }, (docker) =>
         docker.getContainer(id).remove({ force: true, v: true }),
       ),
     );
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'engine/conflict')) throw error;
     // Another process is removing it: wait until that is done.
-    await api.withClient({ what: 'wait for the removal of the node', accept: [404], timeout: 60_000 }, (docker) =>
-      docker.getContainer(id).wait({ condition: 'removed' }),
+    await api.withClient(
+      { purpose: 'wait for the removal of the node', acceptedStatuses: [404], timeout: 60_000 },
+      (docker) => docker.getContainer(id).wait({ condition: 'removed' }),
     );
   }
 }
 
 async function getContainerStatus(api: DockerApi, id: string): Promise<string> {
-  const container = await api.withClient({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect());
+  const container = await api.withClient({ purpose: 'inspect the node' }, (docker) =>
+    docker.getContainer(id).inspect(),
+  );
   return container.State.Status;
 }
 

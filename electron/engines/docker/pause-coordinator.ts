@@ -12,7 +12,7 @@ const defaultDurationsMs = { all: 30_000, unstarted: 500, poll: 10 };
 /**
  * The options for inspecting a container or an exec. If it is gone, the 404 is accepted and the response has no fields.
  */
-const inspectOptions = { what: 'pause the node', accept: [404] };
+const inspectOptions = { purpose: 'pause the node', acceptedStatuses: [404] };
 
 /**
  * Ensures that a node is never paused while a command is being started in it. Otherwise `runc init` is frozen while

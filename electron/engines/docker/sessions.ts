@@ -37,7 +37,7 @@ export async function startSession(
   const mark = randomUUID();
   const what = 'run a command in the node';
   const signalOption = signal === undefined ? {} : { signal };
-  const { id: execId } = await api.withClient({ what, ...signalOption }, (docker) =>
+  const { id: execId } = await api.withClient({ purpose: what, ...signalOption }, (docker) =>
     docker.getContainer(id).exec({
       Cmd: [...command],
       Tty: tty,
@@ -53,7 +53,7 @@ export async function startSession(
     method: 'POST',
     path: `/exec/${execId}/start`,
     body: { Detach: false, Tty: tty },
-    what,
+    purpose: what,
     ...signalOption,
   });
   if (api.isPipe === true) void closeStreamOnExit(stream, () => exitCode(api, execId));
@@ -62,7 +62,7 @@ export async function startSession(
     stream,
     exitCode: () => exitCode(api, execId),
     resize: async (w, h) => {
-      await api.withClient({ what: 'resize a terminal' }, (docker) => docker.getExec(execId).resize({ w, h }));
+      await api.withClient({ purpose: 'resize a terminal' }, (docker) => docker.getExec(execId).resize({ w, h }));
     },
   };
 }
@@ -89,7 +89,7 @@ async function exitCode(
   api: Pick<SessionApi, 'withClient'>,
   execId: string,
 ): Promise<{ running: boolean; code: number | null }> {
-  const response = await api.withClient({ what: 'read the exit code of a command' }, (docker) =>
+  const response = await api.withClient({ purpose: 'read the exit code of a command' }, (docker) =>
     docker.getExec(execId).inspect(),
   );
   return { running: response.Running, code: response.Running ? null : response.ExitCode };

@@ -33,8 +33,8 @@ it('measures volumes, and nothing else, only if it is asked to', async () => {
 });
 
 it('lists a snapshot that cannot be measured', async () => {
-  const api = engineThat(({ what }) => {
-    throw new EngineTimeoutError(what, 10_000);
+  const api = engineThat(({ purpose }) => {
+    throw new EngineTimeoutError(purpose, 10_000);
   });
   expect(await listSnapshots(api, 'a', { measure: true })).toMatchObject(unmeasured);
 });

@@ -63,7 +63,7 @@ async function inspectNodeImage(
   id: string,
   signal: AbortSignal,
 ): Promise<{ readonly node: string; readonly image: string }> {
-  const { Config: config } = await api.withClient({ what: 'inspect the node', signal }, (docker) =>
+  const { Config: config } = await api.withClient({ purpose: 'inspect the node', signal }, (docker) =>
     docker.getContainer(id).inspect(),
   );
   return { node: config.Labels?.[labelKeys.node] ?? '', image: config.Labels?.[labelKeys.image] ?? config.Image };
@@ -94,7 +94,7 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
     },
     // Podman refuses a call without a body, and dockerode's `commit` sends no empty one.
     body: {},
-    what: `save the disk of ${node}`,
+    purpose: `save the disk of ${node}`,
     timeout: commitTimeoutMs,
   });
 }
@@ -170,7 +170,7 @@ async function listSnapshotParts(
 ): Promise<{ readonly volumes: readonly VolumeInspectInfo[]; readonly images: readonly ImageInfo[] }> {
   const filters = { label: [lab === undefined ? labelKeys.snapshotOf : `${labelKeys.snapshotOf}=${lab}`] };
   const [{ Volumes: snapshotVolumes }, images] = await Promise.all([
-    api.withClient({ what: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
+    api.withClient({ purpose: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
     withImages ? listImagesWithRetry(api, filters) : [],
   ]);
   return { volumes: snapshotVolumes ?? [], images: images.filter((image) => getSavedNodeName(image) !== null) };
@@ -213,7 +213,7 @@ export async function fillVolumes(
 ): Promise<void> {
   if (nodeVolumes.length === 0) return;
   const snapshot = { lab, name };
-  const { Config: config } = await api.withClient({ what: 'inspect a saved disk', signal }, (docker) =>
+  const { Config: config } = await api.withClient({ purpose: 'inspect a saved disk', signal }, (docker) =>
     docker.getImage(getSavedImageTag(snapshot, node)).inspect(),
   );
   // Use the original node image, since a container of the saved disk would inherit the labels of a node.
@@ -232,7 +232,7 @@ const inUseRepository = 'quorate-snapshot/in-use';
 
 /** Removes the image of a saved disk if it belongs to no snapshot and no node uses it. */
 export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise<void> {
-  const image = await api.withClient({ what: 'inspect a saved disk', accept: [404] }, (docker) =>
+  const image = await api.withClient({ purpose: 'inspect a saved disk', acceptedStatuses: [404] }, (docker) =>
     docker.getImage(imageId).inspect(),
   );
   const tags = image.RepoTags ?? [];
@@ -242,7 +242,9 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
   // An image without a tag is removed by its id.
   const [name = imageId] = tags;
   // 409: another node runs on it, or a later snapshot is based on it.
-  await api.withClient({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(name).remove());
+  await api.withClient({ purpose: 'remove a saved disk', acceptedStatuses: [404, 409] }, (docker) =>
+    docker.getImage(name).remove(),
+  );
 }
 
 /**
@@ -255,18 +257,21 @@ async function untagImage(api: DockerApi, kind: 'docker' | 'podman', tag: string
     await api.json({
       method: 'POST',
       path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`,
-      what,
-      accept: [404],
+      purpose: what,
+      acceptedStatuses: [404],
     });
     return;
   }
-  const remove = () => api.withClient({ what, accept: [404] }, (docker) => docker.getImage(tag).remove());
+  const remove = () =>
+    api.withClient({ purpose: what, acceptedStatuses: [404] }, (docker) => docker.getImage(tag).remove());
   try {
     await remove();
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
     // Docker refuses to remove the last tag of an image that is in use, so add another tag first.
-    await api.withClient({ what }, (docker) => docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }));
+    await api.withClient({ purpose: what }, (docker) =>
+      docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }),
+    );
     await remove();
   }
 }
@@ -283,7 +288,7 @@ function getSavedNodeName({ RepoTags: tags }: ImageInfo): string | null {
 /** Returns the size of an image's top layer, which holds what the node changed on its disk. */
 async function getTopLayerBytes(api: DockerApi, id: string): Promise<number> {
   const layers: readonly { readonly Size: number }[] = await api.withClient(
-    { what: 'measure a saved disk' },
+    { purpose: 'measure a saved disk' },
     (docker) => docker.getImage(id).history(),
   );
   return layers[0]?.Size ?? 0;

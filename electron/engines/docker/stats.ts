@@ -50,7 +50,7 @@ export class ContainerStatsReader {
   }
 
   private fetchStats(id: string): Promise<StatsResponse> {
-    return this.api.withClient({ what: 'read the usage of the node' }, (docker) =>
+    return this.api.withClient({ purpose: 'read the usage of the node' }, (docker) =>
       docker.getContainer(id).stats({ stream: false, 'one-shot': true }),
     );
   }

@@ -36,9 +36,9 @@ it.each([
   ['Podman with runc 1.3', {}, podman('v1', all, 'runc version 1.3.6+ds1\nspec: 1.2.1'), ['net-settings']],
   ['Podman with runc 1.4', {}, podman('v1', all, 'runc version 1.4.0\nspec: 1.3.0'), ['net-settings']],
 ])('knows what is beyond %s, and says so in its health', async (_name, info, own, abilities) => {
-  const { lacks, health } = await read(info, own);
-  expect(lacks.flatMap((lack) => lack.abilities)).toEqual(abilities);
-  expect((health.notes ?? []).map(({ message }) => message)).toEqual(lacks.map(({ message }) => message));
+  const { unsupportedFeatures, health } = await read(info, own);
+  expect(unsupportedFeatures.flatMap((lack) => lack.abilities)).toEqual(abilities);
+  expect((health.notes ?? []).map(({ message }) => message)).toEqual(unsupportedFeatures.map(({ message }) => message));
 });
 
 it('refuses only what is lacking, with the reason and the fix', async () => {
@@ -49,7 +49,7 @@ it('refuses only what is lacking, with the reason and the fix', async () => {
     ...able,
     tun: await findTunProblem('/dev/net/no-such-device'),
   });
-  const engine = { traits: { lacks } } as const;
+  const engine = { traits: { unsupportedFeatures: lacks } } as const;
   expect(() => assertEngineSupports(engine, ['pause', 'net-admin'])).not.toThrow();
   expect(() => assertEngineSupports(engine, ['networks'])).toThrow(
     expect.objectContaining({

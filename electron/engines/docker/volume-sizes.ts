@@ -25,7 +25,7 @@ export async function measureVolumeSizes(api: Pick<DockerApi, 'json'>): Promise<
       method: 'GET',
       path: '/system/df',
       query,
-      what: 'measure the volumes',
+      purpose: 'measure the volumes',
       timeout: timeoutMs,
     });
   try {

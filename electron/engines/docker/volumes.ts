@@ -8,7 +8,7 @@ import { LabError } from '../../../shared/errors.ts';
 /** Lists the names of a lab's volumes. */
 export async function listLabVolumes(api: DockerApi, lab: string): Promise<readonly string[]> {
   const filters = { label: [`${labelKeys.lab}=${lab}`] };
-  const response = await api.withClient({ what: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
+  const response = await api.withClient({ purpose: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
   return (response.Volumes ?? []).map(({ Name: name }) => name).toSorted(compareNames);
 }
 
@@ -17,7 +17,7 @@ export async function createVolume(
   name: string,
   labels: Readonly<Record<string, string>>,
 ): Promise<void> {
-  await api.withClient({ what: `create the volume ${name}` }, (docker) =>
+  await api.withClient({ purpose: `create the volume ${name}` }, (docker) =>
     docker.createVolume({ Name: name, Labels: labels }),
   );
 }
@@ -28,7 +28,7 @@ export async function createVolume(
  */
 export async function removeVolume(api: DockerApi, name: string): Promise<void> {
   // The data of a node can have hundreds of thousands of files.
-  const options = { what: `remove the volume ${name}`, timeout: 300_000, accept: [404] };
+  const options = { purpose: `remove the volume ${name}`, timeout: 300_000, acceptedStatuses: [404] };
   const remove = () => api.withClient(options, (docker) => docker.getVolume(encodeURIComponent(name)).remove());
   try {
     await remove();
@@ -46,7 +46,7 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
  * @returns how many there were
  */
 async function removeLeftovers(api: DockerApi, volume: string): Promise<number> {
-  const containers = await api.withClient({ what: `list users of the volume ${volume}` }, (docker) =>
+  const containers = await api.withClient({ purpose: `list users of the volume ${volume}` }, (docker) =>
     docker.listContainers({ all: true, filters: { volume: [volume] } }),
   );
   // A container that copies a volume has the label of a snapshot but, unlike a restored node, belongs to no lab.
@@ -54,7 +54,7 @@ async function removeLeftovers(api: DockerApi, volume: string): Promise<number> 
     ({ Labels: labels }) => labels?.[labelKeys.snapshotOf] !== undefined && !labels[labelKeys.lab],
   );
   const removals = leftovers.map(({ Id: id }) =>
-    api.withClient({ what: 'remove a container that copied a volume', accept: [404, 409] }, (docker) =>
+    api.withClient({ purpose: 'remove a container that copied a volume', acceptedStatuses: [404, 409] }, (docker) =>
       docker.getContainer(id).remove({ force: true }),
     ),
   );
@@ -111,7 +111,9 @@ export async function listNodeVolumes(api: DockerApi, id: string): Promise<reado
 async function findVolumeLabels(api: DockerApi, name: string): Promise<Readonly<Record<string, string>> | null> {
   try {
     const what = `inspect the volume ${name}`;
-    const response = await api.withClient({ what }, (docker) => docker.getVolume(encodeURIComponent(name)).inspect());
+    const response = await api.withClient({ purpose: what }, (docker) =>
+      docker.getVolume(encodeURIComponent(name)).inspect(),
+    );
     return response.Labels ?? {};
   } catch (error) {
     if (error instanceof LabError && error.code === 'engine/not-found') return null;

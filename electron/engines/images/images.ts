@@ -22,7 +22,7 @@ export interface ImagesOptions {
   /** The folder with one build context per image: `resources/images`. */
   readonly resources: string;
   /** The images that have no folder in `resources`, such as those of recipe folders. */
-  readonly others?: ExternalImageSources;
+  readonly externalSources?: ExternalImageSources;
   readonly platform?: NodeJS.Platform;
   readonly isRoot?: boolean;
 }
@@ -58,7 +58,7 @@ export class Images {
   constructor(options: ImagesOptions) {
     this.engine = options.engine;
     this.resources = options.resources;
-    this.externalSources = options.others;
+    this.externalSources = options.externalSources;
     this.bootstrapOptions = {
       canBootstrap: (options.platform ?? process.platform) === 'linux',
       isRoot: options.isRoot,

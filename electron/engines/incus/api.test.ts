@@ -12,7 +12,7 @@ afterEach(() => {
   api.close();
   incus.close();
 });
-const call = { method: 'GET', path: '/instances', what: 'list nodes' } as const;
+const call = { method: 'GET', path: '/instances', purpose: 'list nodes' } as const;
 
 it('asks in its project', async () => {
   incus.answer = () => ({ metadata: [{ name: 'a' }] });
@@ -63,7 +63,7 @@ it('waits for an operation, and reports its error', async () => {
   const operation = { id: 'one', status_code: 103, metadata: null, err: '' };
   const ends = (end: object) => {
     incus.answer = ({ line }) => ({ metadata: line.endsWith('/wait') ? { ...operation, ...end } : operation });
-    return api.operation({ ...call, method: 'PUT', what: 'start the node' });
+    return api.operation({ ...call, method: 'PUT', purpose: 'start the node' });
   };
   expect(await ends({ status_code: 200, metadata: { return: 0 } })).toMatchObject({ metadata: { return: 0 } });
   expect(incus.lines).toEqual(['PUT /1.0/instances', 'GET /1.0/operations/one/wait']);

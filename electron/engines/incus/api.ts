@@ -20,7 +20,7 @@ export interface IncusApiRequest {
   /** A raw body to send instead of JSON. */
   readonly upload?: { readonly content: Readable | Buffer; readonly headers: Readonly<Record<string, string>> };
   /** What the call does, for error messages, e.g. `start the node`. */
-  readonly what: string;
+  readonly purpose: string;
   /** Milliseconds until the response is complete or, for an operation, until it has finished. Default 30 000. */
   readonly timeout?: number;
   readonly signal?: AbortSignal;
@@ -103,19 +103,19 @@ export class IncusApi {
   /** Waits until an operation has finished, and throws if it failed or timed out. */
   async wait(
     id: string,
-    { what, signal, timeout = defaultTimeoutMs }: Omit<IncusApiRequest, 'method' | 'path'>,
+    { purpose, signal, timeout = defaultTimeoutMs }: Omit<IncusApiRequest, 'method' | 'path'>,
   ): Promise<IncusOperation> {
     const result = await this.json<IncusOperation>({
       method: 'GET',
       path: `/operations/${id}/wait`,
       query: { timeout: Math.ceil((timeout * this.timeoutFactor) / 1000) },
-      what,
+      purpose,
       timeout: timeout + 5000,
       ...(signal === undefined ? {} : { signal }),
     });
     if (result.status_code === operationStatus.succeeded) return result;
-    if (result.status_code === operationStatus.running) throw createTimeoutError(timeout * this.timeoutFactor, what);
-    throw toIncusError(result.status_code, result.err, what, this.project);
+    if (result.status_code === operationStatus.running) throw createTimeoutError(timeout * this.timeoutFactor, purpose);
+    throw toIncusError(result.status_code, result.err, purpose, this.project);
   }
 
   /** Downloads the last `maxBytes` of a file. Returns null if the path is not a regular file. */
@@ -150,7 +150,7 @@ export class IncusApi {
         socket.once('open', resolve).once('error', reject);
         // The server refused the upgrade. `readResponse` throws the server's own error if the response has one.
         socket.once('unexpected-response', (_request, response: IncomingMessage) => {
-          readResponse(response, { what }, this.project).then(() => reject(new Error('no websocket')), reject);
+          readResponse(response, { purpose: what }, this.project).then(() => reject(new Error('no websocket')), reject);
         });
       });
       this.#sockets.add(socket);
@@ -174,12 +174,12 @@ export class IncusApi {
   }
 
   async #request<T>(call: IncusApiRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
-    const { signal, what } = call;
+    const { signal, purpose } = call;
     try {
       return await this.#withFailover(call.method, signal, (address) => this.#send(address, call, read));
     } catch (error) {
       if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
-      throw toIncusConnectionError(error, what);
+      throw toIncusConnectionError(error, purpose);
     }
   }
 
@@ -211,7 +211,7 @@ export class IncusApi {
   }
 
   async #isResponsive(address: string): Promise<boolean> {
-    const call = { method: 'GET', path: '', timeout: pingTimeoutMs, what: 'reach a host' } as const;
+    const call = { method: 'GET', path: '', timeout: pingTimeoutMs, purpose: 'reach a host' } as const;
     return this.#send(address, call, (response) => Promise.resolve(response.resume())).then(
       () => true,
       () => false,
@@ -238,7 +238,7 @@ export class IncusApi {
       httpRequest.destroy(error);
     };
     const cancel = () => abortWith(new LabError('cancelled', 'Cancelled.'));
-    const timer = setTimeout(() => abortWith(createTimeoutError(timeoutMs, call.what)), timeoutMs);
+    const timer = setTimeout(() => abortWith(createTimeoutError(timeoutMs, call.purpose)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       const response = new Promise<IncomingMessage>((resolve, reject) => {
@@ -262,7 +262,7 @@ export class IncusApi {
 /** Reads and parses a JSON response. @throws LabError if it reports an error */
 async function readResponse(
   response: IncomingMessage,
-  { what }: Pick<IncusApiRequest, 'what'>,
+  { purpose }: Pick<IncusApiRequest, 'purpose'>,
   project: string,
 ): Promise<IncusResponse> {
   const text = (await buffer(response)).toString();
@@ -271,9 +271,9 @@ async function readResponse(
   try {
     parsed = JSON.parse(text) as IncusResponse;
   } catch {
-    throw toIncusError(status, text.trim() || `HTTP status ${status}`, what, project);
+    throw toIncusError(status, text.trim() || `HTTP status ${status}`, purpose, project);
   }
-  if (parsed.type === 'error') throw toIncusError(parsed.error_code ?? status, parsed.error ?? '', what, project);
+  if (parsed.type === 'error') throw toIncusError(parsed.error_code ?? status, parsed.error ?? '', purpose, project);
   return parsed;
 }
 

@@ -19,7 +19,7 @@ export async function assertArchitectureSupported(
   const { environment } = await api.json<{ readonly environment?: { readonly architectures?: readonly string[] } }>({
     method: 'GET',
     path: '',
-    what: 'read the architecture of the cluster',
+    purpose: 'read the architecture of the cluster',
   });
   const imageArchitecture = toIncusArchitecture(architecture);
   const supported = environment?.architectures ?? [imageArchitecture];

@@ -87,7 +87,7 @@ export class IncusNodeCreator {
         method: 'POST',
         path: '/instances',
         query: { target: host },
-        what: `create the node ${spec.name}`,
+        purpose: `create the node ${spec.name}`,
         body: {
           ...buildInstanceBody(spec, networks, pool, image?.environment ?? {}),
           source:
@@ -120,7 +120,7 @@ export class IncusNodeCreator {
       const { mtu } = await this.api.json<{ readonly mtu: number }>({
         method: 'GET',
         path,
-        what: `read the MTU of ${name}`,
+        purpose: `read the MTU of ${name}`,
       });
       return { ...network, mtu };
     });
@@ -180,7 +180,7 @@ export class IncusNodeCreator {
   async #cleanUp(name: string): Promise<void> {
     const path = `/instances/${encodeURIComponent(name)}`;
     if ((await findRecord(this.api, name))?.isUsed === true)
-      await ignoreMissing(this.api.operation({ method: 'DELETE', path, what: `remove the node ${name}` }));
+      await ignoreMissing(this.api.operation({ method: 'DELETE', path, purpose: `remove the node ${name}` }));
     await removeRecord(this.api, name);
   }
 }

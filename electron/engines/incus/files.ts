@@ -144,7 +144,7 @@ export class IncusNodeFiles {
       method: 'POST',
       path: `${getInstancePath(id)}/files`,
       query: { path },
-      what: 'write files into the node',
+      purpose: 'write files into the node',
       upload: { content, headers },
     });
   }
@@ -152,7 +152,7 @@ export class IncusNodeFiles {
   async #remove(id: string, path: string): Promise<void> {
     const what = 'write files into the node';
     await ignoreMissing(
-      this.api.json({ method: 'DELETE', path: `${getInstancePath(id)}/files`, query: { path }, what }),
+      this.api.json({ method: 'DELETE', path: `${getInstancePath(id)}/files`, query: { path }, purpose: what }),
     ).catch((error: unknown) => {
       if (!/no such file|not exist/i.test(String(error))) throw error;
     });
@@ -176,7 +176,7 @@ export class IncusNodeFiles {
       method: 'GET',
       path: `${instancePath}/files`,
       query: { path },
-      what: 'read a file of the node',
+      purpose: 'read a file of the node',
     } as const;
     try {
       return await retryWhileBooting(this.api, () => send(call));
@@ -207,7 +207,7 @@ export class IncusNodeFiles {
       method: 'POST',
       path: '/instances',
       query: { target: instance.location },
-      what,
+      purpose: what,
       timeout: 120_000,
       body: {
         name,
@@ -222,11 +222,16 @@ export class IncusNodeFiles {
       },
     });
     try {
-      await api.operation({ method: 'PUT', path: `${readerPath}/state`, body: { action: 'start' }, what });
+      await api.operation({ method: 'PUT', path: `${readerPath}/state`, body: { action: 'start' }, purpose: what });
       return await read(readerPath);
     } finally {
       // The instance is ephemeral, so stopping it deletes it.
-      const stop = { method: 'PUT', path: `${readerPath}/state`, body: { action: 'stop', force: true }, what } as const;
+      const stop = {
+        method: 'PUT',
+        path: `${readerPath}/state`,
+        body: { action: 'stop', force: true },
+        purpose: what,
+      } as const;
       await ignoreMissing(api.operation(stop));
     }
   }

@@ -22,7 +22,7 @@ const timeoutMs = 6000;
  */
 export interface ClusterFacts {
   readonly health: EngineHealth;
-  readonly lacks: readonly UnsupportedFeature[];
+  readonly unsupportedFeatures: readonly UnsupportedFeature[];
 }
 
 /**
@@ -32,7 +32,7 @@ export interface ClusterFacts {
  */
 export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
   const what = 'read the version of Incus';
-  const server = await api.json<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, what });
+  const server = await api.json<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, purpose: what });
   if (server.auth !== 'trusted')
     throw new LabError('engine/denied', 'The Incus cluster does not know the certificate of this computer any more.', {
       fix: 'Remove the remote, and add it again with a new token.',
@@ -43,7 +43,7 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
       method: 'GET',
       path: `/projects/${encodeURIComponent(api.project)}`,
       timeout: timeoutMs,
-      what: 'read the project',
+      purpose: 'read the project',
     }),
   ]);
   const configuredFactor = Number(project.config['user.time-factor']) || 1;
@@ -64,7 +64,7 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
     fix: '',
     ...buildHealthNotes(lacks),
   };
-  return { health, lacks };
+  return { health, unsupportedFeatures: lacks };
 }
 
 /** Reports offline hosts. New nodes go to the other hosts, so creating nodes is only unsupported if all are offline. */

@@ -113,7 +113,7 @@ export class ClusterImages {
 
   /** Lists the images with the nodes and saved nodes that use them, including nodes on unresponsive hosts. */
   async list(): Promise<readonly FoundImage[]> {
-    const call = { method: 'GET', path: '/images', query: { recursion: 1 }, what: 'list images' } as const;
+    const call = { method: 'GET', path: '/images', query: { recursion: 1 }, purpose: 'list images' } as const;
     const [images, records] = await Promise.all([this.api.json<readonly ImageResponse[]>(call), listRecords(this.api)]);
     return [...new Set(images.flatMap((image) => readImage(image)?.tag ?? []))]
       .toSorted((a, b) => a.localeCompare(b, 'en'))
@@ -142,10 +142,17 @@ export class ClusterImages {
     try {
       // An upload stream cannot be replayed on failover, so first make a request that finds a responsive server.
       await this.#fetchByAlias(alias);
-      const request = { method: 'POST', path: '/images', timeout: uploadTimeoutMs, upload, what, signal } as const;
+      const request = {
+        method: 'POST',
+        path: '/images',
+        timeout: uploadTimeoutMs,
+        upload,
+        purpose: what,
+        signal,
+      } as const;
       const { metadata } = await this.api.operation(request);
       const body = { name: alias, target: String(metadata?.['fingerprint']) };
-      await this.api.json({ method: 'POST', path: '/images/aliases', body, what, signal });
+      await this.api.json({ method: 'POST', path: '/images/aliases', body, purpose: what, signal });
     } finally {
       await upload.close();
     }
@@ -156,15 +163,21 @@ export class ClusterImages {
     this.#cache.delete(alias);
     if (image === null) return;
     const what = `remove the image ${alias}`;
-    await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/images/${image.fingerprint}`, what }));
+    await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/images/${image.fingerprint}`, purpose: what }));
   }
 
   async #fetchByAlias(name: string): Promise<ClusterImage | null> {
     const what = `look for the image ${name}`;
     const path = `/images/aliases/${encodeURIComponent(name)}`;
-    const alias = await ignoreMissing(this.api.json<{ readonly target: string }>({ method: 'GET', path, what }));
+    const alias = await ignoreMissing(
+      this.api.json<{ readonly target: string }>({ method: 'GET', path, purpose: what }),
+    );
     if (alias === null) return null;
-    const response = await this.api.json<ImageResponse>({ method: 'GET', path: `/images/${alias.target}`, what });
+    const response = await this.api.json<ImageResponse>({
+      method: 'GET',
+      path: `/images/${alias.target}`,
+      purpose: what,
+    });
     const image = readImage(response);
     if (image !== null) this.#cache.set(name, image);
     return image;

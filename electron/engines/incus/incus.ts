@@ -44,7 +44,7 @@ const script = createDockerCommandLines('docker');
  * Creates the `Engine` whose nodes are instances in one project of an Incus cluster. This function only wires the
  * classes of this folder together.
  * Incus has no sidecar containers, so `tools` runs their programs inside the nodes. Labs are described by records,
- * which are Incus profiles. `lacks` holds the unsupported features that the last health check found.
+ * which are Incus profiles. `unsupportedFeatures` holds the unsupported features that the last health check found.
  * @param containers the images of the local container engine. Its calls can fail while that engine is unresponsive
  */
 export function createIncusEngine(remote: IncusRemote, containers: EngineImages): Engine {
@@ -88,7 +88,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
     inspectNode: (id) => nodes.inspectNode(id),
   });
 
-  let lacks: readonly UnsupportedFeature[] = [];
+  let unsupportedFeatures: readonly UnsupportedFeature[] = [];
   return {
     get traits() {
       return {
@@ -97,13 +97,13 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
         lines: incusCommandLines,
         script,
         hasSidecars: true,
-        lacks,
+        unsupportedFeatures,
         timeoutFactor: api.timeoutFactor,
       } as const;
     },
     health: async () => {
       const facts = await checkHealth(api, targetName);
-      lacks = facts.lacks;
+      unsupportedFeatures = facts.unsupportedFeatures;
       return facts.health;
     },
 
@@ -181,6 +181,6 @@ async function checkHealth(api: IncusApi, targetName: string): Promise<ClusterFa
       message: error.message,
       fix: '',
     };
-    return { health, lacks: [] };
+    return { health, unsupportedFeatures: [] };
   }
 }

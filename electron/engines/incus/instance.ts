@@ -54,7 +54,7 @@ export function findInstance(api: IncusApi, id: string): Promise<InstanceRespons
     method: 'GET',
     path: getInstancePath(id),
     timeout: inspectTimeoutMs,
-    what: 'look at the node',
+    purpose: 'look at the node',
   } as const;
   return ignoreMissing(api.json<InstanceResponse>(call));
 }

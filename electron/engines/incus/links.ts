@@ -173,7 +173,7 @@ export class ClusterLinks implements EngineLinks {
       'sh',
       ...wrapWithNodeTools(image, buildLinkProgram(links, resources).command),
     ];
-    const detachProcess = await this.deps.nodes.attach(node.id, command, { tty: false, direct: true });
+    const detachProcess = await this.deps.nodes.attach(node.id, command, { tty: false, bypassesAgent: true });
     try {
       await waitForLinkProgram(detachProcess, node.node, links);
     } finally {

@@ -55,7 +55,7 @@ async function fetchInstances(
   api: IncusApi,
   records: readonly IncusRecord[],
 ): Promise<ReadonlyMap<string, InstanceResponse | null>> {
-  const call = { method: 'GET', path: '/instances', query: { recursion: 1 }, what: 'list nodes' } as const;
+  const call = { method: 'GET', path: '/instances', query: { recursion: 1 }, purpose: 'list nodes' } as const;
   try {
     // No filter is used, because with one Incus omits the instances of offline hosts.
     const responses = await api.json<readonly InstanceResponse[]>({ ...call, timeout: listTimeoutMs });

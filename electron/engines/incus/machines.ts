@@ -66,7 +66,7 @@ export async function listMachineCapableHosts(
         method: 'GET',
         path: '',
         query: { target },
-        what: `ask whether ${target} can run virtual machines`,
+        purpose: `ask whether ${target} can run virtual machines`,
       }),
     ),
   );

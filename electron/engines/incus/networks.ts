@@ -20,7 +20,7 @@ async function listProjectBridges(api: IncusApi): Promise<readonly string[]> {
   const { config } = await api.json<{ readonly config: Readonly<Record<string, string>> }>({
     method: 'GET',
     path: `/projects/${encodeURIComponent(api.project)}`,
-    what: 'read the project',
+    purpose: 'read the project',
   });
   const names = (config['restricted.networks.access'] ?? '').split(',').map((name) => name.trim());
   return names.filter((name) => name !== '');

@@ -60,7 +60,7 @@ export class NodeTools implements EngineSidecars {
 
   async run({ node, image, command }: SidecarSpec, signal: AbortSignal): Promise<AttachedProcess> {
     await this.ensure(node, image, signal);
-    return this.nodes.attach(node.id, wrapWithNodeTools(image, command), { tty: false, direct: true, signal });
+    return this.nodes.attach(node.id, wrapWithNodeTools(image, command), { tty: false, bypassesAgent: true, signal });
   }
 
   // There are no sidecar containers to list or remove.
@@ -87,7 +87,7 @@ export class NodeTools implements EngineSidecars {
     const files = await getContainerImageFiles(this.containers, image);
     const unpackProcess = await this.nodes.attach(id, ['sh', '-fc', unpackScript, 'sh', getToolsFolder(image)], {
       tty: false,
-      direct: true,
+      bypassesAgent: true,
       signal,
     });
     let output = '';

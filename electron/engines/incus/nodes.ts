@@ -82,7 +82,7 @@ export class ClusterNodes {
     };
     const timeoutMs = graceSeconds * 1000 + stopTimeoutMs;
     try {
-      await this.#putState(id, { body, what: 'stop the node', timeout: timeoutMs });
+      await this.#putState(id, { body, purpose: 'stop the node', timeout: timeoutMs });
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable') throw error;
       // The node is still running after the grace period, or was already stopped.
@@ -126,7 +126,12 @@ export class ClusterNodes {
       await this.kill(id).catch((error: unknown) => {
         if (!isErrorWithCode(error, 'engine/not-found')) throw error;
       });
-      const call = { method: 'DELETE', path: getInstancePath(id), what: 'remove the node', timeout: 60_000 } as const;
+      const call = {
+        method: 'DELETE',
+        path: getInstancePath(id),
+        purpose: 'remove the node',
+        timeout: 60_000,
+      } as const;
       await ignoreMissing(this.#withHostInError(id, this.api.operation(call)));
     }
     await removeRecordedFaults(this.api, record);
@@ -172,7 +177,12 @@ export class ClusterNodes {
   }
 
   async #setDevice(id: string, name: string, device: object, what: string): Promise<void> {
-    const call = { method: 'PATCH', path: getInstancePath(id), body: { devices: { [name]: device } }, what } as const;
+    const call = {
+      method: 'PATCH',
+      path: getInstancePath(id),
+      body: { devices: { [name]: device } },
+      purpose: what,
+    } as const;
     await this.#withHostInError(id, this.api.json(call));
   }
 
@@ -202,7 +212,7 @@ export class ClusterNodes {
     extraFields: object = {},
   ): Promise<void> {
     try {
-      await this.#putState(id, { body: { action, ...extraFields }, what });
+      await this.#putState(id, { body: { action, ...extraFields }, purpose: what });
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable' || error.code === 'engine/not-found')
         throw error;

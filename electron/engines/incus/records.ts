@@ -40,7 +40,7 @@ export async function listRecords(api: IncusApi): Promise<readonly IncusRecord[]
     path: '/profiles',
     query: { recursion: 1 },
     timeout: 10_000,
-    what: 'list the labs',
+    purpose: 'list the labs',
   });
   return profiles.map(readRecord).filter((record) => record !== null);
 }
@@ -70,7 +70,7 @@ export async function createRecord(
   await api.json({
     method: 'POST',
     path: '/profiles',
-    what: `create the record of ${name}`,
+    purpose: `create the record of ${name}`,
     body: {
       name,
       description: 'Belongs to a lab of Quorate',
@@ -84,20 +84,20 @@ export async function createRecord(
 export async function updateRecordFacts(api: IncusApi, name: string, facts: IncusRecord['facts']): Promise<void> {
   const config = Object.fromEntries(Object.entries(facts).map(([key, value]) => [factPrefix + key, value]));
   const path = `/profiles/${encodeURIComponent(name)}`;
-  await api.json({ method: 'PATCH', path, body: { config }, what: `change the record of ${name}` });
+  await api.json({ method: 'PATCH', path, body: { config }, purpose: `change the record of ${name}` });
 }
 
 /** Removes a record. Succeeds if there is none. */
 export async function removeRecord(api: IncusApi, name: string): Promise<void> {
   const path = `/profiles/${encodeURIComponent(name)}`;
-  await ignoreMissing(api.json({ method: 'DELETE', path, what: `remove the record of ${name}` }));
+  await ignoreMissing(api.json({ method: 'DELETE', path, purpose: `remove the record of ${name}` }));
 }
 
 /** Fetches a record by name, or returns null if there is none. */
 export async function findRecord(api: IncusApi, name: string): Promise<IncusRecord | null> {
   const path = `/profiles/${encodeURIComponent(name)}`;
   const profile = await ignoreMissing(
-    api.json<ProfileResponse>({ method: 'GET', path, timeout: 10_000, what: `look for ${name}` }),
+    api.json<ProfileResponse>({ method: 'GET', path, timeout: 10_000, purpose: `look for ${name}` }),
   );
   return profile === null ? null : readRecord(profile);
 }

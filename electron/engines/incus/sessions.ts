@@ -60,7 +60,7 @@ export class IncusSessions implements NodeSessions {
     const call = { method: 'GET', path: `${getInstancePath(id)}/files`, query: { path: '/etc/hostname' } } as const;
     await retryWhileBooting(
       this.api,
-      () => this.api.file({ ...call, what: `reach ${node.node}` }, /* maxBytes */ 0),
+      () => this.api.file({ ...call, purpose: `reach ${node.node}` }, /* maxBytes */ 0),
       signal,
     );
     this.#booted.set(id, node.since);
@@ -92,7 +92,7 @@ async function startExec(
   const operation = await api.json<IncusOperation>({
     method: 'POST',
     path: `${getInstancePath(id)}/exec`,
-    what,
+    purpose: what,
     body: {
       command: tty ? command : ['sh', '-c', newSessionScript, 'sh', `${execMarkerVariable}=${mark}`, ...command],
       environment: { ...environment, ...(tty ? { [execMarkerVariable]: mark } : {}) },
@@ -156,7 +156,7 @@ function trackExitCode(
     isRequested = true;
     try {
       const { metadata } = await api.wait(operation, {
-        what: 'read the exit code of a command',
+        purpose: 'read the exit code of a command',
         timeout: exitCodeTimeoutMs,
       });
       const code = metadata?.['return'];

@@ -80,7 +80,7 @@ export class ClusterSnapshots {
       method: 'POST',
       path: '/instances',
       query: { target: host },
-      what: `save the disk of ${nodeName}`,
+      purpose: `save the disk of ${nodeName}`,
       body: {
         name: getSavedInstanceName(savedName),
         type: getInstanceType(isMachineId(id)),
@@ -155,7 +155,7 @@ export class ClusterSnapshots {
       // Incus reports this status for an instance whose host is offline.
       if (instance?.status === 'Error')
         throw createHostOfflineError(facts['host'] ?? '', `the saved disk of ${labels[labelKeys.node]}`);
-      await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, what }));
+      await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, purpose: what }));
     }
     await removeRecord(this.api, name);
   }
@@ -171,7 +171,7 @@ export class ClusterSnapshots {
       .json<{ readonly disk: Readonly<Record<string, { readonly usage: number }>> | null }>({
         method: 'GET',
         path,
-        what,
+        purpose: what,
       })
       .catch(() => null);
     const usage = state?.disk?.['root']?.usage ?? 0;

@@ -96,7 +96,7 @@ export const getCertificateFingerprint = ({ certificate }: Pick<IncusRemote, 'ce
 async function sendToken(api: IncusApi, token: string): Promise<void> {
   const body = { type: 'client', trust_token: token };
   try {
-    await api.json({ method: 'POST', path: '/certificates', body, what: 'add the certificate of this computer' });
+    await api.json({ method: 'POST', path: '/certificates', body, purpose: 'add the certificate of this computer' });
   } catch (error) {
     const detail = error instanceof LabError ? (error.detail ?? '') : '';
     let message: string | null = null;
@@ -110,12 +110,12 @@ async function sendToken(api: IncusApi, token: string): Promise<void> {
 
 function fetchOwnCertificate(api: IncusApi, remote: Pick<IncusRemote, 'certificate'>): Promise<CertificateResponse> {
   const path = `/certificates/${getCertificateFingerprint(remote)}`;
-  return api.json({ method: 'GET', path, what: 'read the rights of this computer' });
+  return api.json({ method: 'GET', path, purpose: 'read the rights of this computer' });
 }
 
 async function revokeCertificate(api: IncusApi, remote: Pick<IncusRemote, 'certificate'>): Promise<void> {
   const path = `/certificates/${getCertificateFingerprint(remote)}`;
-  await api.json({ method: 'DELETE', path, timeout: 10_000, what: 'remove the certificate of this computer' });
+  await api.json({ method: 'DELETE', path, timeout: 10_000, purpose: 'remove the certificate of this computer' });
 }
 
 /** Returns the requested project, or else the certificate's only one. Throws if the certificate is unrestricted. */

@@ -42,7 +42,7 @@ export class ClusterUsage {
 
   async #fetchState(id: string): Promise<StateResponse> {
     const path = `${getInstancePath(id)}/state`;
-    const state = await this.api.json<StateResponse>({ method: 'GET', path, what: 'read the usage of the node' });
+    const state = await this.api.json<StateResponse>({ method: 'GET', path, purpose: 'read the usage of the node' });
     if (state.status === 'Running' || state.status === 'Frozen') return state;
     throw new LabError('node/not-running', 'The node is not running.');
   }

@@ -42,7 +42,7 @@ export class ClusterVolumes {
     const { project } = this.api;
     const { devices } = await this.api.json<{
       readonly devices: Readonly<Record<string, Readonly<Record<string, string>>>>;
-    }>({ method: 'GET', path: '/profiles/default', what: 'find the storage pool' });
+    }>({ method: 'GET', path: '/profiles/default', purpose: 'find the storage pool' });
     const pool = Object.values(devices).find(({ path }) => path === '/')?.['pool'];
     if (pool !== undefined) return pool;
     throw new LabError('engine/refused', `The default profile of the project ${project} has no disk.`, {
@@ -57,7 +57,7 @@ export class ClusterVolumes {
       method: 'GET',
       path,
       query: { recursion: 1 },
-      what: 'list volumes',
+      purpose: 'list volumes',
     });
     return volumes
       .map((volume) => {
@@ -73,7 +73,7 @@ export class ClusterVolumes {
       method: 'POST',
       path: await this.#getVolumesPath(),
       query: { target: host },
-      what: `create the volume ${name}`,
+      purpose: `create the volume ${name}`,
       body: buildVolumeBody(name, labels, isDisk),
     });
   }
@@ -90,7 +90,7 @@ export class ClusterVolumes {
       method: 'POST',
       path: await this.#getVolumesPath(),
       query: { target: host },
-      what: `copy the volume ${from}`,
+      purpose: `copy the volume ${from}`,
       body: { ...buildVolumeBody(to, labels, isDisk), source },
       timeout: copyTimeoutMs,
       signal,
@@ -107,7 +107,7 @@ export class ClusterVolumes {
         method: 'DELETE',
         path,
         query: { target: existing.location },
-        what: `remove the volume ${name}`,
+        purpose: `remove the volume ${name}`,
       }),
     );
   }

@@ -4,13 +4,13 @@ import type { Millis } from '../../../shared/model/observed.ts';
 
 /**
  * Receives the events of a socket in a node. `at` is the time at which the data arrived in the node, if the relay
- * measured it. `listening` means that a process listens on the socket's path, and `absent` that none does yet. `close`
- * is called last.
+ * measured it. `onListening` means that a process listens on the socket's path, and `onAbsent` that none does yet.
+ * `close` is called last.
  */
 export interface SocketListener {
   data(bytes: Uint8Array, at: Millis | null): void;
-  listening?(): void;
-  absent(): void;
+  onListening?(): void;
+  onAbsent(): void;
   close(reason: string): void;
 }
 
@@ -66,7 +66,7 @@ export function createSocketStream(path: string, open: (listener: SocketListener
   });
   const input = open({
     data: (bytes) => void stream.push(bytes.slice()),
-    absent: () => stream.destroy(new SocketError(path, 'nobody listens', 'no-listener')),
+    onAbsent: () => stream.destroy(new SocketError(path, 'nobody listens', 'no-listener')),
     close: (reason) => {
       if (reason === endOfFile) stream.push(null);
       else if (!stream.destroyed)

@@ -27,7 +27,8 @@ export interface CopyProgram {
 const stopTimeoutMs = 2000;
 
 /**
- * Starts a copy program in a node. With `direct`, the program bypasses the node's agent, whose streams are slower.
+ * Starts a copy program in a node. With `bypassesAgent`, the program bypasses the node's agent, whose streams are
+ * slower.
  * @param listen adds the listener for the program's output
  * @throws LabError 'node/not-running' | 'engine/*'
  */
@@ -39,7 +40,7 @@ export async function startCopyProgram(
 ): Promise<CopyProgram> {
   const asUser = user === undefined ? [] : ['runuser', '-u', user, '--'];
   const command = [...asUser, ...buildNodeProgramCommand(name), '--', ...args];
-  const attached = await engine.attach(node.id, command, { tty: false, direct: true });
+  const attached = await engine.attach(node.id, command, { tty: false, bypassesAgent: true });
   let stderrTail = '';
   listen(attached);
   attached.onError((bytes) => {

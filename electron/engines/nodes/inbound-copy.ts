@@ -9,7 +9,7 @@ export interface CopyTarget {
   /** The name that the copy gets if `path` is a folder; `.` to copy into that folder itself. */
   readonly name: string;
   /** Names in the copy that must not already exist in the node when the transfer completes. */
-  readonly fresh?: readonly string[];
+  readonly mustNotExist?: readonly string[];
 }
 
 /**
@@ -47,9 +47,9 @@ export class InboundCopy {
   private constructor(private readonly endpoint: CopyEndpoint) {}
 
   /** Starts the receiving program in the node. @throws LabError 'node/not-running' | 'engine/*' */
-  static async start(endpoint: CopyEndpoint, { path, name, fresh = [] }: CopyTarget): Promise<InboundCopy> {
+  static async start(endpoint: CopyEndpoint, { path, name, mustNotExist = [] }: CopyTarget): Promise<InboundCopy> {
     const copy = new InboundCopy(endpoint);
-    copy.#program = await startCopyProgram(endpoint, 'receive-files', [path, name, ...fresh], (attached) => {
+    copy.#program = await startCopyProgram(endpoint, 'receive-files', [path, name, ...mustNotExist], (attached) => {
       const reader = new FrameReader((type, _id, content) => {
         if (type === 'X') attached.endInput();
         if (type === 'W') copy.#uploadLocation = content.toString();

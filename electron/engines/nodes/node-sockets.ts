@@ -79,8 +79,8 @@ export class NodeSockets {
     const closeListeners: ((reason: string) => void)[] = [];
     const input = this.#connect(path, {
       data: (bytes, at) => onText(decoder.decode(bytes, { stream: true }), at),
-      listening: () => onListening(),
-      absent: () => onAbsent(),
+      onListening: () => onListening(),
+      onAbsent: () => onAbsent(),
       close: (reason) => {
         closeReason = reason;
         for (const listener of closeListeners.splice(0)) listener(reason);
@@ -129,7 +129,7 @@ export class NodeSockets {
    * @returns a function that stops listening
    */
   listen(path: string, onBytes: (bytes: Uint8Array, at: Millis | null) => void): () => void {
-    const input = this.#connect(path, { data: onBytes, absent: () => undefined, close: () => undefined });
+    const input = this.#connect(path, { data: onBytes, onAbsent: () => undefined, close: () => undefined });
     return () => input.close();
   }
 
@@ -262,8 +262,8 @@ export class NodeSockets {
     if (connection === undefined) return;
     if (type === 'D') connection.data(bytes, null);
     else if (type === 'T') this.#receiveTimed(connection, bytes);
-    else if (type === 'L') connection.listening?.();
-    else if (type === 'A') connection.absent();
+    else if (type === 'L') connection.onListening?.();
+    else if (type === 'A') connection.onAbsent();
     else connection.close(new TextDecoder().decode(bytes));
   }
 }

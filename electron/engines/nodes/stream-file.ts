@@ -21,7 +21,7 @@ export async function* streamOutput(
   command: readonly string[],
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const attached = await engine.attach(node.id, command, { tty: false, direct: true, signal });
+  const attached = await engine.attach(node.id, command, { tty: false, bypassesAgent: true, signal });
   let stderr = '';
   // Undefined while the command runs, and null if it was lost without an exit code.
   let exitCode: number | null | undefined;

@@ -60,7 +60,7 @@ export class Uploads {
     // The trailing dot makes the copy fail if the folder is gone, instead of creating it.
     const copy = await InboundCopy.start(
       { engine: this.engine, node: runningNode },
-      { path: `${folder}/.`, name: '.', fresh: namesThatMustNotExist },
+      { path: `${folder}/.`, name: '.', mustNotExist: namesThatMustNotExist },
     );
     const id = randomUUID();
     this.#activeUploads.set(id, { upload: new FolderUpload(copy), node });

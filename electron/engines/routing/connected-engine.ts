@@ -48,7 +48,7 @@ export class ConnectedEngine {
 
   /** The engine's target, even while the engine is unresponsive; null if it was never found. */
   get target(): Pick<EngineTarget, 'name' | 'title'> | null {
-    return this.watch.found?.target ?? null;
+    return this.watch.lastDetected?.target ?? null;
   }
 
   get isReady(): boolean {
@@ -82,9 +82,9 @@ export class ConnectedEngine {
 
   /** Checks whether both connections lead to the same engine. */
   isSame({ watch, target }: ConnectedEngine): boolean {
-    const identity = this.watch.found?.identity;
+    const identity = this.watch.lastDetected?.identity;
     if (target === null || this.target === null) return false;
-    return target.name === this.target.name || (identity !== undefined && watch.found?.identity === identity);
+    return target.name === this.target.name || (identity !== undefined && watch.lastDetected?.identity === identity);
   }
 
   #createReconnectingProxy(): Engine {

@@ -43,27 +43,27 @@ export class EngineTargets {
   readonly #connecting = new Map<string, Promise<ConnectedEngine>>();
 
   /**
-   * @param options `main`: discovers the main engine. `kept`: the store of labs seen by earlier processes, whose
+   * @param options `main`: discovers the main engine. `labStore`: the store of labs seen by earlier processes, whose
    *   engines are queried too
    */
   constructor(
     options: {
       readonly main?: EngineWatch | undefined;
-      readonly kept?: LabStore | undefined;
+      readonly labStore?: LabStore | undefined;
       readonly host?: HostEnvironment;
       readonly targets?: TargetSource;
     } = {},
   ) {
-    const { main = new EngineWatch(), kept = null, host = thisHost(), targets = listEngineTargets } = options;
+    const { main = new EngineWatch(), labStore = null, host = thisHost(), targets = listEngineTargets } = options;
     this.#host = host;
     this.#listAllTargets = () => targets(host);
-    this.#labStore = kept;
-    this.#main = new ConnectedEngine(main, kept);
+    this.#labStore = labStore;
+    this.#main = new ConnectedEngine(main, labStore);
     let previousDiscovery: DetectedEngine | null = null;
     main.onChange(() => {
-      const { found: discovery } = main;
+      const { lastDetected: discovery } = main;
       // After each new discovery, also use the other engines that responded to it.
-      if (discovery !== previousDiscovery) for (const other of discovery?.others ?? []) this.#add(other);
+      if (discovery !== previousDiscovery) for (const other of discovery?.otherEngines ?? []) this.#add(other);
       previousDiscovery = discovery;
       this.#onEnginesChanged();
     });

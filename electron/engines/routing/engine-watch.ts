@@ -41,7 +41,7 @@ export class EngineWatch {
   }
 
   /** The last discovery result that had a target, even after the engine was lost. Null if it was never found. */
-  get found(): DetectedEngine | null {
+  get lastDetected(): DetectedEngine | null {
     return this.lastFound;
   }
 

@@ -20,13 +20,13 @@ it('shows the labs of an engine that no longer responds in the next process, too
   const main = () => new EngineWatch(() => detectFakeEngine(docker, 'docker'));
   const first = new EngineTargets({
     main: new EngineWatch(async () => detectFakeEngine(docker, 'docker', [await detectFakeEngine(far, 'far')])),
-    kept: new LabStore(folder),
+    labStore: new LabStore(folder),
   });
   await first.checkAll();
   await joinEngines(first).list();
   await first.close();
 
-  const next = new EngineTargets({ main: main(), kept: new LabStore(folder) });
+  const next = new EngineTargets({ main: main(), labStore: new LabStore(folder) });
   await next.checkAll();
   const engine = joinEngines(next);
   expect((await engine.list()).nodes).toMatchObject([
@@ -68,7 +68,7 @@ it('keeps what another process has written since the engine was asked', async ()
 it('records an engine before its first lab, in case this process is killed', async () => {
   const targets = new EngineTargets({
     main: new EngineWatch(() => detectFakeEngine(runningEngine('f'), 'far')),
-    kept: new LabStore(folder),
+    labStore: new LabStore(folder),
   });
   await targets.checkAll();
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
@@ -83,7 +83,7 @@ it.each(['a', 'misspelt'])('keeps the other labs of an engine if a process only 
   for (const asked of [undefined, lab]) {
     const targets = new EngineTargets({
       main: new EngineWatch(() => detectFakeEngine(docker, 'docker')),
-      kept: new LabStore(folder),
+      labStore: new LabStore(folder),
     });
     await targets.checkAll();
     // Otherwise the file counts as newer than the answer.

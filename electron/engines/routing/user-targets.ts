@@ -9,4 +9,4 @@ import { LabStore } from './lab-store.ts';
  * queried until `checkAll` is called.
  */
 export const createUserEngineTargets = (): EngineTargets =>
-  new EngineTargets({ kept: new LabStore(join(getStateFolder(thisHost()), 'engines')) });
+  new EngineTargets({ labStore: new LabStore(join(getStateFolder(thisHost()), 'engines')) });

@@ -30,7 +30,7 @@ export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLin
       const path = `/networks/${encodeURIComponent(name)}/links`;
       const curlArgs = ['--data', JSON.stringify(body), `http://localhost${path}`];
       const line = formatShellLine(['curl', '--unix-socket', socketPath, ...curlArgs]);
-      return [{ line, call: { method: 'POST', path, body, what: `change the links of the network ${name}` } }];
+      return [{ line, call: { method: 'POST', path, body, purpose: `change the links of the network ${name}` } }];
     });
     return { desired, calls };
   };

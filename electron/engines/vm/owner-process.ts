@@ -73,10 +73,10 @@ async function stopIfOutdated(socketPath: string, ownVersion: OwnerVersion): Pro
     const info = await api.json<{ readonly BuiltAt: number; readonly Build?: string }>({
       method: 'GET',
       path: '/info',
-      what: 'read its version',
+      purpose: 'read its version',
     });
     if (!isOwnerOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, ownVersion)) return false;
-    await api.json({ method: 'POST', path: '/quit', what: 'end the old process for virtual machines' });
+    await api.json({ method: 'POST', path: '/quit', purpose: 'end the old process for virtual machines' });
     return true;
   } finally {
     api.close();

@@ -97,7 +97,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       ...dockerClient.networks,
       tap: (name, node) => {
         const path = `/networks/${encodeURIComponent(name)}/frames`;
-        return api.stream({ method: 'GET', path, query: { node }, what: `capture in the network ${name}` });
+        return api.stream({ method: 'GET', path, query: { node }, purpose: `capture in the network ${name}` });
       },
       // A network is the first object of every lab, so testing KVM here gives its nodes the right traits from the
       // start.

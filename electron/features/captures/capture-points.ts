@@ -9,7 +9,7 @@ import type { TapPoint } from './taps/tap.ts';
 /** A node's network interface on which a packet capture listens, as it was when the capture began. */
 export interface CapturePoint extends TapPoint {
   /** The node as the engine listed it when the capture began. */
-  readonly found: FoundNode;
+  readonly foundNode: FoundNode;
   /** The network's name in the engine. */
   readonly fullName: string;
 }
@@ -42,10 +42,10 @@ export function selectCapturePoints(
   const points = nodes.filter(canReceivePackets).flatMap((node) =>
     node.attached.flatMap(({ network: fullName }) => {
       const network = rolesByFullName.get(fullName);
-      return network === undefined ? [] : [{ node: node.node, network, found: node, fullName }];
+      return network === undefined ? [] : [{ node: node.node, network, foundNode: node, fullName }];
     }),
   );
-  const uncapturedNodes = nodes.filter((node) => !points.some((point) => point.found === node));
+  const uncapturedNodes = nodes.filter((node) => !points.some((point) => point.foundNode === node));
   const describeAbsence = (node: FoundNode) =>
     canReceivePackets(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
   if (points.length === 0) {
@@ -104,7 +104,7 @@ function selectNetworks(
 
 /** Returns why nothing can be captured at a point any more, e.g. `node-1 has stopped`. Null if no reason is known. */
 export function describeLostCapturePoint(point: CapturePoint, current: FoundResources): string | null {
-  const { found: original, node: name } = point;
+  const { foundNode: original, node: name } = point;
   const node = current.nodes.find((one) => one.node === name);
   if (node === undefined) return `${name} was removed`;
   if (node.id !== original.id) return `${name} was replaced`;

@@ -108,7 +108,7 @@ async function createSourceOpener(
       throw createNoFiltersError();
     };
   const image = await images.ensure(netImage, onProgress, signal, engine);
-  return ({ found: node, fullName }) => {
+  return ({ foundNode: node, fullName }) => {
     // The command finds the interface by its Ethernet address. With `unknown`, it fails with a message that says so.
     const command = buildTcpdumpCommand(
       node.macs?.[fullName] ?? 'unknown',

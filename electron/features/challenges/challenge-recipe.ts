@@ -9,7 +9,7 @@ import { toRecipeUnderTest, type RecipeUnderTest } from '../trials/scripted/reci
  * What a challenge needs of a recipe: its troubles, and its test client in the form that `quorate recipe test` uses.
  */
 export interface ChallengeRecipe {
-  readonly tested: RecipeUnderTest;
+  readonly recipeUnderTest: RecipeUnderTest;
   readonly troubles: readonly Trouble[];
   /** The recipe folder's file. Null for a built-in recipe. */
   readonly file: RecipeFile | null;
@@ -26,7 +26,7 @@ export function findChallengeRecipe(
   const { info, troubles } = recipe;
   // Only a built-in recipe has the key `troubles`. Those of a recipe folder come from its file.
   if (troubles !== undefined)
-    return { tested: toRecipeUnderTest(info, troubles), troubles: troubles.troubles, file: null };
+    return { recipeUnderTest: toRecipeUnderTest(info, troubles), troubles: troubles.troubles, file: null };
   const file = recipes.getRecipeFile(recipe);
-  return file?.canary == null ? null : { tested: file, troubles: listRecipeTroubles(file), file };
+  return file?.canary == null ? null : { recipeUnderTest: file, troubles: listRecipeTroubles(file), file };
 }

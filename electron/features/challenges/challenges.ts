@@ -98,7 +98,7 @@ export class Challenges {
     ...deployInput
   }: ChallengeInput): Promise<StartedChallenge> {
     const { client, recipes, records, results } = this.parts;
-    const { recipe, recipeVersion } = readRequest(deployInput, { recipes, taken: [] });
+    const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
     const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
     const solved = results.lines.challenge.list().filter((one) => one.recipe === recipe && one.outcome === 'solved');
     const { level, seed, tasks } = chooseChallenge(
@@ -113,7 +113,7 @@ export class Challenges {
     const { nodes, settings } = chosenTask[0];
     const { lab, runId } = await client.call('lab.deploy', {
       ...deployInput,
-      ...getLabShape(challengeRecipe.tested, nodes, settings),
+      ...getLabShape(challengeRecipe.recipeUnderTest, nodes, settings),
     });
     await records.add({
       lab,
@@ -316,7 +316,7 @@ export class Challenges {
     try {
       await updateRecord({ state: 'staging' });
       const setUp = await this.#withTestedLab(record, signal, (_, tested) =>
-        stageChallenge(challengeRecipe.tested, tested, tasks),
+        stageChallenge(challengeRecipe.recipeUnderTest, tested, tasks),
       );
       await updateRecord({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
       if (setUp.noticeBy !== undefined) await this.parts.noticeLater(lab);

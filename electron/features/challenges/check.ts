@@ -52,7 +52,7 @@ export async function checkChallengeGoals(
   lab: TestedLab,
   setUp: ChallengeSetUp,
 ): Promise<readonly ChallengeGoalView[]> {
-  const client = new CanaryClient(challengeRecipe.tested, lab);
+  const client = new CanaryClient(challengeRecipe.recipeUnderTest, lab);
   const { goals } = await runScriptedTrial(client, {
     schedule: () => tryGoals(challengeRecipe, client, setUp),
     // There are no faults to undo, since the learner ends them. Returning true lets the trial remove its test rows,

@@ -91,7 +91,7 @@ export type ChallengeRecord = v.InferOutput<typeof challengeRecordSchema>;
 export const openChallengeRecords = (stateFolder: string): ResultLines<ChallengeRecord> =>
   new ResultLines(join(stateFolder, 'challenges.jsonl'), {
     schema: challengeRecordSchema,
-    most: 200,
+    maxCount: 200,
     keyOf: ({ lab }) => lab,
   });
 

@@ -55,7 +55,7 @@ export class LabShells {
   /**
    * Sets the shared variables of all shells in a lab, including future ones. Resolves when the open shells have them.
    */
-  async share(lab: string, values: ReadonlyMap<string, string>): Promise<void> {
+  async shareVariables(lab: string, values: ReadonlyMap<string, string>): Promise<void> {
     const openTerminals = this.listTerminals(lab).filter(({ state }) => state === 'open');
     const hasChanged = this.#sharedVariables.set(lab, values);
     if (hasChanged) for (const terminal of openTerminals) this.#writeVariables(terminal);
@@ -98,13 +98,13 @@ export class LabShells {
   }
 
   /** Called when a terminal has a new shell. */
-  opened(terminal: Terminal, nodeId: string): void {
+  onShellOpened(terminal: Terminal, nodeId: string): void {
     this.#nodeIds.set(terminal, nodeId);
     this.#writeVariables(terminal);
   }
 
   /** Called when the user starts a command. */
-  started({ lab, terminalId, node }: Terminal, text: string): ReturnType<OnCommand> {
+  onCommandStarted({ lab, terminalId, node }: Terminal, text: string): ReturnType<OnCommand> {
     const listeners = [...this.#listeners].filter((listener) => listener.lab === lab);
     const endListeners = listeners.flatMap(({ onTyped }) => onTyped({ terminalId, node, text }) ?? []);
     return endListeners.length === 0 ? null : (end) => endListeners.forEach((onEnd) => onEnd(end));

@@ -158,7 +158,7 @@ export class Terminals {
       size: { cols, rows },
       onCommand: (text) => {
         this.#onEntered?.(lab, node, text);
-        return this.shells.started(terminal, text);
+        return this.shells.onCommandStarted(terminal, text);
       },
       onIdle: () => this.shells.becameIdle(),
     });
@@ -197,7 +197,7 @@ export class Terminals {
     // In the meantime the terminal was closed, or another event has started a shell.
     if (terminal.state !== 'waiting') return await attached.kill();
     terminal.run(attached, (exitCode) => void this.#onShellExit(terminal, node.since, exitCode));
-    this.shells.opened(terminal, node.id);
+    this.shells.onShellOpened(terminal, node.id);
     // The page may have resized the terminal while the shell was starting.
     if (terminal.size !== size) await attached.resize(terminal.size.cols, terminal.size.rows);
   }

@@ -46,7 +46,7 @@ export class ConditionWaiter {
    * @throws LabError 'step/timeout' with the message from `describeUnmet`, 'cancelled', or the error passed to
    *   {@link end}
    */
-  async until(
+  async waitUntil(
     { signal }: Cancellable,
     timeoutMs: number,
     describeUnmet: () => string,
@@ -62,15 +62,15 @@ export class ConditionWaiter {
     }
   }
 
-  /** Like {@link until}, but does not throw on timeout. @returns whether the condition was met in time */
-  async within(task: Cancellable, timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+  /** Like {@link waitUntil}, but does not throw on timeout. @returns whether the condition was met in time */
+  async waitAtMost(task: Cancellable, timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
     const deadlineAt = Date.now() + timeoutMs;
     let wasMet = false;
     const isMetOrTimedOut = async () => {
       wasMet = await isMet();
       return wasMet || Date.now() >= deadlineAt;
     };
-    await this.until(task, Infinity, () => '', isMetOrTimedOut);
+    await this.waitUntil(task, Infinity, () => '', isMetOrTimedOut);
     return wasMet;
   }
 
@@ -82,7 +82,7 @@ export class ConditionWaiter {
     // Holds the one successful result. It is an array because the result itself may be undefined.
     const results: T[] = [];
     let lastFailure = '';
-    await this.until(
+    await this.waitUntil(
       task,
       timeoutMs,
       () => lastFailure,

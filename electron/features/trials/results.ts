@@ -69,13 +69,13 @@ export class Results {
     const file = getResultsFilePath(stateFolder);
     const createLinesEntry = <K extends ResultKind>(kind: K) => {
       const { schema, idOf } = resultKinds[kind];
-      return [kind, new ResultLines<ResultFigures<K>>(file, { schema, most: maxResults, keyOf: idOf })] as const;
+      return [kind, new ResultLines<ResultFigures<K>>(file, { schema, maxCount: maxResults, keyOf: idOf })] as const;
     };
     this.lines = Object.fromEntries(kinds.map(createLinesEntry)) as Results['lines'];
-    this.unfinished = new ResultLines(file, { schema: unfinishedRun, most: maxResults, keyOf: ({ run }) => run });
+    this.unfinished = new ResultLines(file, { schema: unfinishedRun, maxCount: maxResults, keyOf: ({ run }) => run });
     // Enough for one lab per result of each kind, and per unfinished run.
     const most = maxResults * (kinds.length + 1);
-    this.#deploys = new ResultLines(file, { schema: deploySchema, most, keyOf: ({ deployed }) => deployed });
+    this.#deploys = new ResultLines(file, { schema: deploySchema, maxCount: most, keyOf: ({ deployed }) => deployed });
   }
 
   /**

@@ -19,7 +19,7 @@ export type RollbackAttempt = (what: string, part: () => Promise<unknown>) => Pr
  */
 export interface TrialSubject {
   /** The failures of the rollback: what is left to clean up. */
-  readonly left: RollbackFailure[];
+  readonly cleanupFailures: RollbackFailure[];
   /**
    * Stores the record from which `quorate finish` can roll back. Absent for a lab that only exists for its trials,
    * which has one record for its whole life.
@@ -39,7 +39,7 @@ export interface TrialSubject {
 
 /** Runs parts of a trial as steps that the user sees. */
 export interface TrialSteps extends Pick<TrialStage, 'runUncancellable'> {
-  work(id: string, title: string, run: (task: Cancellable) => Promise<void>): Promise<void>;
+  runStep(id: string, title: string, run: (task: Cancellable) => Promise<void>): Promise<void>;
 }
 
 /** The parts that differ between kinds of trial, in the order in which {@link runTrial} calls them. */
@@ -60,7 +60,7 @@ export interface TrialPlan {
    */
   mayLeaveRows?(): boolean;
   /** Returns false if there are no rows to remove, e.g. because the lab's data is about to be replaced. */
-  hasRows?(): boolean;
+  shouldRemoveRows?(): boolean;
   /**
    * Replaces the default removal, for trials with clients other than `Trial.clients`.
    * @throws LabError if some rows may remain
@@ -93,23 +93,28 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
  * is added to `trial.left`, and the later parts still run.
  */
 async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
-  const attempt = (what: string, part: () => Promise<unknown>, extraFields: Pick<RollbackFailure, 'isRows'> = {}) =>
+  const attempt = (
+    what: string,
+    part: () => Promise<unknown>,
+    extraFields: Pick<RollbackFailure, 'isRowRemoval'> = {},
+  ) =>
     part().then(
       () => true,
       (error: unknown) => {
-        trial.left.push({ what, error: toWireError(error), ...extraFields });
+        trial.cleanupFailures.push({ summary: what, error: toWireError(error), ...extraFields });
         return false;
       },
     );
   const removeRows = () =>
-    stage.work('remove', 'Remove the rows of the clients', (task) => plan.removeRows?.() ?? trial.removeRows(task));
+    stage.runStep('remove', 'Remove the rows of the clients', (task) => plan.removeRows?.() ?? trial.removeRows(task));
   // Stop the clients first, because ending a fault could let a pending write succeed.
   const labExists = await trial.stopClients();
   if (!labExists) return trial.end?.(/* isRolledBack */ true);
   const areFaultsEnded = await plan.undo(attempt, isComplete);
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
-  const hasNoRows = plan.hasRows?.() === false;
-  const areRowsRemoved = hasNoRows || (await attempt('Rows of the clients may be left', removeRows, { isRows: true }));
+  const hasNoRows = plan.shouldRemoveRows?.() === false;
+  const areRowsRemoved =
+    hasNoRows || (await attempt('Rows of the clients may be left', removeRows, { isRowRemoval: true }));
   const isRolledBack = areFaultsEnded && (areRowsRemoved || plan.mayLeaveRows?.() === true);
   await trial.end?.(isRolledBack);
 }
@@ -132,7 +137,7 @@ export function buildTrialRunPlan(
     ...run,
     steps: [],
     replan: () => Promise.resolve(null),
-    conducted: {
+    conductedRun: {
       conduct: (conductor) => trials.conduct(new TrialStage(deps, run.lab, conductor)),
       isRestored: () => trials.isRolledBack(),
     },

@@ -62,13 +62,13 @@ export async function planTrialCleanup(
             return isSafeToEndFaults && failover.undo(attempt);
           },
         });
-        // `left` lists the parts of the rollback that have failed.
-        const hasRollbackFailed = trial.left.length > 0;
+        // `cleanupFailures` lists the parts of the rollback that have failed.
+        const hasRollbackFailed = trial.cleanupFailures.length > 0;
         if (hasRollbackFailed) {
           const fix = `Restoring the snapshot ${proofSnapshot?.name} goes back to before the proof, and discards all later changes.`;
           throw new LabError(
             'engine/refused',
-            trial.left.map(describeRollbackFailure).join(' '),
+            trial.cleanupFailures.map(describeRollbackFailure).join(' '),
             proofSnapshot && { fix },
           );
         }

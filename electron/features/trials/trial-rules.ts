@@ -38,12 +38,12 @@ export const createTrialRules = (openTrials: OpenTrials, writing: WritingCoordin
     if (trial?.isRunning === true && trial.record.kind === 'experiment') throw createTrialBusyError(lab, trial);
   },
   // Once the user has changed the lab, an interrupted drill or proof is no longer rolled back.
-  changed: async ({ labs }, lab) => {
+  beforeChange: async ({ labs }, lab) => {
     const trial = await openTrials.find(lab, () => labs.find(lab));
     if (trial !== null && isDiscardable(trial)) await openTrials.forget(lab, trial.record.id);
   },
   // Tells Keep writing which kind of run is about to change the lab.
-  announce: ({ engine }, lab, kind) => writing.announce(lab, kind, () => engine.list(lab)),
+  announceRun: ({ engine }, lab, kind) => writing.announce(lab, kind, () => engine.list(lab)),
   // Returns the step that deletes the test rows that Keep writing has left behind, or null if there is nothing to do.
   planLeftoverRowRemoval: async (deps, lab) => {
     if (!(await hasLeftoverRows(deps, writing.open, lab))) return null;
@@ -51,7 +51,7 @@ export const createTrialRules = (openTrials: OpenTrials, writing: WritingCoordin
     const { state } = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
     return state === 'incomplete' ? null : leftoverRowsStep(deps, writing.open, lab);
   },
-  destroyed: async (lab) => {
+  afterDestroy: async (lab) => {
     for (const records of [openTrials, writing.open]) await records.forget(lab);
   },
 });

@@ -51,7 +51,7 @@ export class TrialStage {
   }
 
   /** Runs a function as one step. @throws LabError */
-  async work<T>(id: string, title: string, run: (...args: Parameters<Work['run']>) => Promise<T>): Promise<T> {
+  async runStep<T>(id: string, title: string, run: (...args: Parameters<Work['run']>) => Promise<T>): Promise<T> {
     // A step returns nothing, so pass its one result out through an array.
     const results: T[] = [];
     const step = workStep(id, title, async (...args) => {

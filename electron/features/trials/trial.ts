@@ -15,10 +15,10 @@ import { neverCancelled, catchFailureMessage, type Cancellable } from './conditi
 /** A part of the rollback after a trial that failed, so the lab is not as it was before. */
 export interface RollbackFailure {
   /** A summary for users, e.g. `Not all faults were ended`. */
-  readonly what: string;
+  readonly summary: string;
   readonly error: WireError;
   /** Set if only the removal of the clients' rows failed. */
-  readonly isRows?: true;
+  readonly isRowRemoval?: true;
 }
 
 /**
@@ -33,7 +33,7 @@ export class Trial {
   readonly timeline = new FaultTimeline();
   readonly faults: TrialFaults;
   /** The failures of the rollback: what is left to clean up. */
-  readonly left: RollbackFailure[] = [];
+  readonly cleanupFailures: RollbackFailure[] = [];
   /** Whether the lab is rolled back. False while `quorate finish` would have something to clean up. */
   isRolledBack = true;
 
@@ -143,5 +143,5 @@ export class Trial {
 }
 
 /** Describes a rollback failure for users, with its fix if there is one. */
-export const describeRollbackFailure = ({ what, error: { message, fix } }: RollbackFailure): string =>
-  `${what}: ${message}${fix === undefined ? '' : ` ${fix}`}`;
+export const describeRollbackFailure = ({ summary, error: { message, fix } }: RollbackFailure): string =>
+  `${summary}: ${message}${fix === undefined ? '' : ` ${fix}`}`;

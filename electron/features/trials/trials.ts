@@ -66,8 +66,8 @@ export class Trials {
   async repair(runId: string): Promise<StartedRun> {
     const run = this.runs.getRun(runId);
     this.runs.refuseBusy(run.lab);
-    // `after` is the plan that a finished run offers as its continuation.
-    const { after: repairPlan } = run;
+    // `planRepair` is the plan that a finished run offers as its continuation.
+    const { planRepair: repairPlan } = run;
     if (repairPlan === null) throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
     const { kind, lab, title } = repairPlan;
     return { runId: await this.runs.change({ kind, lab, title }, () => Promise.resolve(repairPlan)) };

@@ -38,33 +38,33 @@ export class WriteHistory {
   }
 
   /** The number of writes sent, including those dropped by {@link forgetUpTo}. */
-  get sent(): number {
+  get sentCount(): number {
     return this.#forgottenCount + this.#writes.length;
   }
 
   /** The writes that have no result yet. */
-  get waiting(): readonly ClientWrite[] {
+  get pendingWrites(): readonly ClientWrite[] {
     return this.#writes.filter(({ result }) => result === null);
   }
 
   /** The writes that were refused, or got no response. */
-  get failed(): readonly ClientWrite[] {
+  get failedWrites(): readonly ClientWrite[] {
     return this.#writes.filter(({ result }) => result === 'refused' || result === 'unknown');
   }
 
   /** The error message of the last failed write, or null if none has failed. */
-  get why(): string | null {
-    return this.failed.at(-1)?.why ?? null;
+  get lastError(): string | null {
+    return this.failedWrites.at(-1)?.why ?? null;
   }
 
   /** The shortest latency among the last three acknowledged writes, in milliseconds. 0 if there are none. */
   get roundTrip(): number {
-    const recent = this.acknowledged().slice(-3);
+    const recent = this.listAcknowledged().slice(-3);
     return recent.length === 0 ? 0 : Math.min(...recent.map(({ sentAt, endedAt }) => endedAt - sentAt));
   }
 
   /** Returns the acknowledged writes. @param since leaves out writes that were sent before this time */
-  acknowledged(since: Millis = Number.NEGATIVE_INFINITY): readonly AcknowledgedWrite[] {
+  listAcknowledged(since: Millis = Number.NEGATIVE_INFINITY): readonly AcknowledgedWrite[] {
     return this.#writes.filter(
       (write): write is AcknowledgedWrite => write.result === 'acknowledged' && write.sentAt >= since,
     );
@@ -72,7 +72,7 @@ export class WriteHistory {
 
   /** Adds a write that is being sent. @returns a function that records its result */
   send(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
-    const index = this.sent;
+    const index = this.sentCount;
     this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null });
     return (result, endedAt, why) => {
       // `index` counts from the client's first write. The write may have been dropped by `forgetUpTo` in the meantime.

@@ -81,7 +81,7 @@ async function prepareFirstStep(
   { deps, sessions, signal }: StartContext,
 ): Promise<void> {
   try {
-    await session.work('deploy', async (reportProgress) => {
+    await session.runOperation('deploy', async (reportProgress) => {
       reportProgress(`Deploying ${session.lab}`, runId ?? undefined);
       if (runId !== null) await waitForRun(deps.client, runId, signal);
       reportProgress('Saving the start of step 1');

@@ -57,7 +57,7 @@ export class Walkthroughs {
    */
   async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
     const session = await this.#sessions.require(lab);
-    await session.ready(this.#closing.signal);
+    await session.waitUntilReady(this.#closing.signal);
     const command = session.commands.getById(id);
     if (command.node === null)
       throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
@@ -78,7 +78,7 @@ export class Walkthroughs {
   async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
     const { signal } = this.#closing;
     const session = await this.#sessions.require(lab);
-    await session.ready(signal);
+    await session.waitUntilReady(signal);
     const { commands } = session;
     const command = session.commands.getById(id);
     if (command.action === null)
@@ -86,7 +86,7 @@ export class Walkthroughs {
     if (['running', 'done'].includes(commands.states.get(command).state)) return;
     // A deployment replaces the lab, so mark the session as busy, which keeps it open while its lab is gone.
     if (command.action.verb === 'deploy')
-      await session.work('deploy', async (onRun) => void (await commands.run(command, signal, { onRun })));
+      await session.runOperation('deploy', async (onRun) => void (await commands.run(command, signal, { onRun })));
     else await commands.run(command, signal);
   }
 

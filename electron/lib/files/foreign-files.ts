@@ -6,9 +6,9 @@ import type { YamlText } from './yaml-text.ts';
 /** A file that is not a lab file, but that people try to deploy with Quorate, such as a Compose file. */
 export interface ForeignFile {
   /** The error that says what the file is, and which lab is similar. */
-  readonly mistake: ValidationError;
+  readonly error: ValidationError;
   /** The most similar lab; null for files that are only a part of a lab. */
-  readonly nearest: RequestInput | null;
+  readonly closestLab: RequestInput | null;
 }
 
 /**
@@ -62,16 +62,16 @@ function describePreseed(yaml: YamlText): ForeignFile {
   const fix =
     'Pass it to a recipe: `quorate deploy lxd --set-file bootstrapPreseed=FILE`, or `joinPreseed=FILE` for the other nodes.';
   return {
-    mistake: createValidationError(yaml.getPosition(yaml.map), '', 'This is a preseed, not a lab file.', fix),
-    nearest: null,
+    error: createValidationError(yaml.getPosition(yaml.map), '', 'This is a preseed, not a lab file.', fix),
+    closestLab: null,
   };
 }
 
 function describeRecipeFile(yaml: YamlText): ForeignFile {
   const fix = 'Use its folder instead. There it must be called `recipe.yaml`, and have a `Dockerfile` beside it.';
   return {
-    mistake: createValidationError(yaml.getPosition(yaml.map), '', 'This is a part of a recipe, not a lab file.', fix),
-    nearest: null,
+    error: createValidationError(yaml.getPosition(yaml.map), '', 'This is a part of a recipe, not a lab file.', fix),
+    closestLab: null,
   };
 }
 
@@ -110,8 +110,8 @@ function describeForeignFile(
   const nodes = Math.min(nodeLimits.usual, Math.max(nodeLimits.min, nearest.nodes));
   const fix = `The most similar lab is \`quorate deploy ${nearest.recipe} --nodes ${nodes}\`.${note === '' ? '' : ` ${note}`}`;
   return {
-    mistake: createValidationError(at, '', `This is ${fileDescription}, which Quorate does not read.`, fix),
-    nearest: { ...nearest, nodes },
+    error: createValidationError(at, '', `This is ${fileDescription}, which Quorate does not read.`, fix),
+    closestLab: { ...nearest, nodes },
   };
 }
 

@@ -12,7 +12,7 @@ export const getResultsFilePath = (stateFolder: string): string => join(stateFol
 interface ResultKind<T> {
   readonly schema: v.GenericSchema<unknown, T> & { readonly entries: v.ObjectEntries };
   /** The maximum number of results that are stored. */
-  readonly most: number;
+  readonly maxCount: number;
   /** Returns a result's key. A result replaces an earlier one with the same key. */
   readonly keyOf: (result: T) => string;
 }
@@ -86,10 +86,10 @@ export class ResultLines<T extends { readonly at: number }> {
 
   /**
    * Rewrites the file: removes the line of the result with this key, and appends the new result, if there is one.
-   * Lines that are not JSON are dropped, and so are all but the last `most` results of this kind.
+   * Lines that are not JSON are dropped, and so are all but the last `maxCount` results of this kind.
    */
   async #replace(key: string, computeNewResult: (old: T | undefined) => T | undefined): Promise<void> {
-    const { schema, most, keyOf } = this.kind;
+    const { schema, maxCount, keyOf } = this.kind;
     // Match the keys exactly: a line with additional keys is from a later version, and is left alone.
     const exactSchema = v.strictObject(schema.entries);
     const isOfThisKind = (stored: unknown): stored is T => v.is(exactSchema, stored);
@@ -104,7 +104,7 @@ export class ResultLines<T extends { readonly at: number }> {
       const added = computeNewResult(replaced);
       const lines = added === undefined ? otherLines : [...otherLines, JSON.stringify(added)];
       const validLines = lines.filter((line) => tryParseJson(line) !== undefined);
-      const expiredLines = new Set(validLines.filter((line) => isOfThisKind(tryParseJson(line))).slice(0, -most));
+      const expiredLines = new Set(validLines.filter((line) => isOfThisKind(tryParseJson(line))).slice(0, -maxCount));
       const retainedLines = validLines.filter((line) => !expiredLines.has(line));
       return { text: retainedLines.map((line) => `${line}\n`).join(''), isDamaged: validLines.length < lines.length };
     });
@@ -117,6 +117,6 @@ export class ResultLines<T extends { readonly at: number }> {
       const result = v.safeParse(this.kind.schema, tryParseJson(line));
       if (result.success) results.set(this.kind.keyOf(result.output), result.output);
     }
-    return [...results.values()].toSorted((a, b) => b.at - a.at).slice(0, this.kind.most);
+    return [...results.values()].toSorted((a, b) => b.at - a.at).slice(0, this.kind.maxCount);
   }
 }

@@ -36,7 +36,7 @@ export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSet
         'A preseed consists of `key: value` lines. This is not one, and a path is not read here.',
         fix,
       );
-    return preseed.mistakes;
+    return preseed.errors;
   }
   checkKeys(preseed, settings.dialect);
   if (key === 'joinPreseed') checkJoin(preseed);
@@ -48,7 +48,7 @@ export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSet
       '$API_ADDRESS needs a second network.',
       'Turn on separate networks.',
     );
-  return preseed.mistakes;
+  return preseed.errors;
 }
 
 /** Rejects unknown keys at the top level and below `cluster`. */

@@ -84,7 +84,7 @@ export const getTokenCaptureName = (node: string) => `token:${node}`;
  */
 export const addMember = (dialect: LxdDialect, peer: string, node: string): NodeCommand => ({
   ...lxdClientCommand(dialect, peer, 'cluster', 'add', '-q', node),
-  capture: { name: getTokenCaptureName(node), secret: true, last: true },
+  capture: { name: getTokenCaptureName(node), secret: true, lastLineOnly: true },
 });
 
 /**

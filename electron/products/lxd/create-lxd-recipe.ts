@@ -23,7 +23,7 @@ import { guardLocalData } from './local-data.ts';
 export function createLxdRecipe(dialect: LxdDialect): Recipe {
   return defineRecipe({
     info: buildLxdRecipeInfo(dialect),
-    programs: /^(?:lx[cd]|incus)$/,
+    programPattern: /^(?:lx[cd]|incus)$/,
     image: dialect.kind,
     logs: [getLxdLogFile(dialect.kind)],
     ports: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
@@ -52,7 +52,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
       killServer: (node) => on(node, 'sv', 'kill', dialect.service),
     },
     troubles: buildLxdTroubles(dialect),
-    documents: (lab) => buildPreseedDocuments(dialect, lab),
+    listDocuments: (lab) => buildPreseedDocuments(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
     // The daemons respond even if they have not joined a cluster.
     respondsUnformed: true,

@@ -109,7 +109,7 @@ export function daemonsReadyStep(dialect: LxdDialect, nodeAddresses: readonly Lx
     `ready${idSuffix}`,
     'Wait for the daemons',
     nodeAddresses.map(({ node }) => [waitReadyCommand(dialect, node, 40)]),
-    { explain: createLxdErrorExplainer(dialect) },
+    { explainFailure: createLxdErrorExplainer(dialect) },
   );
 }
 
@@ -134,8 +134,8 @@ function bootstrapStep(
     id: 'bootstrap',
     title: `Bootstrap on ${first.node}`,
     timeout: joinTimeoutMs,
-    again: retryBootstrap(dialect, first),
-    explain: createLxdErrorExplainer(dialect, 'bootstrap'),
+    prepareRetry: retryBootstrap(dialect, first),
+    explainFailure: createLxdErrorExplainer(dialect, 'bootstrap'),
     // Each node has one chain, which waits for its daemon. The chain of the first node then bootstraps.
     chains: readyStep.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...bootstrapCommands] : chain)),
     asNodesStart: true,
@@ -166,7 +166,7 @@ function secretSteps(
   if (!hasJoiningNodes || chain.length === 0) return [];
   return [
     commandsStep('trust', 'Get the certificate and password for joining nodes', [chain], {
-      explain: createLxdErrorExplainer(dialect),
+      explainFailure: createLxdErrorExplainer(dialect),
     }),
   ];
 }
@@ -206,15 +206,15 @@ export function lxdJoinSteps(
     ...(usesPlaceholder(join, 'TOKEN')
       ? [
           commandsStep(`add:${node}`, `Create a token for ${node}`, [[addMember(dialect, first.node, node)]], {
-            explain: createLxdErrorExplainer(dialect),
-            again: retryToken(dialect, first.node),
+            explainFailure: createLxdErrorExplainer(dialect),
+            prepareRetry: retryToken(dialect, first.node),
           }),
         ]
       : []),
     commandsStep(`join:${node}`, `Join ${node}`, [chain], {
-      explain: createLxdErrorExplainer(dialect),
+      explainFailure: createLxdErrorExplainer(dialect),
       timeout: joinTimeoutMs,
-      again: retryJoin(dialect, first, addresses, join),
+      prepareRetry: retryJoin(dialect, first, addresses, join),
       retryGuard: joinRetryGuard(dialect, node),
       ...(undo === undefined ? {} : { undo }),
     }),
@@ -236,7 +236,7 @@ export function resetUnjoinedStep(dialect: LxdDialect, nodeAddresses: readonly L
       ...(peer === null ? resetNode(dialect, addresses.node) : resetAfterFailedJoin(dialect, peer, addresses)),
     ]),
     {
-      explain: createLxdErrorExplainer(dialect),
+      explainFailure: createLxdErrorExplainer(dialect),
       undo: names.map((node) => on(node, 'sv', 'up', dialect.service)),
       undoAtOnce: true,
     },

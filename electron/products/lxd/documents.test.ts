@@ -12,7 +12,7 @@ const nothing: FoundResources = { nodes: [], networks: [], missing: [] };
 
 function requestFor(recipe: Recipe, settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest {
   const recipes = new Map([[recipe.info.kind, recipe]]);
-  return readRequest({ recipe: recipe.info.kind, name: 'a', nodes, settings }, { recipes, taken: [] });
+  return readRequest({ recipe: recipe.info.kind, name: 'a', nodes, settings }, { recipes, takenNames: [] });
 }
 
 const node = (name: string, labels: Readonly<Record<string, string>> = {}): FoundNode => ({
@@ -32,7 +32,7 @@ const lab = (...nodes: FoundNode[]): FoundResources => ({ ...nothing, nodes });
 const three = lab(node('node-1'), node('node-2'), node('node-3'));
 
 const documents = (recipe: Recipe, request: LabRequest, found = three) =>
-  recipe.documents?.({ request, subnets, found }) ?? [];
+  recipe.listDocuments?.({ request, subnets, found }) ?? [];
 const textOf = (all: ReturnType<typeof documents>, name: string) => all.find((one) => one.name === name)?.text ?? '';
 
 /** The preseed that the plan gives to each node, with the names of captured values. */

@@ -52,16 +52,16 @@ export function guardLocalData(
     const names = await tryRead(listLocalData(operator, dialect, node));
     if (names === undefined)
       return {
-        what: `The files of ${node} cannot be read, so it is unknown whether it has instances`,
-        instead: `Bring ${node} back first.`,
+        description: `The files of ${node} cannot be read, so it is unknown whether it has instances`,
+        advice: `Bring ${node} back first.`,
       };
     if (names.length === 0) return null;
-    return { what: `${node} has the only copy of ${formatList(names)}`, instead: 'Copy what you need first.' };
+    return { description: `${node} has the only copy of ${formatList(names)}`, advice: 'Copy what you need first.' };
   };
   return guardSteps('stored', {
     changes: [{ does: 'remove', node }],
     // The guard compares no replicas here. It only looks for data that exists on this node alone.
-    copies: { ...fallbackComparer, findNodeLocalData: findLoss },
+    comparer: { ...fallbackComparer, findNodeLocalData: findLoss },
     consent,
   });
 }
@@ -77,7 +77,7 @@ async function listOnRunningNode(operator: Operator, dialect: LxdDialect, node: 
  * slower than running a command, because an engine may transfer whole pools to list them.
  */
 async function listOnStoppedNode(operator: Operator, { folder }: LxdDialect, node: string): Promise<readonly string[]> {
-  const listDirectory = async (path: string) => (await operator.names(node, `${folder}/${path}`)) ?? [];
+  const listDirectory = async (path: string) => (await operator.listFolder(node, `${folder}/${path}`)) ?? [];
   const names = [...(await listDirectory('containers')), ...(await listDirectory('virtual-machines'))];
   for (const pool of await listDirectory('storage-pools'))
     names.push(...(await listDirectory(`storage-pools/${pool}/custom`)));

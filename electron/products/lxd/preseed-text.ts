@@ -11,7 +11,7 @@ export type PreseedKey = 'bootstrapPreseed' | 'joinPreseed';
  * values, and collects their validation errors with line and column.
  */
 export class PreseedText {
-  readonly mistakes: WireError[] = [];
+  readonly errors: WireError[] = [];
   readonly yaml: YamlText;
 
   constructor(
@@ -41,7 +41,7 @@ export class PreseedText {
   refuse(location: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
     const isPosition = location !== undefined && 'line' in location;
     const at = isPosition ? location : this.yaml.getPosition(this.#nearest(location ?? []));
-    this.mistakes.push(createValidationError(at, `settings.${this.key}`, message, fix));
+    this.errors.push(createValidationError(at, `settings.${this.key}`, message, fix));
   }
 
   /** Returns the indexes of the items in a top-level list, e.g. `storage_pools`. */

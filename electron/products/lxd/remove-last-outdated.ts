@@ -58,20 +58,20 @@ export function planLastOutdatedRemoval(
           ...startLxdDaemon(dialect, peer),
         ],
       ],
-      { explain },
+      { explainFailure: explain },
     ),
     commandsStep(
       'ready',
       'Wait until the remaining members serve requests',
       waiting.map((waitingNode) => [waitReadyCommand(dialect, waitingNode, 140)]),
       // The other daemons compare the versions again after at most a minute.
-      { timeout: 150_000, explain },
+      { timeout: 150_000, explainFailure: explain },
     ),
     commandsStep(
       `raft:${node}`,
       `Remove ${node} from Raft on the leader`,
       waiting.map((waitingNode) => [removeRaftServer(dialect, waitingNode, address)]),
-      { explain },
+      { explainFailure: explain },
     ),
   ];
 }

@@ -115,7 +115,7 @@ describe('adding and removing members', () => {
     const step = planLxdDeploy(lxd, buildLxdRequest(lxd)).find(({ id }) => id === 'add:node-2');
     const [add] = step?.kind === 'commands' ? step.chains.flat() : [];
     const more = (output: string) =>
-      step?.kind === 'commands' && add !== undefined ? step.again?.(add, output, false) : undefined;
+      step?.kind === 'commands' && add !== undefined ? step.prepareRetry?.(add, output, false) : undefined;
     expect(more('Error: There are no online cluster members\n')?.map(({ node, words }) => [node, words[2]])).toEqual([
       ['node-1', 'until lxc cluster list --format csv | grep ,ONLINE,; do sleep 0.5; done'],
     ]);

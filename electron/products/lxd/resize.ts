@@ -130,9 +130,9 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
       [leaveCommands],
       {
         timeout: 90_000,
-        again: retryOnLeaderLoss(dialect, peer),
-        busy: isDatabaseLocked,
-        explain: createLxdErrorExplainer(dialect),
+        prepareRetry: retryOnLeaderLoss(dialect, peer),
+        isTemporaryRefusal: isDatabaseLocked,
+        explainFailure: createLxdErrorExplainer(dialect),
       },
     ),
     removeContainerStep,

@@ -18,12 +18,12 @@ describe('a command that hangs or fails temporarily', () => {
     if (step?.kind !== 'commands') throw new Error(`No ${id}`);
     const hung = step.chains.flat().find(({ words }) => words.includes('--preseed'));
     const other = step.chains.flat().find(({ words }) => !words.includes('--preseed'));
-    const more = hung === undefined ? null : step.again?.(hung, '', true);
+    const more = hung === undefined ? null : step.prepareRetry?.(hung, '', true);
     return {
       limit: step.timeout,
       more: more?.map(({ node: on, words }) => `${on}: ${words.join(' ')}`),
-      other: other === undefined ? null : step.again?.(other, '', true),
-      failed: hung === undefined ? null : step.again?.(hung, 'Error: no', false),
+      other: other === undefined ? null : step.prepareRetry?.(other, '', true),
+      failed: hung === undefined ? null : step.prepareRetry?.(hung, 'Error: no', false),
     };
   };
 
@@ -53,7 +53,7 @@ describe('a command that hangs or fails temporarily', () => {
       const commands = step?.kind === 'commands' ? step.chains.flat() : [];
       const last = commands.at(-1);
       return step?.kind === 'commands' && last !== undefined
-        ? step.again?.(last, output, false)?.map(({ node: on, words }) => `${on}: ${words.at(-1)}`)
+        ? step.prepareRetry?.(last, output, false)?.map(({ node: on, words }) => `${on}: ${words.at(-1)}`)
         : undefined;
     };
     const answers = 'node-1: until lxc query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done';
@@ -100,7 +100,7 @@ describe('a command that hangs or fails temporarily', () => {
       const step = steps.find((one) => one.id === id);
       const hung =
         step?.kind === 'commands' ? step.chains.flat().find(({ words }) => words.includes('--preseed')) : null;
-      return step?.kind === 'commands' && hung ? step.explain?.('', hung, true)?.message : null;
+      return step?.kind === 'commands' && hung ? step.explainFailure?.('', hung, true)?.message : null;
     };
     expect(messageOf('bootstrap')).toBe('The bootstrap of node-1 hangs. LXD itself has no timeout for it.');
     expect(messageOf('join:node-3')).toBe('The join of node-3 hangs. LXD itself has no timeout for it.');

@@ -9,7 +9,7 @@ import { missingOnlineStatus } from './health.ts';
 import { listNodesServingApi } from './members.ts';
 
 /** Decides whether a failed command is retried. Returns the commands to run before the retry, or null for no retry. */
-type Retry = NonNullable<StepOf<'commands'>['again']>;
+type Retry = NonNullable<StepOf<'commands'>['prepareRetry']>;
 
 /**
  * The timeout for a bootstrap or a join; LXD itself has none. They take 1 to 3 s, or 10 s on a busy machine, but some

@@ -16,7 +16,7 @@ async function daemon(onRequest: RequestListener) {
   const stream = () => connect((server.address() as AddressInfo).port, '127.0.0.1');
   const from = { node: 'node-2', sockets: { stream, timeoutFactor: 1 } } as unknown as ClientNode;
   const none = () => {};
-  const events = { serves: none, arrived: none, ended: none };
+  const events = { onRole: none, onArrival: none, onEnded: none };
   return createLxdTestClient(from, '/unix.socket').connect({ address: '', node: 'node-2' }, events);
 }
 

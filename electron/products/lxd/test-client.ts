@@ -44,8 +44,8 @@ export function createLxdTestClient(from: ClientNode, socket: string): TestClien
     connect: (_remote, events) => {
       // The daemon responds to `/` without using its database.
       requestDaemon(sockets, socket, { path: '/', timeoutMs: clientTimeoutsMs.greeting }).then(
-        () => events.serves('forwarder'),
-        events.ended,
+        () => events.onRole('forwarder'),
+        events.onEnded,
       );
       return createConnection((request, timeoutMs) => sendRequest(request, timeoutMs * timeoutFactor));
     },

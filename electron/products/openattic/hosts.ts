@@ -20,7 +20,7 @@ export const openatticNodeKind = (image: string): NodeKind => ({
   networks: postgresNetworks,
   needs: ['become-users'],
   pids: 256,
-  names: (addresses) => ({ hostname: getOpenatticHostName(addresses.node), hosts: otherHosts(addresses) }),
+  getHostNames: (addresses) => ({ hostname: getOpenatticHostName(addresses.node), hosts: otherHosts(addresses) }),
 });
 
 /** Returns the addresses of the other hosts by their names. The address of node N ends in 10 + N. */

@@ -112,7 +112,7 @@ export const openattic = defineRecipe({
     startServerAction,
   ],
   troubles: openatticTroubles,
-  copies: () => postgresReplicaComparer,
+  createComparer: () => postgresReplicaComparer,
   // After a failover in a trial, the second argument points every host to the new primary.
   canary: {
     ...createPostgresClientSpec(openatticDatabaseName, (_drill, nodes, primary) =>

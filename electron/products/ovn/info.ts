@@ -50,7 +50,7 @@ function buildDaemonPaths(folder: string, program: string, service = program) {
 
 /**
  * Returns the paths and the runit service of a database server. `socket` is for clients, and `ctl` for `ovs-appctl`.
- * The file `unstarted` exists while runit must not start the service.
+ * The file `unstartedMarkerPath` exists while runit must not start the service.
  */
 function buildDatabasePaths(id: 'nb' | 'sb') {
   return {
@@ -58,7 +58,7 @@ function buildDatabasePaths(id: 'nb' | 'sb') {
     ctl: `/var/run/ovn/ovn${id}_db.ctl`,
     file: `/var/lib/ovn/ovn${id}_db.db`,
     service: { name: `ovn-${id}`, start: `sv up ovn-${id}` },
-    unstarted: `/etc/service/ovn-${id}/down`,
+    unstartedMarkerPath: `/etc/service/ovn-${id}/down`,
     log: `/var/log/ovn/ovsdb-server-${id}.log`,
   };
 }

@@ -21,7 +21,7 @@ function operator(contents: Readonly<Record<string, Switches[]>>, later = ''): O
     run: async ({ node }) => (node === later ? '2.5' : '2.25'),
     attempt: () => expect.fail('not used'),
     file: () => expect.fail('not used'),
-    names: () => expect.fail('not used'),
+    listFolder: () => expect.fail('not used'),
     folder: () => expect.fail('not used'),
   };
 }

@@ -62,14 +62,14 @@ test.each(['ovn-raft', 'microovn'])('%s pings while it waits for its health, who
 test.each(['ovn-raft', 'microovn'])('%s waits for its lab and pings again, but only after a time limit', (kind) => {
   const [health, packet] = deploy(buildSamplePlanInput(kind, fresh)).slice(-2) as [StepOf<'wait'>, StepOf<'commands'>];
   const [[flows, , ping]] = packet.chains as [[NodeCommand, NodeCommand, NodeCommand]];
-  const after = (command: NodeCommand, output: string) => packet.again?.(command, output, false);
+  const after = (command: NodeCommand, output: string) => packet.prepareRetry?.(command, output, false);
   expect(after(ping, '1500 packets transmitted, 0 received, 100% packet loss, time 29994ms')).toBe(health.script);
   expect(after(flows, '00001|fatal_signal|WARN|terminating with signal 14 (Alarm clock)')).toBe(health.script);
   expect(after(ping, 'ping: SO_BINDTODEVICE vm1: No such device')).toBeNull();
-  expect(health.script.flatMap((command) => packet.explain?.('', command, false)?.message ?? [])).toEqual(
+  expect(health.script.flatMap((command) => packet.explainFailure?.('', command, false)?.message ?? [])).toEqual(
     [1, 2, 3].map((k) => `ovn-controller on node-${k} did not install the flows of vm${k}.`),
   );
-  expect(packet.explain?.('', flows, false)?.message).toContain('did not install the flows of vm1');
+  expect(packet.explainFailure?.('', flows, false)?.message).toContain('did not install the flows of vm1');
 });
 
 test('a lab that has been in use is finished without a ping, which its ACLs could drop', () => {

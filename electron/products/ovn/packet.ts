@@ -51,11 +51,11 @@ export function healthAndPacketSteps(
   hasDemo: boolean,
   health: StepOf<'wait'>,
 ): readonly Step[] {
-  // A step's `again` returns the commands to run before a failed command is retried, or null for no retry.
+  // A step's `prepareRetry` returns the commands to run before a failed command is retried, or null for no retry.
   const retryAfterTimeout = (_command: NodeCommand, output: string) =>
     timeoutPattern.test(output) ? health.script : null;
   const retryingSteps = packetSteps(lab, nodes, hasDemo, health).map((step) =>
-    step.kind === 'commands' ? { ...step, again: retryAfterTimeout } : step,
+    step.kind === 'commands' ? { ...step, prepareRetry: retryAfterTimeout } : step,
   );
   return runConcurrently([health, ...retryingSteps]);
 }
@@ -100,7 +100,7 @@ function pingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeA
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
     timeout: (2 * timeoutSeconds + 10) * 1000,
     // The last argument of the failed command shows whether it was the wait for the port, or a ping and to which node.
-    explain: (_output, { node, words }) => {
+    explainFailure: (_output, { node, words }) => {
       if (words.at(-1) === ovnInstalledCondition)
         return { message: `ovn-controller on ${node} did not install the flows of ${getDemoPortName(node)}.` };
       const to = others.find(({ number }) => words.at(-1) === `10.0.0.${number}`);

@@ -42,8 +42,8 @@ export const createPostgresClientSpec = (
   // For a switchover by hand: the actions that promote a standby and make a node follow it, a digest that shows whether
   // two nodes have the same data, and the commands that block writes meanwhile.
   byHand: {
-    promote: 'promote',
-    follow: (node) => ({ action: 'rejoin', node }),
+    promoteActionId: 'promote',
+    chooseFollowAction: (node) => ({ action: 'rejoin', node }),
     replaceCopies: [],
     digest: computeDataDigest,
     holdWrites,

@@ -6,7 +6,7 @@ import { asPostgres, buildPrimaryConninfo, postgresConfigFolder } from './comman
 import { getPostgresHost } from './server-state.ts';
 
 /** Captures the primary's configuration files. They are treated as a secret, because they can contain passwords. */
-const settingsCapture = { name: 'settings', secret: true, foreign: true } as const;
+const settingsCapture = { name: 'settings', secret: true, hasUnknownFormat: true } as const;
 
 const bash = (node: string, script: string) => asPostgres(node, 'bash', '-eo', 'pipefail', '-c', script);
 
@@ -77,7 +77,7 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
     [[checkObstacles, bash(primary, checkSettingsFiles), checkLogin]],
     {
       isCheck: true,
-      explain: (output, command, timedOut) =>
+      explainFailure: (output, command, timedOut) =>
         timedOut
           ? null
           : {

@@ -77,7 +77,7 @@ const describeClients = (lab: string): PostgresClientProfile => ({
   needsPrivateFile: true,
   findPassword: (text, hosts) => findPgpassPassword(text, { hosts, user: appRoleName, database: appRoleName }),
   printPassword,
-  recreate: advise(lab, `This creates the role and the database ${appRoleName} again, without its tables`, {
+  recreateAdvice: advise(lab, `This creates the role and the database ${appRoleName} again, without its tables`, {
     do: 'finish',
   }),
 });
@@ -89,7 +89,7 @@ const describeClients = (lab: string): PostgresClientProfile => ({
 export const postgres = defineRecipe({
   info,
   image: 'postgres',
-  programs: /^(?:psql|pg_\w+)$/,
+  programPattern: /^(?:psql|pg_\w+)$/,
   sql: psql,
   logs: [postgresServerLog],
   ports: () => [{ transport: 'TCP', port: 5432, name: 'PostgreSQL' }],
@@ -113,7 +113,7 @@ export const postgres = defineRecipe({
   actions: postgresActions,
   canary: createPostgresClientSpec(appRoleName),
   troubles: buildPostgresTroubles(appRoleName),
-  copies: () => postgresReplicaComparer,
+  createComparer: () => postgresReplicaComparer,
   disk: postgresDisk,
   data: postgresData(database.id, appRoleName),
   observe: observeWith((lab) => watchPostgres(lab, database, describeClients(lab.request.name))),

@@ -74,7 +74,7 @@ function guardCommits(lab: Removal, database: DatabaseView): readonly Step[] {
   if (hasNoData) return [];
   return guardSteps('compare', {
     changes: [{ does: 'erase', database, node }],
-    copies: postgresReplicaComparer,
+    comparer: postgresReplicaComparer,
     consent: getRemovalConsent(lab),
   });
 }

@@ -18,7 +18,7 @@ export function requirePostgresDatabase({ view }: Pick<CurrentLabState, 'view'>)
 /** PostgreSQL's names for the roles, for the messages of code that is shared with other primary/standby databases. */
 export const postgresRoleWords: ManualRoleNames = {
   active: 'primary',
-  several: 'primaries',
+  activePlural: 'primaries',
   follower: 'standby',
   endSplit: 'Make one of them a standby first.',
 };

@@ -57,13 +57,13 @@ export function createPostgresTestClient(
       const password = async () =>
         findPgpassPassword(await readPasswordFile(), { hosts, user: clientName, database: clientName }) ?? '';
       const login = { user: clientName, database: clientName, password, tls: addressesNeedingTls.has(address) };
-      const session = new PostgresClient(sockets.stream(`peer:${address}`, events.arrived), login, (reason) => {
+      const session = new PostgresClient(sockets.stream(`peer:${address}`, events.onArrival), login, (reason) => {
         // The next connection to this server tries the opposite TLS setting.
         if (mayBeTlsMismatch(reason)) {
           if (login.tls) addressesNeedingTls.delete(address);
           else addressesNeedingTls.add(address);
         }
-        events.ended();
+        events.onEnded();
       });
       void greet(session, events, getClientTimeouts(from).greeting);
       return createConnection(session, getClientTimeouts(from).request);
@@ -78,11 +78,11 @@ export function createPostgresTestClient(
 async function greet(session: PostgresClient, events: ConnectionEvents, timeoutMs: number): Promise<void> {
   try {
     await session.query('SELECT 1', [], timeoutMs);
-    events.serves('standalone');
+    events.onRole('standalone');
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     session.close();
-    events.ended();
+    events.onEnded();
   }
 }
 

@@ -19,7 +19,7 @@ async function lossOf(condition: SyncCondition, files: Readonly<Record<string, s
   };
   const attempt: Operator['attempt'] = async () => ({ exitCode: 0, stdout, stderr: '' });
   const loss = await findUnloggedLoss({ file, attempt } as Operator, activeBackup([condition, 'backup']), 'node-1');
-  return loss?.what ?? null;
+  return loss?.description ?? null;
 }
 
 it('counts the tables with rows of a primary that was shut down, or that hangs', async () => {
@@ -54,17 +54,17 @@ it.for([
   const files = new Map(
     Object.entries({ ...harmless, ...more }).map(([path, text]) => [`${postgresDataFolder}/${path}`, text]),
   );
-  const operator: Pick<Operator, 'file' | 'attempt' | 'names'> = {
+  const operator: Pick<Operator, 'file' | 'attempt' | 'listFolder'> = {
     file: async (_, path) => {
       if (files.get(path) === 'unreadable') throw new LabError('source/unreadable', 'It is too large.');
       return files.get(path) ?? null;
     },
     attempt: async () => ({ exitCode: 0, stdout: '', stderr: '' }),
-    names: async (node, path) => {
+    listFolder: async (node, path) => {
       await operator.file(node, path);
       return [...files.keys()].flatMap((one) => one.split(`${path}/`)[1]?.split('/', 1) ?? []);
     },
   };
   const found = await findUnloggedLoss(operator as Operator, activeBackup(['dead', 'active'], 2), 'node-1');
-  expect(found?.what ?? null).toBe(loss);
+  expect(found?.description ?? null).toBe(loss);
 });

@@ -22,7 +22,7 @@ const splitLines = ({ stdout }: NodeCommandResult) => stdout.split('\n').filter(
  * Returns the unlogged tables that a primary would lose together with its role, or null if it certainly has none.
  * Unlogged tables are not replicated, and PostgreSQL empties them after a crash and when it starts as a standby. A
  * server that responds is queried, and otherwise its files are read. In the result, `what` describes the loss, and
- * `instead` advises how to avoid it.
+ * `advice` advises how to avoid it.
  */
 export async function findUnloggedLoss(
   operator: Operator,
@@ -35,7 +35,7 @@ export async function findUnloggedLoss(
     const what = await describeLossFromFiles(operator, database, replica);
     return what === null
       ? null
-      : { what, instead: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.` };
+      : { description: what, advice: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.` };
   }
   return replica.leads === true ? findUnloggedLossOnPrimary(operator, node) : null;
 }
@@ -44,7 +44,7 @@ export async function findUnloggedLoss(
 export async function findUnloggedLossOnPrimary(operator: Operator, node: string): Promise<DataLoss | null> {
   const queryResult = await queryEachDatabase(operator, node, nonEmptyTablesQuery);
   const what = describeOnlyCopy(node, splitLines(queryResult)) ?? describeFailedSearch(node, queryResult);
-  return what === null ? null : { what, instead: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
+  return what === null ? null : { description: what, advice: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
 }
 
 /**
@@ -101,7 +101,7 @@ async function describeLossFromFiles(
  * missing from the other primary's catalog.
  */
 async function describeUncataloguedTables(operator: Operator, node: string): Promise<string | null> {
-  const listFolder = async (path: string) => (await operator.names(node, `${postgresDataFolder}/${path}`)) ?? [];
+  const listFolder = async (path: string) => (await operator.listFolder(node, `${postgresDataFolder}/${path}`)) ?? [];
   const isEmpty = async (path: string) =>
     (await tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`)) === '';
   for (const database of (await listFolder('base')).filter((name) => /^\d+$/.test(name)))

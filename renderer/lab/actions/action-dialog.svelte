@@ -41,7 +41,7 @@
   const action = untrack(() => asked.action);
   /** The members that the user can choose from. */
   const nodes = $derived(
-    lab.live?.nodes
+    lab.liveView?.nodes
       .filter(({ state, auxiliary }) => state !== 'gone' && auxiliary === undefined)
       .map(({ name }) => name) ?? [],
   );
@@ -69,7 +69,7 @@
   /** The predicted effects if the action promotes a replica. Null for any other action. */
   const forecast = $derived.by(() => {
     const { promotes } = action;
-    const { live } = lab;
+    const { liveView: live } = lab;
     if (promotes === undefined || live === null) return null;
     return forecastPromotion(live.databases, {
       node,
@@ -80,25 +80,25 @@
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
   /**
-   * Set if the action could create a second primary. It has a warning (`caution`) and perhaps a `safe` remedy to run
-   * instead.
+   * Set if the action could create a second primary. It has a warning (`caution`) and perhaps a `safeRemedy` remedy to
+   * run instead.
    */
   const secondPrimaryRisk = $derived(
-    lab.live && findRemedySecondPrimaryRisk(lab.live, { do: 'action', action: action.id, node }, recipeActions),
+    lab.liveView && findRemedySecondPrimaryRisk(lab.liveView, { do: 'action', action: action.id, node }, recipeActions),
   );
-  const splitWarning = $derived(forecast?.split ?? secondPrimaryRisk?.caution ?? null);
+  const splitWarning = $derived(forecast?.splitBrainWarning ?? secondPrimaryRisk?.caution ?? null);
   const isRisky = $derived(splitWarning !== null || action.splits === true);
   /**
    * The parameters to show. When the action runs on all nodes at once, only `force` is shown.
    * A promotion normally hides `force`. It is shown if it was preset, if it is set now, or if it would overrule the
-   * check that no other node (`forecast.compared`) has newer writes.
+   * check that no other node (`forecast.comparedNodes`) has newer writes.
    */
   const parameters = $derived(
     action.parameters.flatMap((parameter) => {
       if (isForAll && parameter.key !== 'force') return [];
       if (parameter.key !== 'force' || forecast === null || asked.settings['force'] !== undefined) return [parameter];
-      if (forecast.compared.length > 0)
-        return [{ ...parameter, help: words.forceOver(node, formatList(forecast.compared, 'or')) }];
+      if (forecast.comparedNodes.length > 0)
+        return [{ ...parameter, help: words.forceOver(node, formatList(forecast.comparedNodes, 'or')) }];
       return isForced ? [parameter] : [];
     }),
   );
@@ -150,7 +150,7 @@
   /** Handles the buttons of a risky action: run it anyway, cancel, or run the safe remedy instead. */
   function handleChoice(chosen: 'yes' | 'no' | 'instead'): void {
     if (chosen === 'yes') return void start();
-    const safeRemedy = chosen === 'instead' ? secondPrimaryRisk?.safe : null;
+    const safeRemedy = chosen === 'instead' ? secondPrimaryRisk?.safeRemedy : null;
     tasks.close();
     if (safeRemedy != null) void new RemedyRunner(shell).apply(lab.name, safeRemedy);
   }
@@ -224,7 +224,9 @@
         bind:cancel={cancelButton}
         go={splitWarning === null ? submitLabel : words.anyway(submitLabel)}
         keep={words.cancel}
-        instead={secondPrimaryRisk?.safe == null ? null : formatRemedyTitle(secondPrimaryRisk.safe, recipeActions)}
+        instead={secondPrimaryRisk?.safeRemedy == null
+          ? null
+          : formatRemedyTitle(secondPrimaryRisk.safeRemedy, recipeActions)}
         {busy}
         onAnswer={handleChoice}
       />

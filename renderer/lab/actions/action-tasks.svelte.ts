@@ -41,7 +41,7 @@ export class ActionTasks {
   }
 
   /** The action whose dialog is open. */
-  get asked(): RequestedAction | null {
+  get requestedAction(): RequestedAction | null {
     return this.#requested;
   }
 
@@ -49,17 +49,17 @@ export class ActionTasks {
   readonly watch = (): (() => void) | undefined => this.#possible.watch();
 
   /** Whether this node has a menu of actions. */
-  has(node: string): boolean {
+  hasActions(node: string): boolean {
     return this.#isMember(node) && this.#actions.some((action) => action.on === 'node');
   }
 
   get #actions(): readonly ActionInfo[] {
-    return filterApplicableActions(this.lab.recipe?.actions ?? [], this.lab.live?.request.settings ?? {});
+    return filterApplicableActions(this.lab.recipe?.actions ?? [], this.lab.liveView?.request.settings ?? {});
   }
 
   /** Whether a node is a cluster member, which actions require. An auxiliary node such as a load balancer is not. */
   #isMember(node: string): boolean {
-    return this.lab.live?.nodes.find(({ name }) => name === node)?.auxiliary === undefined;
+    return this.lab.liveView?.nodes.find(({ name }) => name === node)?.auxiliary === undefined;
   }
 
   /** Opens an action's dialog. Actions apply to the present, so the screen returns to the live view. */
@@ -91,9 +91,9 @@ export class ActionTasks {
   }
 
   /** Returns the header of a node's action menu: its title, and a note if no action is possible. */
-  head(node: string): MenuHead {
+  getMenuHead(node: string): MenuHead {
     const title = words.actionsFor(node);
-    if (this.lab.live?.runId !== null) return { title, lines: [words.busyNow] };
+    if (this.lab.liveView?.runId !== null) return { title, lines: [words.busyNow] };
     return { title, lines: this.items(node).length === 0 ? [words.noneNow] : [] };
   }
 
@@ -116,7 +116,7 @@ export class ActionTasks {
    * on all nodes at once (`forAll`). Empty while a run is changing the lab.
    */
   #listPossibleActions(node: string | null): readonly ActionInfo[] {
-    if (this.lab.live?.runId !== null) return [];
+    if (this.lab.liveView?.runId !== null) return [];
     const on = node === null ? 'lab' : 'node';
     const isForAll = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
     return this.#actions.filter(
@@ -146,15 +146,15 @@ export class ActionTasks {
    * possible at present.
    */
   actions(): readonly PaletteAction[] {
-    const view = this.lab.live;
+    const view = this.lab.liveView;
     if (view === null) return [];
-    const unavailable = view.runId === null ? {} : { unavailable: words.busy };
+    const unavailable = view.runId === null ? {} : { unavailableReason: words.busy };
     const buildPaletteEntry = (action: ActionInfo, node: string | null): PaletteAction => ({
       id: `action:${action.id}:${node ?? ''}`,
       title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
       group: node ?? action.group,
       // Also match the programs that the help text names, e.g. `pg_rewind`.
-      also: (action.help.match(/`[^`]+`/g) ?? []).join(' '),
+      keywords: (action.help.match(/`[^`]+`/g) ?? []).join(' '),
       ...unavailable,
       run: () => this.openDialog(action, node),
     });

@@ -11,7 +11,9 @@ export class PossibleActions {
   /** The ids of the possible actions, by node name. The key `''` holds the lab-wide actions. */
   #actionIdsByNode = $state.raw<Readonly<Record<string, readonly string[]>>>({});
   // Derived separately, so that `watch` does not rerun for each of the several views that arrive per second.
-  readonly #canStart = $derived.by(() => this.lab.live?.runId === null && (this.lab.recipe?.actions ?? []).length > 0);
+  readonly #canStart = $derived.by(
+    () => this.lab.liveView?.runId === null && (this.lab.recipe?.actions ?? []).length > 0,
+  );
   readonly #eventCount = $derived.by(() => this.lab.events.length);
 
   constructor(private readonly lab: LabState) {}

@@ -36,9 +36,10 @@ export class RepairTasks {
    * Reactive.
    */
   get all(): readonly RepairOption[] {
-    const { live, recipe, name } = this.lab;
-    if (live === null || live.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined) return [];
-    return listRepairs(live, recipe?.actions ?? []).map((remedy) => this.createRepair(remedy));
+    const { liveView, recipe, name } = this.lab;
+    if (liveView === null || liveView.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined)
+      return [];
+    return listRepairs(liveView, recipe?.actions ?? []).map((remedy) => this.createRepair(remedy));
   }
 
   /**
@@ -47,14 +48,16 @@ export class RepairTasks {
    * risky promotions of nodes on the far side of a network cut.
    */
   listIncidentRepairs(verdict: Verdict): readonly RepairOption[] {
-    const { live, recipe, name } = this.lab;
-    if (live === null || live.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined) return [];
+    const { liveView, recipe, name } = this.lab;
+    if (liveView === null || liveView.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined)
+      return [];
     // The headline can be green although a warning has a repair.
     if (verdict.mark === 'ok') return this.all;
-    const repairs = listHeadlineRepairs(live, verdict, recipe).map((remedy) => this.createRepair(remedy));
-    const promotions = repairs.length === 0 ? [] : listPromotionsBeyondCut(live, recipe?.actions ?? []);
+    const repairs = listHeadlineRepairs(liveView, verdict, recipe).map((remedy) => this.createRepair(remedy));
+    const promotions = repairs.length === 0 ? [] : listPromotionsBeyondCut(liveView, recipe?.actions ?? []);
     // Only promotions with a risk are added, and only if they are not listed yet.
-    const isAdditional = ({ id, cost }: RepairOption) => cost !== null && !repairs.some((one) => one.id === id);
+    const isAdditional = ({ id, riskWarning }: RepairOption) =>
+      riskWarning !== null && !repairs.some((one) => one.id === id);
     return [...repairs, ...promotions.map((remedy) => this.createRepair(remedy)).filter(isAdditional)];
   }
 
@@ -68,12 +71,12 @@ export class RepairTasks {
 
   /** Wraps a remedy with its title, its cost and the function that applies it. */
   createRepair(remedy: Remedy): RepairOption {
-    const { name, recipe, live } = this.lab;
+    const { name, recipe, liveView } = this.lab;
     return {
       id: formatRemedyCommand(name, remedy),
       title: formatRemedyTitle(remedy, recipe?.actions ?? []),
       remedy,
-      cost: live === null ? null : describeRepairCost(live, remedy, recipe?.actions ?? []),
+      riskWarning: liveView === null ? null : describeRepairCost(liveView, remedy, recipe?.actions ?? []),
       run: () => {
         this.lab.past.returnToLive();
         return new RemedyRunner(this.shell).apply(name, remedy);
@@ -86,7 +89,7 @@ export class RepairTasks {
    * an `$effect`.
    */
   readonly watch = (): void => {
-    if (this.lab.live === null || this.lab.recipe === undefined) return;
+    if (this.lab.liveView === null || this.lab.recipe === undefined) return;
     const requested = this.shell.remedyHandover.take(this.lab.name);
     if (requested !== null) untrack(() => void this.#startRemedy(requested));
   };
@@ -112,7 +115,7 @@ export class RepairTasks {
 
   /** Types a command into the given node's shell, or else into that of a responsive member. */
   #typeCommand(command: string, targetNode: string | undefined): void {
-    const members = this.lab.live?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
+    const members = this.lab.liveView?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
     const responsiveMember = members.find(({ answers: status, cut }) => status.answers && !cut);
     const node = targetNode ?? responsiveMember?.name ?? members[0]?.name;
     if (node !== undefined) this.parts.typeInto(node, command);

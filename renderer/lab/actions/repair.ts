@@ -9,6 +9,6 @@ export interface RepairOption {
    * A warning about the data loss or split brain that the remedy can cause in this lab. Null if it is safe, and only
    * then may it be a primary button.
    */
-  readonly cost: string | null;
+  readonly riskWarning: string | null;
   run(): Promise<void>;
 }

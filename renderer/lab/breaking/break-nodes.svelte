@@ -21,7 +21,7 @@
   const words = labWords.break;
   /** The total number of characters of node names that fit side by side. */
   const maxInlineChars = 30;
-  const findLeaderNote = (node: string) => (lab.live === null ? null : describeLeadership(lab.live, node));
+  const findLeaderNote = (node: string) => (lab.liveView === null ? null : describeLeadership(lab.liveView, node));
   const getLabel = (node: string) => [node, findLeaderNote(node) ?? []].flat().join(', ');
   let isListOpen = $state(false);
   let trigger = $state<HTMLElement | null>(null);

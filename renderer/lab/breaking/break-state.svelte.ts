@@ -73,7 +73,9 @@ export class BreakState {
 
   /** The nodes that can be broken now. */
   get nodes(): readonly string[] {
-    return this.lab.live?.nodes.filter((node) => this.#listNodeFaults(node).length > 0).map(({ name }) => name) ?? [];
+    return (
+      this.lab.liveView?.nodes.filter((node) => this.#listNodeFaults(node).length > 0).map(({ name }) => name) ?? []
+    );
   }
 
   /** The node whose faults are shown. Null if none can be broken. */
@@ -91,9 +93,9 @@ export class BreakState {
    * database.
    */
   readonly open = (node?: string): void => {
-    const { live, past, recipe } = this.lab;
-    const mainDatabaseIndex = live?.databases.findIndex(({ id }) => id === recipe?.drills?.database) ?? -1;
-    const leaders = live === null ? [] : listDatabaseLeaders(live);
+    const { liveView, past, recipe } = this.lab;
+    const mainDatabaseIndex = liveView?.databases.findIndex(({ id }) => id === recipe?.drills?.database) ?? -1;
+    const leaders = liveView === null ? [] : listDatabaseLeaders(liveView);
     past.returnToLive();
     // If the recipe names no main database, the first database counts.
     const mainLeader = leaders[Math.max(0, mainDatabaseIndex)]?.node;
@@ -111,7 +113,7 @@ export class BreakState {
 
   /** The faults of the chosen node, and those of its links. */
   get rows(): { readonly node: readonly BreakRow[]; readonly links: readonly BreakRow[] } {
-    const view = this.lab.live;
+    const view = this.lab.liveView;
     const node = view?.nodes.find(({ name }) => name === this.node);
     if (view === null || node === undefined) return { node: [], links: [] };
     const outlook = getNodeLossOutlook(view, node.name);
@@ -143,8 +145,8 @@ export class BreakState {
   }
 
   /**
-   * Builds the rows for disk faults. `power` and `wipe` happen once and take the node down, so each has its own row with
-   * the forecast for losing the node. The persistent faults, such as a slow or full disk, share a submenu.
+   * Builds the rows for disk faults. `power` and `wipe` happen once and take the node down, so each has its own row
+   * with the forecast for losing the node. The persistent faults, such as a slow or full disk, share a submenu.
    */
   #buildDiskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
     const { disks } = this;

@@ -33,7 +33,7 @@ export class DiskTasks {
    * Reactive.
    */
   get needsSetting(): boolean {
-    return this.lab.recipe?.disk === 'can fail' && this.lab.live?.request.settings[diskFaultsKey] !== true;
+    return this.lab.recipe?.disk === 'can fail' && this.lab.liveView?.request.settings[diskFaultsKey] !== true;
   }
 
   /** Lists the disk faults that can be injected into this node at present. Reactive. */
@@ -49,15 +49,15 @@ export class DiskTasks {
 
   /** Asks for confirmation, then starts the run that injects the fault. A `bad` disk stays bad until it is healed. */
   async confirmAndInject(node: string, choice: DiskFaultChoice): Promise<void> {
-    const { live: view, name: lab } = this.lab;
+    const { liveView: view, name: lab } = this.lab;
     if (view === null) return;
     const fault = faults[choice];
     const agreed = await this.shell.questions.ask({
       title: labWords.break.question(words.does[choice](node)),
       lead: fault.is === 'bad' ? `${words.lasts}.` : describeNodeLoss(view, node, false),
       facts: [[labWords.break.how, words.means[choice]]],
-      keep: labWords.break.cancel,
-      go: words.does[choice](node),
+      cancelTitle: labWords.break.cancel,
+      confirmTitle: words.does[choice](node),
       danger: true,
     });
     if (!agreed) return;

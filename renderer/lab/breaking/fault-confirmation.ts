@@ -24,7 +24,7 @@ export function formatNodeActionCommands(
 
 /**
  * Builds the confirmation dialog for breaking a node: what happens to the databases, how the fault is injected, and
- * what is measured. In the result, `keep` labels the cancel button and `go` the confirm button.
+ * what is measured. In the result, `cancelTitle` labels the cancel button and `confirmTitle` the confirm button.
  * @param options `lines` has the engine's command templates, and `measured` is true if the fault is part of a drill
  */
 export function buildFaultConfirmation(
@@ -47,8 +47,8 @@ export function buildFaultConfirmation(
       ...(commands.length === 0 ? [] : [[words.command, commands.map((line) => `\`${line}\``).join('\n')] as const]),
       ...(options.measured ? [[words.measured, words.gap] as const] : []),
     ],
-    keep: words.cancel,
-    go: options.measured ? words.andMeasure(actionText) : actionText,
+    cancelTitle: words.cancel,
+    confirmTitle: options.measured ? words.andMeasure(actionText) : actionText,
     danger: true,
   };
 }

@@ -51,13 +51,13 @@ interface NodeMenuCallbacks {
   hasActions(node: string): boolean;
   openBreak(node: string): void;
   /** Finds the repair that safely rejoins a former primary, without running it. */
-  bringBack(node: string): RepairOption | null;
+  findRejoinRepair(node: string): RepairOption | null;
 }
 
 /**
  * Runs actions on nodes (stop, kill, add, remove and so on) with their confirmations, and builds their menu items. The
- * side panel, the menus, the keyboard shortcuts and the command palette all use it.
- * In a confirmation, `lead` is the explanation, `keep` labels the cancel button and `go` the confirm button.
+ * side panel, the menus, the keyboard shortcuts and the command palette all use it. In a confirmation, `lead` is the
+ * explanation, `cancelTitle` labels the cancel button and `confirmTitle` the confirm button.
  */
 export class NodeTasks {
   readonly #busyNodes = new SvelteSet<string>();
@@ -83,20 +83,20 @@ export class NodeTasks {
 
   /** Whether an action would bring back a former primary as a second primary. Reactive. */
   isRisky(node: string, action: NodeAction): boolean {
-    const { live } = this.lab;
-    return live !== null && isReturnAction(action) && findSecondPrimaryRisk(live, action, [node], []) !== null;
+    const { liveView } = this.lab;
+    return liveView !== null && isReturnAction(action) && findSecondPrimaryRisk(liveView, action, [node], []) !== null;
   }
 
   /** Finds the repair that safely rejoins a former primary, without running it. Null for any other node. Reactive. */
-  bringBack(node: string): RepairOption | null {
-    return this.callbacks.bringBack(node);
+  findRejoinRepair(node: string): RepairOption | null {
+    return this.callbacks.findRejoinRepair(node);
   }
 
   /**
    * Runs an action on a node. Asks for confirmation first if the cluster would lose the node or get a second primary.
    */
   async act(node: string, action: NodeAction): Promise<void> {
-    const view = this.lab.live;
+    const view = this.lab.liveView;
     if (view === null || this.isBusy(node)) return;
     const remedies = new RemedyRunner(this.shell);
     // An action that brings a node back can create a second primary. The check then asks the user, and returns `agreed`
@@ -121,13 +121,13 @@ export class NodeTasks {
    * terminal.
    */
   async askToAddMember(): Promise<void> {
-    const { name, live } = this.lab;
-    if (live === null) return;
+    const { name, liveView } = this.lab;
+    if (liveView === null) return;
     const question = {
       title: words.addQuestion(name),
-      lead: describeNodeAddition(live),
-      keep: words.cancel,
-      go: words.addGo,
+      lead: describeNodeAddition(liveView),
+      cancelTitle: words.cancel,
+      confirmTitle: words.addGo,
     };
     if (await this.shell.questions.ask(question)) await this.addMember();
   }
@@ -138,7 +138,7 @@ export class NodeTasks {
   }
 
   async removeMember(node: string, force = false): Promise<void> {
-    const view = this.lab.live;
+    const view = this.lab.liveView;
     if (view === null) return;
     const hasContainer = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
     const agreed = await this.shell.questions.ask({
@@ -146,8 +146,8 @@ export class NodeTasks {
       lead: describeMemberRemoval(view, node),
       ...(hasContainer ? { facts: [[words.removes, words.container(this.lab.name, node)]] } : {}),
       ...(force ? { note: words.forced(node) } : {}),
-      keep: words.cancel,
-      go: words.removeGo(node),
+      cancelTitle: words.cancel,
+      confirmTitle: words.removeGo(node),
       danger: true,
     });
     if (!agreed) return;
@@ -158,15 +158,15 @@ export class NodeTasks {
   }
 
   async replaceMember(node: string, force = false): Promise<void> {
-    const { name: lab, live } = this.lab;
-    const hasContainer = live?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
+    const { name: lab, liveView } = this.lab;
+    const hasContainer = liveView?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
     const agreed = await this.shell.questions.ask({
       title: words.replace(node),
       lead: words.replaceLead(node),
       ...(hasContainer ? { facts: [[words.removes, words.container(lab, node)]] } : {}),
       ...(force ? { note: words.forced(node) } : {}),
-      keep: words.cancel,
-      go: words.replaceGo(node),
+      cancelTitle: words.cancel,
+      confirmTitle: words.replaceGo(node),
       danger: true,
     });
     if (!agreed) return;
@@ -185,7 +185,7 @@ export class NodeTasks {
   }
 
   #listRejoinItems(node: string): readonly MenuItem[] {
-    const repair = this.bringBack(node);
+    const repair = this.findRejoinRepair(node);
     return repair === null
       ? []
       : [{ id: 'bring-back', title: repair.title, icon: CirclePlay, run: () => void repair.run() }];
@@ -233,16 +233,16 @@ export class NodeTasks {
 
   /** Builds the menu of a node, for its "…" button and its context menu. */
   items(node: string): readonly MenuItem[] {
-    const { live } = this.lab;
-    const nodeView = live?.nodes.find((one) => one.name === node);
-    if (live === null || nodeView === undefined) return [];
+    const { liveView } = this.lab;
+    const nodeView = liveView?.nodes.find((one) => one.name === node);
+    if (liveView === null || nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView);
     // Restart and the harmless actions get their own items. The other faults are in the Break menu.
     const directItems = actions
       .filter((action) => action === 'restart' || !isDisruptiveAction(action))
       .map((action) => ({
         ...this.#buildActionItem(nodeView, action),
-        lines: formatNodeActionCommands(this.lab.nodeLines, live, nodeView, action),
+        lines: formatNodeActionCommands(this.lab.nodeLines, liveView, nodeView, action),
       }));
     const captureItem = {
       id: 'capture',
@@ -287,7 +287,7 @@ export class NodeTasks {
 
   /** Lists all actions that change a node for the command palette, with the node's name in their titles. */
   listPaletteItems(node: string): readonly MenuItem[] {
-    const nodeView = this.lab.live?.nodes.find((one) => one.name === node);
+    const nodeView = this.lab.liveView?.nodes.find((one) => one.name === node);
     if (nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView).map((action) => {
       const title = words.of(words.titles[action], node);

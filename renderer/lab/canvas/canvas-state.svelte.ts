@@ -121,8 +121,8 @@ export class CanvasState {
       return layout === null ? null : { shape, layout };
     });
     this.partitionPicture = $derived(partition?.shape ?? null);
-    // `lab.faults.others` gets lines, and already leaves out the cuts between `lab.faults.sides`. If the layout depicts
-    // a partition without such sides (e.g. a ring), the layout itself shows the cuts, so they are removed here.
+    // `lab.faults.otherFaults` gets lines, and already leaves out the cuts between `lab.faults.sides`. If the layout
+    // depicts a partition without such sides (e.g. a ring), the layout itself shows the cuts, so they are removed here.
     const layoutShowsCuts = $derived(this.partitionPicture !== null && lab.faults.sides === null);
     this.faults = $derived(layoutShowsCuts ? omitFullCuts(lab.faults) : lab.faults);
 
@@ -150,7 +150,7 @@ export class CanvasState {
     // depth. If there are too many faulty links to draw, those of the first faulty link's node serve as a sample.
     this.#faultLineDepth = $derived.by(() => {
       const { layout, positions } = this;
-      const sampleNode = lab.faults.others[0]?.from ?? '';
+      const sampleNode = lab.faults.otherFaults[0]?.from ?? '';
       const drawnLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
       if (drawnLinks.length === 0 || partition !== null || layout.baseForm === 'cell') return 0;
       const depthAt = (zoom: number): number => {
@@ -195,7 +195,7 @@ export class CanvasState {
         : routeReplicationArrows(links, this.positions, this.nodeWorldSize, this.layout.linkRouting),
     );
     this.faultLines = $derived.by(() => {
-      if (this.form === 'cell' || lab.faults.others.length === 0) return [];
+      if (this.form === 'cell' || lab.faults.otherFaults.length === 0) return [];
       // If there are too many faulty links to draw, only those of the selected or hovered node get a line.
       const nodesOfInterest = lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? ''];
       const drawnLinks = selectDrawnLinks(this.faults, this.layout, nodesOfInterest);

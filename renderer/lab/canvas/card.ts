@@ -219,7 +219,7 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardRe
     counterName: name,
     term,
     logPosition: replica.log,
-    comparison: comparison,
+    comparison,
     tone,
     label: comparison === null ? positionText : `${positionText}. ${compared}: ${comparison}`,
   };

@@ -97,7 +97,7 @@
   </Popover.Root>
   {#if onAddNode !== undefined && lab.recipe?.canResize === true}
     <Segments name={labWords.lab.addNode}>
-      <button title={labWords.lab.addNodeKey} disabled={lab.live?.runId !== null} onclick={onAddNode}>
+      <button title={labWords.lab.addNodeKey} disabled={lab.liveView?.runId !== null} onclick={onAddNode}>
         <Icon icon={Plus} size={14} />{labWords.lab.addNode}
       </button>
     </Segments>

@@ -31,7 +31,7 @@
   const chipKeys = $derived(
     [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.shared ?? [])].map(({ key }) => key),
   );
-  const tabStopKey = $derived(getTabStopKey(chipKeys, lab.entity));
+  const tabStopKey = $derived(getTabStopKey(chipKeys, lab.selectedEntityKey));
 </script>
 
 {#snippet grid(chips: readonly EntityChipModel[], minWidth: number)}

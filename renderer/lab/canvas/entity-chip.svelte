@@ -22,7 +22,7 @@
 <button
   class={['entity', { pending: chip.pending, failed: chip.failed, old }]}
   title="{chip.name} {chip.detail}"
-  aria-pressed={lab.entity === chip.key}
+  aria-pressed={lab.selectedEntityKey === chip.key}
   tabindex={isStop ? 0 : -1}
   onkeydown={handleRovingKey}
   onclick={(event) => {

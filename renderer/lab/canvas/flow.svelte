@@ -244,7 +244,7 @@
       {#if canvas.partitionPicture === null}
         <Hosts />
         <Wires />
-      {:else if canvas.partitionPicture.is === 'ring'}<Ring members={canvas.partitionPicture.members} />
+      {:else if canvas.partitionPicture.kind === 'ring'}<Ring members={canvas.partitionPicture.members} />
       {:else}<Sides zones={canvas.layout.zones ?? []} />{/if}
       <ArrowLines />
       <FaultLines />

@@ -35,7 +35,7 @@
   chosen={lab.nodes.includes(node)}
   tabindex={-1}
   title={role.label}
-  aria-label={role.spoken}
+  aria-label={role.accessibleName}
   {onclick}
 >
   {#snippet icon()}<Glyph kind={getRoleGlyph(role)} size={22} disagrees={role.tone === 'warn'} />{/snippet}

@@ -19,7 +19,7 @@ export interface CardRole {
   /** The tooltip, e.g. `Store on node-2: follower, term 3`. */
   readonly label: string;
   /** The accessible name, which starts with the visible text, e.g. `Store follower on node-2, term 3`. */
-  readonly spoken: string;
+  readonly accessibleName: string;
 }
 
 /** Quorate's own label for each kind of replica. */
@@ -90,7 +90,7 @@ export function buildCardRole(
     word,
     tone,
     label: `${database.short} on ${node.name}: ${word}${termSuffix}${reasonSuffix}`,
-    spoken: `${database.short} ${word} on ${node.name}${termSuffix}${reasonSuffix}`,
+    accessibleName: `${database.short} ${word} on ${node.name}${termSuffix}${reasonSuffix}`,
   };
 }
 

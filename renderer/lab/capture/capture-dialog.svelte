@@ -28,7 +28,7 @@
   const lab = getLab();
   const captures = getCapture();
   const id = $props.id();
-  const allNodeNames = $derived((lab.live?.nodes ?? []).map(({ name }) => name));
+  const allNodeNames = $derived((lab.liveView?.nodes ?? []).map(({ name }) => name));
   const initial = untrack(() => ({ ...asked, nodes: asked.nodes.length > 0 ? asked.nodes : allNodeNames }));
 
   let selectedNodes = $state([...initial.nodes]);
@@ -53,7 +53,7 @@
     seconds,
   });
   const previousPacketCount = $derived(captures.capture?.packets ?? 0);
-  const close = () => (captures.asked = null);
+  const close = () => (captures.dialogPreset = null);
 
   async function start(event: SubmitEvent): Promise<void> {
     event.preventDefault();
@@ -88,7 +88,7 @@
       {#snippet control(field)}
         <select id={field.id} bind:value={network}>
           <option value={null}>{words.allNetworks}</option>
-          {#each lab.live?.networks ?? [] as { role, title } (role)}<option value={role}>{title}</option>{/each}
+          {#each lab.liveView?.networks ?? [] as { role, title } (role)}<option value={role}>{title}</option>{/each}
         </select>
       {/snippet}
     </Field>
@@ -117,7 +117,7 @@
     {#if nodes.length > 0}<CommandLine command={formatShellLine(buildCaptureArgv(lab.name, request))} />{/if}
     <div role="status">
       {#if isStarting}
-        <p class="row sub"><Mark kind="run" size={14} /><span class="cut">{captures.starting}</span></p>
+        <p class="row sub"><Mark kind="run" size={14} /><span class="cut">{captures.startProgress}</span></p>
       {:else if error !== null && error.field !== 'filter'}
         <p class="c-danger"><RichText advice text={[error.message, error.fix ?? ''].join(' ').trim()} /></p>
         {#if error.detail}<pre class="listing">{error.detail}</pre>{/if}

@@ -17,13 +17,13 @@ export class CaptureState {
   #startingMessage = $state.raw<string | null>(null);
   #isSaving = $state(false);
   /** The initial values of the capture dialog, or null while it is closed. */
-  asked = $state.raw<CaptureRequest | null>(null);
+  dialogPreset = $state.raw<CaptureRequest | null>(null);
   view = $state<(typeof captureViews)[number]>('packets');
 
   /** @param showTab shows the dock's Capture tab */
   constructor(
     private readonly shell: Shell,
-    private readonly lab: Pick<LabState, 'client' | 'name' | 'live'>,
+    private readonly lab: Pick<LabState, 'client' | 'name' | 'liveView'>,
     private readonly showTab: () => void,
   ) {}
 
@@ -31,7 +31,7 @@ export class CaptureState {
     return this.#capture;
   }
   /** The progress message while a new capture is starting, otherwise null. */
-  get starting(): string | null {
+  get startProgress(): string | null {
     return this.#startingMessage;
   }
   get isSaving(): boolean {
@@ -53,7 +53,7 @@ export class CaptureState {
 
   /** Opens the dialog. */
   open(request: CaptureRequest = { nodes: [] }): void {
-    this.asked = request;
+    this.dialogPreset = request;
   }
 
   async stop(): Promise<void> {
@@ -80,12 +80,12 @@ export class CaptureState {
 
   /** Returns the command palette's entries for starting a capture. */
   actions(): readonly PaletteAction[] {
-    const nodeActions = (this.lab.live?.nodes ?? []).map(({ name }): PaletteAction => {
+    const nodeActions = (this.lab.liveView?.nodes ?? []).map(({ name }): PaletteAction => {
       return { id: `capture:${name}`, title: words.on(name), group: name, run: () => this.open({ nodes: [name] }) };
     });
     const searchTerms = 'tcpdump wireshark pcap';
     return [
-      { id: 'capture', title: words.item, group: this.lab.name, also: searchTerms, run: () => this.open() },
+      { id: 'capture', title: words.item, group: this.lab.name, keywords: searchTerms, run: () => this.open() },
       ...nodeActions,
     ];
   }

@@ -21,7 +21,7 @@
   let copiedScript = $state<string | null>(null);
 
   $effect(() => lab.client.subscribe('history', { lab: lab.name }, (value) => (history = value)));
-  const nodeCount = $derived(lab.live?.nodes.length ?? 0);
+  const nodeCount = $derived(lab.liveView?.nodes.length ?? 0);
   $effect(() => {
     // The script changes when a node is added or removed.
     if (nodeCount > 0) void loadScript();
@@ -46,7 +46,7 @@
 
   const entries = $derived(history?.entries ?? []);
   const title = $derived.by(() => {
-    if (history === null || lab.live?.concealed === true) return '';
+    if (history === null || lab.liveView?.concealed === true) return '';
     if (entries.length === 0) return words.lab;
     return entries.some(({ kind }) => kind === 'deploy') ? words.all : words.withoutDeploy;
   });

@@ -183,8 +183,8 @@ export class DockState {
           title: words.title(session.node),
           lead: words.lead,
           facts: [[words.command, command]],
-          keep: dockWords.cancel,
-          go: words.go,
+          cancelTitle: dockWords.cancel,
+          confirmTitle: words.go,
           danger: true,
         }));
       if (!agreed) return;

@@ -23,7 +23,7 @@
   const openShellCount = $derived([...dock.sessions.values()].filter(({ state }) => state === 'open').length);
   const isSplit = $derived(dock.tabs.right !== null);
   const runningNodes = $derived(
-    lab.live?.nodes.filter((node) => node.state === 'running').map((node) => node.name) ?? [],
+    lab.liveView?.nodes.filter((node) => node.state === 'running').map((node) => node.name) ?? [],
   );
 </script>
 

@@ -35,7 +35,7 @@
   const shown = $derived(lab.sizes.dockShown);
   const tabs = $derived(dock.tabs);
   const newShellItems = $derived(
-    (lab.live?.nodes ?? []).map(({ name }): MenuItem => ({
+    (lab.liveView?.nodes ?? []).map(({ name }): MenuItem => ({
       id: name,
       title: words.shellOn(name),
       icon: SquareTerminal,

@@ -19,7 +19,7 @@
   let logs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
 
-  const createdAt = $derived(lab.live?.createdAt);
+  const createdAt = $derived(lab.liveView?.createdAt);
   $effect(() => {
     // Resubscribe if the creation time changes, because a walkthrough can replace the lab with one of the same name.
     void createdAt;
@@ -61,11 +61,14 @@
 
   // The nodes in the filter include removed nodes whose lines remain.
   const nodes = $derived([
-    ...new Set([...(lab.live?.nodes ?? []).map(({ name }) => name), ...(logs?.lines ?? []).map((line) => line.node)]),
+    ...new Set([
+      ...(lab.liveView?.nodes ?? []).map(({ name }) => name),
+      ...(logs?.lines ?? []).map((line) => line.node),
+    ]),
   ]);
   const shownNode = $derived(node !== null && nodes.includes(node) ? node : null);
   /** The time at which the lines end while a past view is shown. It is extended to include the marked line. */
-  const until = $derived(lab.past.shown === null ? null : Math.max(lab.past.shown, marked?.at ?? 0));
+  const until = $derived(lab.past.shownTime === null ? null : Math.max(lab.past.shownTime, marked?.at ?? 0));
   const filter = $derived({ node: shownNode, file, level, text, until, wanted, marked });
   const lines = $derived(filterLogs(allLines, filter));
   /** The backend's remarks on the logs: those about the shown node, and all failures. */

@@ -49,9 +49,10 @@
   const clientFacts = $derived(buildDrillFacts(drill));
   /**
    * The drill's own repair of the broken node. It is hidden if a standby was promoted meanwhile. The incident card then
-   * offers a safer repair (`tasks.bringBack`), which keeps clients away from the old primary and compares the replicas.
+   * offers a safer repair (`tasks.findRejoinRepair`), which keeps clients away from the old primary and compares the
+   * replicas.
    */
-  const remedy = $derived(tasks.bringBack(drill.target.node) === null ? drills.remedy : null);
+  const remedy = $derived(tasks.findRejoinRepair(drill.target.node) === null ? drills.remedy : null);
   const restoredText = $derived(
     drill.restoredAt === undefined || drill.at === null
       ? words.broughtBack(drill.target.node)
@@ -71,7 +72,7 @@
 <aside class="drill" data-region="side" aria-label={drills.title}>
   <PanelHead
     title={drills.title}
-    note={drill.at === null ? '' : measured.faultAt(formatTimeWithDay(drill.at, lab.present))}
+    note={drill.at === null ? '' : measured.faultAt(formatTimeWithDay(drill.at, lab.presentTime))}
     close={words.close}
     onClose={drills.isUnderWay ? undefined : () => drills.close()}
   >

@@ -114,11 +114,11 @@ export class DrillTasks {
   }
 
   /**
-   * Whether the drill's node is still broken. After a `process` fault, that means its replica is unresponsive. After any
-   * other fault, it means that the node is paused, stopped or cut.
+   * Whether the drill's node is still broken. After a `process` fault, that means its replica is unresponsive. After
+   * any other fault, it means that the node is paused, stopped or cut.
    */
   #isBroken({ target, fault, database }: DrillView): boolean {
-    const view = this.lab.live;
+    const view = this.lab.liveView;
     const node = view?.nodes.find(({ name }) => name === target.node);
     if (node === undefined) return false;
     if (fault !== 'process') return node.state === 'paused' || node.state === 'stopped' || node.cut;
@@ -148,15 +148,15 @@ export class DrillTasks {
    */
   canBreak(fault: DrillFault, node: string): boolean {
     const database = this.database;
-    const nodeView = this.lab.live?.nodes.find(({ name }) => name === node);
-    if (database === undefined || this.lab.live?.runId !== null || nodeView?.state !== 'running' || nodeView.cut)
+    const nodeView = this.lab.liveView?.nodes.find(({ name }) => name === node);
+    if (database === undefined || this.lab.liveView?.runId !== null || nodeView?.state !== 'running' || nodeView.cut)
       return false;
     return fault !== 'process' || database.replicas.some((replica) => replica.node === node && replica.kind !== 'none');
   }
 
   /** After confirmation, starts a drill that breaks the node, shows the measurement, and leaves the node broken. */
   async confirmAndBegin(fault: DrillFault, node: string): Promise<void> {
-    const view = this.lab.live;
+    const view = this.lab.liveView;
     if (view === null) return;
     const question = buildFaultConfirmation(view, node, fault, { lines: this.lab.nodeLines, measured: true });
     const shouldRestore = false;
@@ -165,7 +165,7 @@ export class DrillTasks {
 
   /** Whether the drill failed before injecting its fault, so that the lab is unchanged. Reactive. */
   get canRetry(): boolean {
-    return this.error !== null && this.drill?.at === null && this.lab.live?.runId === null;
+    return this.error !== null && this.drill?.at === null && this.lab.liveView?.runId === null;
   }
 
   /** Starts the same drill again. The user has already agreed to its fault. */
@@ -196,6 +196,6 @@ export class DrillTasks {
 
   /** The database that drills write to. */
   get database(): DatabaseView | undefined {
-    return this.lab.live?.databases.find(({ id }) => id === this.lab.recipe?.drills?.database);
+    return this.lab.liveView?.databases.find(({ id }) => id === this.lab.recipe?.drills?.database);
   }
 }

@@ -32,15 +32,21 @@ export class FirstStepsState {
    * The steps are shown only in the user's first lab, while that lab exists and has a formed cluster with a database.
    */
   get isShown(): boolean {
-    const { live, end } = this.lab;
-    return this.#isFirst && end === null && live !== null && live.databases.length > 0 && !isClusterUnformed(live);
+    const { liveView, end } = this.lab;
+    return (
+      this.#isFirst &&
+      end === null &&
+      liveView !== null &&
+      liveView.databases.length > 0 &&
+      !isClusterUnformed(liveView)
+    );
   }
 
   /** Opens a shell when the steps are first shown. Call it in an `$effect`. */
   readonly openShell = (): void => {
     if (!this.isShown || this.#hasOpenedShell) return;
     this.#hasOpenedShell = true;
-    const node = this.lab.live === null ? null : chooseFirstShellNode(this.lab.live);
+    const node = this.lab.liveView === null ? null : chooseFirstShellNode(this.lab.liveView);
     if (node !== null) this.dependencies.showShell(node);
   };
 
@@ -56,7 +62,7 @@ export class FirstStepsState {
 
   /** Types `command` into a shell, and leaves it to the user to press Enter. */
   typeCommand(): void {
-    const node = this.lab.live === null ? null : chooseFirstShellNode(this.lab.live);
+    const node = this.lab.liveView === null ? null : chooseFirstShellNode(this.lab.liveView);
     if (node === null) return;
     this.dependencies.typeInto(node, this.command);
     this.#hasTypedCommand = true;
@@ -64,8 +70,8 @@ export class FirstStepsState {
 
   /** The node that the second step suggests breaking. Null while a node is already broken. */
   get target(): string | null {
-    const { live } = this.lab;
-    return live === null || findBrokenNodeRepair(live) !== null ? null : chooseNodeToBreak(live);
+    const { liveView } = this.lab;
+    return liveView === null || findBrokenNodeRepair(liveView) !== null ? null : chooseNodeToBreak(liveView);
   }
 
   /** Kills the suggested node, after a confirmation that says what will happen. */
@@ -75,7 +81,7 @@ export class FirstStepsState {
 
   /** The broken node and the action that repairs it, or null if no node is broken. */
   get repair(): ReturnType<typeof findBrokenNodeRepair> {
-    return this.lab.live === null ? null : findBrokenNodeRepair(this.lab.live);
+    return this.lab.liveView === null ? null : findBrokenNodeRepair(this.lab.liveView);
   }
 
   /** Which of the steps are done. */

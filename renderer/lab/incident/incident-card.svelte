@@ -38,7 +38,7 @@
   const writing = getWriting();
   const { faults, verdict, risky } = $derived(incident);
   const timeline = $derived(lab.view === null ? [] : buildIncidentTimeline(lab.view, faults, lab.events));
-  const risks = $derived(buildRiskLines(incident.risks, lab.past.shown === null ? writing.live : null));
+  const risks = $derived(buildRiskLines(incident.risks, lab.past.shownTime === null ? writing.live : null));
   const [recommendedRepair, ...otherRepairs] = $derived(incident.safe);
   /** The commands that already have a button in the card. The id of a repair is its command. */
   const offeredCommands = $derived([...incident.safe, ...risky].map(({ id }) => id));
@@ -146,7 +146,7 @@
           <Fold title={words.riskyWays} count={risky.length} open={recommendedRepair === undefined}>
             {#each risky as riskyRepair (riskyRepair.id)}
               <div class="way">
-                <p class="t12"><RichText text={riskyRepair.cost ?? ''} /></p>
+                <p class="t12"><RichText text={riskyRepair.riskWarning ?? ''} /></p>
                 <RepairButton repair={riskyRepair} small />
               </div>
             {/each}

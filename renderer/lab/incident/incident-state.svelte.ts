@@ -32,7 +32,7 @@ export class IncidentState {
     if (view === null || view.concealed === true) return null;
     const verdict = computeVerdict(view, view.at);
     const { faults, effects } = analyseFaults(view, events);
-    const repairs = past.shown === null ? this.repairs.listIncidentRepairs(verdict) : [];
+    const repairs = past.shownTime === null ? this.repairs.listIncidentRepairs(verdict) : [];
     if (faults.length + repairs.length === 0) return null;
     return {
       faults,
@@ -40,9 +40,9 @@ export class IncidentState {
       verdict,
       title: faults.length === 0 ? verdict.text : formatFaultsTitle(faults),
       risks: listIncidentRisks(view, verdict),
-      // A repair's `cost` describes the data that it loses.
-      safe: repairs.filter(({ cost }) => cost === null),
-      risky: repairs.filter(({ cost }) => cost !== null),
+      // A repair's `riskWarning` describes the data that it loses.
+      safe: repairs.filter(({ riskWarning }) => riskWarning === null),
+      risky: repairs.filter(({ riskWarning }) => riskWarning !== null),
     };
   });
 

@@ -15,7 +15,7 @@
 
   const lab = getLab();
   /** Whether commands in the text can be run. They cannot in a past view. */
-  const advice = $derived(lab.past.shown === null);
+  const advice = $derived(lab.past.shownTime === null);
 </script>
 
 <div class="warning" role="note">

@@ -23,7 +23,7 @@
   const maxRows = 24;
   // `all` has every faulty link. If the cuts form a partition, `sides` describes it, and `others` has the links that
   // are not part of it. A bridge is a node that can still reach all sides.
-  const { all, sides, others } = $derived(lab.faults);
+  const { all, sides, otherFaults: others } = $derived(lab.faults);
   const listedLinks = $derived(
     node === undefined ? others : all.filter(({ from, to }) => from === node || to === node),
   );

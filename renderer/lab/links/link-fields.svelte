@@ -34,11 +34,11 @@
   const links = getLinks();
   const { form: words, scope } = labWords.links;
   const failure = new InlineFailure();
-  const networks = $derived(lab.live === null ? [] : listSharedNetworks(lab.live, [from, to]));
-  // The form is prefilled only once. `present.only` has the titles of the networks to which the fault is limited, while
-  // the form identifies a network by its role.
+  const networks = $derived(lab.liveView === null ? [] : listSharedNetworks(lab.liveView, [from, to]));
+  // The form is prefilled only once. `present.limitedToNetworks` has the titles of the networks to which the fault is
+  // limited, while the form identifies a network by its role.
   const form = $state(
-    untrack(() => createLinkForm(present, networks.find(({ title }) => title === present?.only[0])?.role)),
+    untrack(() => createLinkForm(present, networks.find(({ title }) => title === present?.limitedToNetworks[0])?.role)),
   );
   const validationError = $derived(findLinkFormError(form));
   const request = $derived(parseLinkForm(form, from, to));
@@ -54,20 +54,20 @@
   /** Asks for confirmation, with a forecast of the fault's effect, and then injects the fault. */
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (lab.live === null || validationError !== null || links.isChanging) return;
+    if (lab.liveView === null || validationError !== null || links.isChanging) return;
     const submitted = request;
     const directions = expandLinkDirections(submitted);
     const agreed = await shell.questions.ask({
       title: words.question(actionText, from, to),
-      lead: forecastLinkFaults(lab.live, directions).map(labWords.side.sentence).join(' '),
+      lead: forecastLinkFaults(lab.liveView, directions).map(labWords.side.sentence).join(' '),
       facts: [
         [words.fault, directions.map(describeLinkInput).join('\n')],
         [scope.network, networks.find(({ role }) => role === form.network)?.title ?? scope.allNetworks],
         [words.lasts, submitted.seconds === null ? scope.untilHealed : words.for(submitted.seconds)],
         [labWords.break.command, `\`${formatLinkCommand(lab.name, submitted)}\``],
       ],
-      keep: labWords.break.cancel,
-      go: actionText,
+      cancelTitle: labWords.break.cancel,
+      confirmTitle: actionText,
       danger: true,
     });
     if (agreed) await failure.attempt(links.set(submitted));

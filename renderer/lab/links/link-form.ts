@@ -77,7 +77,7 @@ function parseField<F extends Field>(form: Record<F, string>, field: F): number 
 function findFieldError<F extends Field>(form: Record<F, string>, field: F): string | null {
   const [title, limits] = fields[field];
   const parsed = parseAmount(form[field], limits);
-  return 'value' in parsed || form[field].trim() === '' ? null : words.wrong(title, parsed.why);
+  return 'value' in parsed || form[field].trim() === '' ? null : words.wrong(title, parsed.reason);
 }
 
 /** Returns the validation error of the duration, or null if it is valid. */

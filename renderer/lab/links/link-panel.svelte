@@ -46,7 +46,7 @@
     </ul>
     {#if faults.length === 0}<p class="dim t12">{words.form.normal}</p>{/if}
     <!-- A past view is read-only. -->
-    {#if lab.past.shown === null}
+    {#if lab.past.shownTime === null}
       {#if faults.length > 0 && links.canHeal}
         <div>
           <Button

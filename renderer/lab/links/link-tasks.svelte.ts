@@ -47,9 +47,9 @@ export class LinkTasks {
 
   /** Whether the lab has link faults that the user can heal. False during an experiment, which heals its own. */
   get canHeal(): boolean {
-    const { live, name } = this.lab;
-    const isExperiment = live?.runId !== null && this.shell.findRun(name)?.kind === 'experiment';
-    return live !== null && !isExperiment && live.networks.some(({ links = [] }) => links.length > 0);
+    const { liveView, name } = this.lab;
+    const isExperiment = liveView?.runId !== null && this.shell.findRun(name)?.kind === 'experiment';
+    return liveView !== null && !isExperiment && liveView.networks.some(({ links = [] }) => links.length > 0);
   }
 
   /** Sets or removes the fault of one link. @throws if the backend refuses it */
@@ -110,7 +110,7 @@ export class LinkTasks {
   }
 
   get #nodeNames(): readonly string[] {
-    return this.lab.live?.nodes.map(({ name }) => name) ?? [];
+    return this.lab.liveView?.nodes.map(({ name }) => name) ?? [];
   }
 
   /**
@@ -150,7 +150,7 @@ export class LinkTasks {
         id: `link:${from}:${to}`,
         title: words.between(from, to),
         group,
-        also: words.also,
+        keywords: words.also,
         run: () => this.edit(from, to),
       })),
     ];

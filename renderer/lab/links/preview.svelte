@@ -27,7 +27,7 @@
    * response can differ.
    */
   const requestKey = $derived(
-    JSON.stringify([input, lab.faults.all.map(({ key }) => key), lab.live?.nodes.map(({ state }) => state)]),
+    JSON.stringify([input, lab.faults.all.map(({ key }) => key), lab.liveView?.nodes.map(({ state }) => state)]),
   );
   // `requestKey` is never empty. It is read here only so that the request depends on it, and on nothing else.
   const preview = trackLatestResponse(() =>

@@ -53,7 +53,7 @@ export class NetworkState {
   ) {
     this.trace = new TraceState(lab, () => this.live);
     // After the subscription has ended, wait until the lab has a newer view than it had at that moment.
-    this.#isWatching = $derived(this.#isWanted && lab.end === null && this.#subscriptionEnd?.view !== lab.live);
+    this.#isWatching = $derived(this.#isWanted && lab.end === null && this.#subscriptionEnd?.view !== lab.liveView);
     this.shown = $derived.by(() => {
       if (this.#recorded === null) return this.live;
       return this.#recorded.network === null ? null : indexNetwork(this.#recorded.network);
@@ -87,7 +87,7 @@ export class NetworkState {
         this.#live = network;
         this.#subscriptionEnd = null;
       },
-      (error) => (this.#subscriptionEnd = { view: this.lab.live, error }),
+      (error) => (this.#subscriptionEnd = { view: this.lab.liveView, error }),
     );
     return () => {
       unsubscribe();
@@ -97,7 +97,7 @@ export class NetworkState {
 
   /** Keeps `shown` at the time selected in the flight recorder. Call it in an `$effect`. */
   readonly followRecorder = (): void => {
-    this.#wantedPastTime = this.lab.canvas === 'network' ? this.lab.past.asked : null;
+    this.#wantedPastTime = this.lab.canvas === 'network' ? this.lab.past.requestedTime : null;
     if (this.#wantedPastTime === null) this.#recorded = null;
     else if (!this.#isFetching) void this.#fetchRecorded();
   };

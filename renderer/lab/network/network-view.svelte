@@ -37,7 +37,7 @@
       : buildNetworkDiagram(shownNetwork, {
           trace: network.isPast ? null : network.trace.current,
           found: network.searchResults,
-          selected: lab.object,
+          selected: lab.selectedObjectId,
         }),
   );
   const diagramLayout = new DiagramLayoutState(network.elk, () => diagram);
@@ -78,7 +78,7 @@
     </div>
     {#if shownNetwork === null}
       <div class="middle">
-        {#if network.isPast || network.error !== null || lab.live?.logical.nb.answers === false}
+        {#if network.isPast || network.error !== null || lab.liveView?.logical.nb.answers === false}
           <Empty title={words.unknown} text={noNetworkReason} />
         {:else}<p class="sub">{words.loading}</p>{/if}
       </div>

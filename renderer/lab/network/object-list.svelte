@@ -27,9 +27,9 @@
   );
 
   /**
-   * Lists the texts beside an object's name. `owner` is a switch or router, and `port` is null if the object is the owner
-   * itself. A port gets its owner, addresses and status. An owner gets its number of ports, and a switch also gets its
-   * subnets and a summary of faulty ports.
+   * Lists the texts beside an object's name. `owner` is a switch or router, and `port` is null if the object is the
+   * owner itself. A port gets its owner, addresses and status. An owner gets its number of ports, and a switch also
+   * gets its subnets and a summary of faulty ports.
    */
   function listDetails(object: NetworkObject): readonly string[] {
     const { kind, owner, port } = object;
@@ -49,7 +49,7 @@
     {#each objects.slice(0, maxRows) as object (getNorthboundRow(object).id)}
       {@const row = getNorthboundRow(object)}
       <li>
-        <button aria-pressed={lab.object === row.id} onclick={() => network.select(row.id)}>
+        <button aria-pressed={lab.selectedObjectId === row.id} onclick={() => network.select(row.id)}>
           <KindIcon name={object.port === null ? object.kind : 'port'} />
           <b class="cut">{getRowTitle(row)}</b>
           <span class="cut sub">{listDetails(object).filter(Boolean).join(' · ')}</span>

@@ -10,7 +10,7 @@
   const lab = getLab();
   const network = getNetwork();
   const words = networkWords.search;
-  const selectedIndex = $derived(network.searchResults.indexOf(lab.object ?? ''));
+  const selectedIndex = $derived(network.searchResults.indexOf(lab.selectedObjectId ?? ''));
 
   function onkeydown(event: KeyboardEvent): void {
     const { searchResults: matches } = network;

@@ -33,7 +33,7 @@
   {#each events.slice(0, maxEvents) as event, index (index)}
     <span>
       <time>{formatTimeOfDay(Date.parse(event.timestamp))}</time>
-      {describeLabEvent(event, lab.live?.databases)}
+      {describeLabEvent(event, lab.liveView?.databases)}
     </span>
   {:else}<span class="dim">{words.nothingBefore}</span>{/each}
   {#if events.length > maxEvents}<span class="dim">{words.more(events.length - maxEvents)}</span>{/if}

@@ -30,9 +30,9 @@
   const pastWords = labWords.past;
 
   const lanes = $derived(
-    lab.live === null
+    lab.liveView === null
       ? []
-      : buildRecorderLanes(lab.events, listLaneSubjects(lab.live, lab.events), lab.live.saving !== undefined),
+      : buildRecorderLanes(lab.events, listLaneSubjects(lab.liveView, lab.events), lab.liveView.saving !== undefined),
   );
   const incidentState = getIncident();
   const unnumberedMarks = $derived(buildRecorderMarks(lab.events));
@@ -51,7 +51,7 @@
    * The input of the time window. The clock is read once for all parts, because otherwise a bar that is drawn between
    * two clock ticks would not line up with the marks.
    */
-  const windowInput = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
+  const windowInput = $derived({ present: lab.presentTime, cursor: lab.past.cursor, marks, ...range });
   const timeWindow = new RecorderWindow(() => windowInput);
   /** The lanes of Keep writing. They are shown while it is on, or while some of its writes are still in the window. */
   const writeLanes = $derived.by(() => {
@@ -103,7 +103,7 @@
     {step}
     start={firstEventAt}
   >
-    {#if lab.live?.concealed}<p class="empty">{words.concealed}</p>
+    {#if lab.liveView?.concealed}<p class="empty">{words.concealed}</p>
     {:else if isQuiet}
       <p class="empty">
         {words.noEvents}

@@ -91,11 +91,11 @@
   tabindex="0"
   aria-label={words.slider}
   aria-valuemin={Math.round((start ?? view.from) / 1000)}
-  aria-valuemax={Math.round(lab.present / 1000)}
-  aria-valuenow={Math.round((cursor ?? lab.present) / 1000)}
+  aria-valuemax={Math.round(lab.presentTime / 1000)}
+  aria-valuenow={Math.round((cursor ?? lab.presentTime) / 1000)}
   aria-valuetext={cursor === null
     ? words.live
-    : `${formatTimeOfDay(cursor)}: ${under.map((event) => describeLabEvent(event, lab.live?.databases)).join('; ')}`}
+    : `${formatTimeOfDay(cursor)}: ${under.map((event) => describeLabEvent(event, lab.liveView?.databases)).join('; ')}`}
   {onpointerdown}
   {onpointermove}
   {onwheel}
@@ -115,7 +115,7 @@
   {#each lanes as lane (lane.id)}
     <div class="track">
       {#each lane.bars as bar (bar.from)}
-        {@const end = bar.to ?? lab.present}
+        {@const end = bar.to ?? lab.presentTime}
         {#if inView(bar.from, end)}
           <span
             class={bar.kind}

@@ -19,7 +19,7 @@
   const lab = getLab();
   // Show no age in a past view. A recorded view is reused while only ages change, so the exact age at a past time is
   // unknown.
-  const ageText = $derived(at === null || lab.past.shown !== null ? '' : formatObservationAge(at, lab.now));
+  const ageText = $derived(at === null || lab.past.shownTime !== null ? '' : formatObservationAge(at, lab.now));
   const isLate = $derived(at !== null && lab.now - at > late);
 </script>
 

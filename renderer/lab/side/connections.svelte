@@ -19,7 +19,7 @@
   const words = labWords.side.connect;
 </script>
 
-{#if connections.length > 0 && lab.past.shown === null}
+{#if connections.length > 0 && lab.past.shownTime === null}
   <Section title={words.title} note={words.note} folded>
     {#if lab.recipe !== undefined && isUserRecipe(lab.recipe)}<p class="sub t12">{words.foreign}</p>{/if}
     {#each connections as { title, forward, commands }, index (index)}

@@ -43,7 +43,9 @@
         {@const memberFacts = hasExtraFacts ? listDistinctMemberFacts(member, members) : []}
         {@const hasUnusualStatus =
           hasExtraFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}
-        <!-- `member.answers` is about the source of the member list. If that is unresponsive, the row has old values. -->
+        <!--
+          `member.answers` is about the source of the member list. If that is unresponsive, the row has old values.
+        -->
         <tr class:old={!member.answers}>
           <td class="name">
             {#if node !== undefined}

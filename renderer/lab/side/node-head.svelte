@@ -38,7 +38,7 @@
   /**
    * The safe way to bring back a former primary after a promotion, or null. It takes precedence as the primary button.
    */
-  const rejoinRepair = $derived(tasks.bringBack(node.name));
+  const rejoinRepair = $derived(tasks.findRejoinRepair(node.name));
   /** The note beside the name: the node's state or what happened to the node, and for how long. */
   const stateNote = $derived.by(() => {
     const since = node.since === null ? '' : words.since(lab.now - node.since);
@@ -50,7 +50,7 @@
 
 <PanelHead title={node.name} note={stateNote} onClose={() => lab.deselect()}>
   <!-- A past view is read-only. -->
-  {#if lab.past.shown === null}
+  {#if lab.past.shownTime === null}
     <div class="actions">
       {#if rejoinRepair !== null}<Button kind="primary" small onclick={() => void rejoinRepair.run()}>
           {rejoinRepair.title}
@@ -81,8 +81,8 @@
           {labWords.break.item}
         </Button>
       {/if}
-      {#if actions.has(node.name)}
-        {@const head = actions.head(node.name)}
+      {#if actions.hasActions(node.name)}
+        {@const head = actions.getMenuHead(node.name)}
         <Menu items={actions.items(node.name)} {head} name={head.title} kind="plain" align="start">
           {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">
               {labWords.actions.item}

@@ -36,7 +36,11 @@
       : [
           {
             name: words.test,
-            value: words.result(pageWords.recipe.test(test), test.cases, formatTimeWithDay(test.endedAt, lab.present)),
+            value: words.result(
+              pageWords.recipe.test(test),
+              test.cases,
+              formatTimeWithDay(test.endedAt, lab.presentTime),
+            ),
             plain: true,
           },
         ]),

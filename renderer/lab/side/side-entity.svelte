@@ -57,6 +57,6 @@
   <Rows rows={nodeRows} onSelect={(name) => lab.selectNode(name)} />
   {#if nodeRows.length === 0}<p class="sub">{words.onNone}</p>{/if}
 </Section>
-{#if entity.command !== undefined && node !== undefined && lab.past.shown === null}
+{#if entity.command !== undefined && node !== undefined && lab.past.shownTime === null}
   <TryCommands {node} commands={[entity.command]} {onTry} />
 {/if}

@@ -43,7 +43,7 @@
   const lab = getLab();
   const words = labWords.lab;
   /** Whether the lab can be changed now: no run is in progress here or in another process, and the view is live. */
-  const isIdle = $derived(view.runId === null && !isChangedByOtherProcess(view) && lab.past.shown === null);
+  const isIdle = $derived(view.runId === null && !isChangedByOtherProcess(view) && lab.past.shownTime === null);
   const canRemove = $derived(lab.recipe?.canResize === true && isIdle);
   const nodeRows = $derived(
     [...lab.cards.values()].map(({ name, address, incident }) => ({
@@ -80,7 +80,7 @@
 
 <BadLinks />
 {#if isClusterUnformed(view)}<Unformed />{/if}
-{#if lab.past.shown === null}<FollowUps {made} onContinue={isIdle ? onFinish : null} />{/if}
+{#if lab.past.shownTime === null}<FollowUps {made} onContinue={isIdle ? onFinish : null} />{/if}
 
 {#if view.members.length > 0}
   <Section title={words.members} note={view.members[0]?.source ?? ''}>

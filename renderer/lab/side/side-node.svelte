@@ -59,7 +59,7 @@
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
   );
   const containerFacts = $derived(listContainerFacts(lab.name, node));
-  const commands = $derived(node.state === 'running' && lab.past.shown === null ? (consoleCommands ?? []) : []);
+  const commands = $derived(node.state === 'running' && lab.past.shownTime === null ? (consoleCommands ?? []) : []);
   const nodeDocuments = $derived(made.documents.filter((one) => one.node === node.name));
   // If the replica is unresponsive, its facts come from its last response, and this note says when that was.
   const lastKnown = $derived(

@@ -23,7 +23,7 @@
   const links = getLinks();
   const words = labWords.side;
   const [from, to] = $derived(lab.nodes.length === 2 ? lab.nodes : []);
-  const isLive = $derived(lab.past.shown === null);
+  const isLive = $derived(lab.past.shownTime === null);
 </script>
 
 <PanelHead title={words.selected(lab.nodes.length)} close={words.clear} onClose={() => lab.deselect()}>

@@ -23,7 +23,7 @@
 
   const lab = getLab();
   const words = labWords.replication;
-  const isPast = $derived(lab.past.shown !== null);
+  const isPast = $derived(lab.past.shownTime !== null);
   /** The node at each end of the link, with its role. The source is null if it is not a node of the lab. */
   const ends = $derived([
     [link.from, 'source'],

@@ -36,7 +36,7 @@
   const lab = getLab();
   const words = labWords.side;
   const view = $derived(lab.view);
-  const pastAt = $derived(lab.past.shown);
+  const pastAt = $derived(lab.past.shownTime);
   // The selected things. `lab.link` is the key of either a tunnel or a replication link. `lab.object` is part of OVN's
   // logical network, and `lab.entity` is an object of the product, such as an instance.
   const node = $derived(view?.nodes.find((one) => one.name === lab.node));
@@ -44,7 +44,9 @@
   const tunnel = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.link));
   const replication = $derived(lab.links.find(({ key }) => key === lab.link));
   const entity = $derived(
-    lab.entity === null ? undefined : indexEntitiesByKey(view?.entities?.entities ?? []).get(lab.entity),
+    lab.selectedEntityKey === null
+      ? undefined
+      : indexEntitiesByKey(view?.entities?.entities ?? []).get(lab.selectedEntityKey),
   );
 </script>
 
@@ -54,8 +56,8 @@
     </p>{/if}
   {#if view === null}
     <p class="wait">{pastAt === null ? words.waiting : lab.past.noViewReason}</p>
-  {:else if lab.object !== null}
-    {#key lab.object}<ObjectPanel id={lab.object} {actions} {onTry} onBreak={breaks.open} />{/key}
+  {:else if lab.selectedObjectId !== null}
+    {#key lab.selectedObjectId}<ObjectPanel id={lab.selectedObjectId} {actions} {onTry} onBreak={breaks.open} />{/key}
   {:else if node !== undefined}
     <SideNode {node} {tasks} {actions} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
   {:else if pastAt !== null && lab.node !== null}

@@ -35,7 +35,7 @@
     if (view !== null && computedVerdict?.mark !== 'run' && hasFaultDuringDeploy(view)) return computedVerdict;
     return formingVerdict(words.run.starting, step, computedVerdict?.cells ?? []);
   });
-  const isPast = $derived(lab.past.shown !== null);
+  const isPast = $derived(lab.past.shownTime !== null);
 
   /** The order of the cells' background colours (`ground`), worst first. */
   const rankByGround = { danger: 0, warn: 1, none: 2 } as const;
@@ -55,7 +55,7 @@
   class="strip"
   class:past={isPast}
   data-region="strip"
-  aria-label={lab.past.shown === null ? labWords.strip.name : labWords.strip.nameAt(lab.past.shown)}
+  aria-label={lab.past.shownTime === null ? labWords.strip.name : labWords.strip.nameAt(lab.past.shownTime)}
 >
   <Verdict {verdict} />
   <div class="cells">

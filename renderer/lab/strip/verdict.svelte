@@ -20,7 +20,7 @@
 
   const lab = getLab();
   const words = labWords.strip;
-  const pastAt = $derived(lab.past.shown);
+  const pastAt = $derived(lab.past.shownTime);
   const mark = $derived(verdict?.mark ?? (pastAt === null ? 'run' : 'todo'));
   const title = $derived(verdict?.text ?? (pastAt === null ? words.firstAnswer : labWords.past.notRecorded));
   const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));

@@ -39,7 +39,7 @@ export function getPresetForResult(result: ResultEntry): TestPreset {
 /** The state of a lab's Test sheet, the dialog that starts drills, proofs and experiments. */
 export class TestState {
   /** The sheet's current preset, or null while it is closed. */
-  asked = $state.raw<TestPreset | null>(null);
+  dialogPreset = $state.raw<TestPreset | null>(null);
 
   constructor(
     private readonly shell: Shell,
@@ -48,22 +48,22 @@ export class TestState {
 
   /** Whether tests are offered: the recipe has a test client, and no challenge conceals the lab's state. */
   get isOffered(): boolean {
-    return this.lab.recipe?.drills !== undefined && this.lab.live?.concealed !== true;
+    return this.lab.recipe?.drills !== undefined && this.lab.liveView?.concealed !== true;
   }
 
   /** Why no test can be started at present, or null if one can. */
   get obstacle(): string | null {
-    return this.lab.live?.runId === null ? null : words.busy;
+    return this.lab.liveView?.runId === null ? null : words.busy;
   }
 
   /** Opens the sheet. A test acts on the present, so the screen returns to the live view. */
   readonly open = (preset: TestPreset = { kind: 'drill' }): void => {
     this.lab.past.returnToLive();
-    this.asked = preset;
+    this.dialogPreset = preset;
   };
 
   readonly close = (): void => {
-    this.asked = null;
+    this.dialogPreset = null;
   };
 
   /** Waits until a test has started, and shows its run beside the canvas. @throws if the backend refuses to start it */
@@ -73,15 +73,15 @@ export class TestState {
 
   /** Returns the command palette's entries for tests. */
   actions(): readonly PaletteAction[] {
-    const { live, recipe } = this.lab;
-    const database = live?.databases.find(({ id }) => id === recipe?.drills?.database);
+    const { liveView, recipe } = this.lab;
+    const database = liveView?.databases.find(({ id }) => id === recipe?.drills?.database);
     if (database === undefined) return [];
     const buildEntry = (id: string, title: string, searchKeywords: string, preset: TestPreset): PaletteAction => ({
       id,
       title,
-      also: searchKeywords,
+      keywords: searchKeywords,
       group: words.group,
-      ...(this.obstacle === null ? {} : { unavailable: this.obstacle }),
+      ...(this.obstacle === null ? {} : { unavailableReason: this.obstacle }),
       run: () => this.open(preset),
     });
     return [

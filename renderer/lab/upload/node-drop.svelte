@@ -21,7 +21,7 @@
     const node = card?.dataset['node'];
     if (!isFileDrag(event) || card === null || node === undefined) return null;
     event.preventDefault();
-    const runs = lab.live?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
+    const runs = lab.liveView?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
     if (event.dataTransfer !== null) event.dataTransfer.dropEffect = runs ? 'copy' : 'none';
     return { node, runs, box: card.getBoundingClientRect() };
   }

@@ -14,7 +14,7 @@ export const experimentWords = {
       cancel: {
         title: 'Cancel the experiment?',
         lead: 'Its faults are ended and its nodes are started again first.',
-        go: 'Cancel the experiment',
+        confirmTitle: 'Cancel the experiment',
       },
     },
   },

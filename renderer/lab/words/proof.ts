@@ -22,7 +22,7 @@ export const proofWords = {
     cancel: {
       title: 'Cancel the proof?',
       lead: 'The lab is restored first, which can take a few minutes. The results so far are kept.',
-      go: 'Cancel and repair',
+      confirmTitle: 'Cancel and repair',
     },
   },
 } as const;

@@ -13,12 +13,12 @@ export class WritingState {
   #view = $state.raw<WritingView | null>(null);
   #isBusy = $state(false);
 
-  constructor(private readonly lab: Pick<LabState, 'client' | 'name' | 'live' | 'recipe'>) {}
+  constructor(private readonly lab: Pick<LabState, 'client' | 'name' | 'liveView' | 'recipe'>) {}
 
   /** Whether the switch is offered: the lab has a database with a test client, or Keep writing is already on. */
   get isOffered(): boolean {
-    const { live, recipe } = this.lab;
-    return this.isOn || (live?.databases.some(({ id }) => id === recipe?.drills?.database) ?? false);
+    const { liveView, recipe } = this.lab;
+    return this.isOn || (liveView?.databases.some(({ id }) => id === recipe?.drills?.database) ?? false);
   }
 
   /** Whether the backend is switching it on or off. */
@@ -58,7 +58,13 @@ export class WritingState {
   /** Returns the command palette's entry for the switch. */
   actions(shell: Pick<Shell, 'attempt'>): readonly PaletteAction[] {
     const title = this.isOn ? words.stop : words.start;
-    const action = { id: 'writing', title, group: this.lab.name, also: words.also, run: () => void this.toggle(shell) };
+    const action = {
+      id: 'writing',
+      title,
+      group: this.lab.name,
+      keywords: words.also,
+      run: () => void this.toggle(shell),
+    };
     return this.isOffered ? [action] : [];
   }
 

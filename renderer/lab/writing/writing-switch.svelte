@@ -28,7 +28,7 @@
     // If some client can still write, only one side of a partition is failing.
     const canSomeClientWrite = view.clients.some(({ writes }) => writes === 'acknowledged');
     const formatFailing = canSomeClientWrite ? words.failingOnSide : words.failing;
-    return { text: formatFailing(Math.max(0, lab.present - pause.from)), tip: words.stoppedTip, isBad: true };
+    return { text: formatFailing(Math.max(0, lab.presentTime - pause.from)), tip: words.stoppedTip, isBad: true };
   });
   const counts = $derived.by(() => {
     if (view === null) return [];

@@ -7,14 +7,14 @@ const words = resultWords.capture;
 
 /** Formats a stored packet capture for the Results page. */
 export const captureText: ResultKindFormatter<StoredCapture> = {
-  answer: ({ packets, place, hasFailed }) => ({
+  getOutcome: ({ packets, place, hasFailed }) => ({
     mark: hasFailed ? 'warn' : null,
     // `place` is a phrase that says where the packets were captured.
     title: `${formatPacketCount(packets)} ${place}`,
   }),
-  subject: () => '',
-  lead: ({ notes }) => `${notes} ${words.lead(captureLimits.files)}`.trim(),
-  figures: ({ packets, bytes }) => [
+  getSubject: () => '',
+  getLead: ({ notes }) => `${notes} ${words.lead(captureLimits.files)}`.trim(),
+  listFigures: ({ packets, bytes }) => [
     { name: words.figures.packets, value: packets.toLocaleString('en-US') },
     { name: words.figures.size, value: formatByteSize(bytes) },
   ],

@@ -17,7 +17,7 @@
   interface Props extends ReportProps {
     drill: DrillView;
   }
-  let { drill, before, steps }: Props = $props();
+  let { drill, earlierResults: before, steps }: Props = $props();
 
   const words = resultWords.drill;
   const { canary, clients = [], writes } = $derived(drill);

@@ -28,16 +28,16 @@ function describeOutcome({ outcome, lost, gap, write }: StoredDrill): ResultOutc
 
 /** Formats a stored drill for the Results page. */
 export const drillText: ResultKindFormatter<StoredDrill> = {
-  answer: describeOutcome,
+  getOutcome: describeOutcome,
   // If the broken node was the leader (`led`), the subject says so instead of naming the node.
-  subject: ({ fault, node, led }) => words.fault(fault, led ? null : node),
-  figures: (drill) => [
+  getSubject: ({ fault, node, led }) => words.fault(fault, led ? null : node),
+  listFigures: (drill) => [
     { name: words.figures.gap, value: formatWriteGap(drill) },
     { name: words.figures.leader, value: formatDrillTime(drill.leader) },
     { name: words.figures.write, value: formatDrillTime(drill.write) },
     { name: words.figures.lost, value: String(drill.lost ?? words.unchecked), isBad: (drill.lost ?? 0) > 0 },
   ],
-  test: (drill) => ({
+  identifyTest: (drill) => ({
     key: `${drill.fault} ${String(drill.led)}`,
     traits: [describeDrillVariant(drill), drill.node].filter((trait) => trait !== ''),
   }),

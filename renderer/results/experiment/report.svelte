@@ -15,7 +15,7 @@
   interface Props extends ReportProps {
     view: ExperimentView;
   }
-  let { view, before, steps }: Props = $props();
+  let { view, earlierResults: before, steps }: Props = $props();
 
   const words = resultWords.experiment;
 </script>

@@ -16,21 +16,21 @@ function describeOutcome({ verdict, lost, acknowledged, staleReads, complete }: 
 
 /** Formats a stored experiment for the Results page. */
 export const experimentText: ResultKindFormatter<StoredExperiment> = {
-  answer: describeOutcome,
-  subject: ({ title, settings, seed, complete }) =>
+  getOutcome: describeOutcome,
+  getSubject: ({ title, settings, seed, complete }) =>
     [
       title,
       ...(seed === undefined ? [] : [words.seed(seed)]),
       ...settings,
       ...(complete ? [] : [words.incomplete]),
     ].join(', '),
-  figures: (stored) =>
+  listFigures: (stored) =>
     (['lost', 'withoutWrites', 'staleReads', 'acknowledged'] as const).map((figure) => ({
       name: words.figures[figure],
       value: formatExperimentFigure(stored, figure),
       isBad: figure === 'lost' && stored.verdict === 'lost',
     })),
-  test: ({ name, seed, lab, recipe, settings, complete }) => ({
+  identifyTest: ({ name, seed, lab, recipe, settings, complete }) => ({
     key: `${name} ${String(seed)}`,
     traits: [
       ...(lab.startsWith(recipe) ? [] : [recipe]),

@@ -18,5 +18,5 @@ it.each<[Partial<StoredIncident>, string]>([
   [{ writes: 'unknown', faults: [first, second, third] }, 'node-1 was killed, then 2 more faults: effect unknown'],
   [{}, 'node-1 was killed'],
 ])('says what happened, and what it meant for writes, without a time: %o', (more, title) => {
-  expect(incidentText.answer({ ...incident, ...more }).title).toBe(title);
+  expect(incidentText.getOutcome({ ...incident, ...more }).title).toBe(title);
 });

@@ -26,21 +26,21 @@ function describeCause([first, ...later]: StoredIncident['faults']): string {
  * outage.
  */
 export const incidentText: ResultKindFormatter<StoredIncident> = {
-  answer: ({ headlines, faults, writes }) => {
+  getOutcome: ({ headlines, faults, writes }) => {
     const severity = findWorstHeadline(headlines)?.ground ?? 'warn';
     const title = writes === undefined ? describeCause(faults) : words.title(describeCause(faults), writes);
     return { mark: severity === 'none' ? null : severity, title };
   },
-  subject: ({ headlines }) => {
+  getSubject: ({ headlines }) => {
     const worst = findWorstHeadline(headlines);
     return worst?.ground === 'danger' ? worst.text : '';
   },
-  lead: ({ isRepaired, isReplaced, until }) => {
+  getLead: ({ isRepaired, isReplaced, until }) => {
     const describeUnrepairedEnd = isReplaced === true ? words.replaced : words.open;
     const describeEnd = isRepaired ? words.repaired : describeUnrepairedEnd;
     return `${describeEnd(formatTimeOfDay(until))} ${words.notMeasured}`;
   },
-  figures: ({ faults, headlines }) => {
+  listFigures: ({ faults, headlines }) => {
     const redMs = sumMs(headlines.filter(({ ground }) => ground === 'danger'));
     return [
       { name: words.figures.faults, value: String(faults.length) },

@@ -11,7 +11,7 @@
   interface Props extends ReportProps {
     proof: ProofView;
   }
-  let { proof, before, steps }: Props = $props();
+  let { proof, earlierResults: before, steps }: Props = $props();
 
   const afterwards = $derived(proof.changes === null ? [] : [...describeProofRestore(proof), ...proof.changes]);
 </script>

@@ -33,9 +33,9 @@ function formatLongestOutage({ trials }: StoredProof): string {
 
 /** Formats a stored proof for the Results page. */
 export const proofText: ResultKindFormatter<StoredProof> = {
-  answer: (proof) => ({ mark: judgementMarks[proof.judgement], title: describeOutcomeTitle(proof) }),
-  subject: () => '',
-  figures: (proof) => [
+  getOutcome: (proof) => ({ mark: judgementMarks[proof.judgement], title: describeOutcomeTitle(proof) }),
+  getSubject: () => '',
+  listFigures: (proof) => [
     { name: words.figures.tried, value: String(proof.trials.length) },
     {
       name: words.figures.right,
@@ -44,5 +44,5 @@ export const proofText: ResultKindFormatter<StoredProof> = {
     },
     { name: words.figures.longest, value: formatLongestOutage(proof) },
   ],
-  test: ({ recipe, headline }) => ({ key: recipe, traits: [headline] }),
+  identifyTest: ({ recipe, headline }) => ({ key: recipe, traits: [headline] }),
 };

@@ -14,7 +14,7 @@ it.each([
   [{ unchecked: 1 }, 'warn', 'Unknown whether writes were lost'],
   [{ acknowledged: 0 }, 'warn', 'No write was acknowledged'],
 ])('only has a check mark if all writes were found: %o', (more, mark, title) => {
-  expect(writingText.answer({ ...clean, ...more })).toEqual({ mark, title });
+  expect(writingText.getOutcome({ ...clean, ...more })).toEqual({ mark, title });
 });
 
 it('does not say "so far" once it was interrupted', () => {

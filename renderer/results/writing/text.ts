@@ -29,14 +29,14 @@ function describeUnfinishedSession(storedAt: number, hasStopped: boolean): strin
 
 /** Formats a stored Keep writing session for the Results page. */
 export const writingText: ResultKindFormatter<StoredWriting> = {
-  answer: (counts, hasStopped = false) => {
+  getOutcome: (counts, hasStopped = false) => {
     const { mark, title } = describeOutcome(counts);
     if (counts.hasEnded || hasStopped) return { mark, title };
     // The client is still writing, so it is too early for a check mark.
     return { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
   },
-  subject: () => '',
-  lead: ({ at, until, hasEnded, lost, atRisk, unchecked, problem }, hasStopped) =>
+  getSubject: () => '',
+  getLead: ({ at, until, hasEnded, lost, atRisk, unchecked, problem }, hasStopped) =>
     [
       hasEnded ? words.lead(formatObservedDuration(until - at)) : describeUnfinishedSession(until, hasStopped),
       // Mention writes at risk only if some were lost, because otherwise the title already reports them.
@@ -46,7 +46,7 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
     ]
       .flat()
       .join(' '),
-  figures: ({ acknowledged, failed, lost, longestPause }) => [
+  listFigures: ({ acknowledged, failed, lost, longestPause }) => [
     { name: words.figures.acknowledged, value: acknowledged.toLocaleString('en-US') },
     { name: words.figures.failed, value: failed.toLocaleString('en-US') },
     { name: words.figures.lost, value: lost?.toLocaleString('en-US') ?? drill.unchecked, isBad: (lost ?? 0) > 0 },

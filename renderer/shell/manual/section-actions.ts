@@ -22,7 +22,7 @@ export function buildManualSectionActions(
               id: `manual:${path}:${index}`,
               group: words.palette.groups.help,
               title: words.manual.page(index === 0 ? heading : `${title}, ${heading}`),
-              also: keywords,
+              keywords,
               lookUp: true,
               run: () => open(path, anchor),
             },

@@ -24,7 +24,7 @@ export function documentsFor({ request, nodes }: LabView): LabDocuments {
   })) as never;
   return {
     request,
-    documents: lxd.documents?.({ request, subnets, found: { nodes: found, networks: [], missing: [] } }) ?? [],
+    documents: lxd.listDocuments?.({ request, subnets, found: { nodes: found, networks: [], missing: [] } }) ?? [],
   };
 }
 

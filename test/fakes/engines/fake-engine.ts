@@ -58,8 +58,8 @@ export class FakeEngine implements Engine, Engines {
     now: () => number = Date.now,
     private readonly idPrefix = '',
   ) {
-    const { cli = 'docker', lacks } = traits;
-    const lines = createDockerCommandLines(cli, lacks);
+    const { cli = 'docker', unsupportedFeatures } = traits;
+    const lines = createDockerCommandLines(cli, unsupportedFeatures);
     this.traits = { kind: 'fake', cli, lines, script: lines, hasSidecars: true, ...traits };
     this.sentEvents = new FakeEvents(now);
     this.storedNodes = new FakeNodes(this.sentEvents, now);

@@ -29,7 +29,12 @@ export async function detectFakeEngine(
     engine: isReady ? engine : null,
     close: () => Promise.resolve(),
     ...(isReady
-      ? { target: { name, title: name }, identity: name, redetect: () => detectFakeEngine(engine, name), others }
+      ? {
+          target: { name, title: name },
+          identity: name,
+          redetect: () => detectFakeEngine(engine, name),
+          otherEngines: others,
+        }
       : {}),
   };
 }

@@ -6,7 +6,7 @@ import { FaultDelays, type IsDue } from '../../../electron/products/ovn/observe/
  */
 export function createManualFaultDelays(openedAt: number) {
   let now = openedAt;
-  const delays = new FaultDelays({ now: () => now, settledFor: () => now - openedAt, changed: () => {} });
+  const delays = new FaultDelays({ now: () => now, settledFor: () => now - openedAt, reportChange: () => {} });
   return {
     round<T>(at: number, check: (isDue: IsDue) => T): T {
       now = at;

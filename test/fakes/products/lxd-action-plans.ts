@@ -121,7 +121,7 @@ export function planLxdAction(id: string, overrides: LxdActionOverrides = {}): r
     nextImage: `quorate/${kind}-next:1`,
     found: { nodes, networks: [], missing: [] },
     view: overrides.view ?? buildLxdView(roles),
-    ...(overrides.upgraded === undefined ? {} : { upgraded: overrides.upgraded }),
+    ...(overrides.upgraded === undefined ? {} : { upgradedNodes: overrides.upgraded }),
     node: overrides.node ?? null,
     settings: { ...settings, ...overrides.set },
   };

@@ -19,7 +19,7 @@ export function buildLxdEvidence(
     isOwnAddress: true,
     otherSetting: null,
     serves: true,
-    trusts: fingerprints,
+    trustedFingerprints: fingerprints,
     certificate: { fingerprint: `f${n}`, validFrom: now - 1000, validTo: now + 1000 },
     clusterCertificate: 'c',
     disk: null,

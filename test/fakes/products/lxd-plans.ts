@@ -21,7 +21,7 @@ export function buildLxdRequest(
   nodes = 3,
 ): LabRequest {
   const recipes = new Map([[recipe.info.kind, recipe]]);
-  return readRequest({ recipe: recipe.info.kind, name: 'a', nodes, settings }, { recipes, taken: [] });
+  return readRequest({ recipe: recipe.info.kind, name: 'a', nodes, settings }, { recipes, takenNames: [] });
 }
 
 /** Builds a node of the lab `a` as the engine lists it. */

@@ -22,14 +22,14 @@ export function buildPacemakerOpinion(node: string, change: Partial<NodeClusterV
   const nodeAddress = `10.233.0.2${id}`;
   return {
     addresses: ['127.0.0.1', nodeAddress, ...(node === 'p1' ? ['10.233.0.100'] : [])],
-    configured: ['1', '2', '3'].map((one) => ({ id: one, name: `p${one}` })),
-    unstarted: [],
+    configuredNodes: ['1', '2', '3'].map((one) => ({ id: one, name: `p${one}` })),
+    unstartedServices: [],
     corosync: { ...parseQuorumtool(readPacemakerFixture('quorumtool.txt')), nodeId: id },
     links: parseCfgtool(readPacemakerFixture('cfgtool.txt').replace('10.233.0.21', nodeAddress)),
     pacemaker: readHealthyCrmMon(),
-    stopped: [],
-    silent: [],
-    stored: null,
+    stoppedDaemons: [],
+    unresponsiveDaemons: [],
+    storedCib: null,
     ...change,
   };
 }

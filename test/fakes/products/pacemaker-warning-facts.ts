@@ -20,7 +20,7 @@ export const buildPacemakerWarningFacts = (
   ),
   databases: [],
   reports,
-  reasons: readRecordedReasons(),
+  placementInputs: readRecordedReasons(),
   outlook: { forecast: null, failure: null },
   findLogLine: () => null,
   addresses: buildPacemakerEntities(reports, readRecordedReasons()).filter(({ kind }) => kind === 'address'),

@@ -11,7 +11,7 @@ export function polledLabs(engine: LabListing, view: () => Promise<LabView>): Ru
   return {
     find: (lab) => engine.list(lab),
     inspect: view,
-    hold: () => () => undefined,
+    keepObserving: () => () => undefined,
     waitFor: async (_lab, unmet, { signal, timeout, onUnmet }) => {
       const deadlineAt = Date.now() + timeout;
       for (let unmetCondition = unmet(await view()); unmetCondition !== null; unmetCondition = unmet(await view())) {

@@ -48,7 +48,7 @@ export class RunsOnFake {
         return found;
       },
       inspect: (lab) => buildUnformedView(this.engine, lab),
-      hold: () => () => undefined,
+      keepObserving: () => () => undefined,
       waitFor: async (_lab, _unmet, { signal, onUnmet }) => {
         if (this.unmet === null) return;
         onUnmet?.(this.unmet);
@@ -73,7 +73,7 @@ export class RunsOnFake {
   /** Deploys the lab `a`, and waits until the run has ended. */
   async deploy(recipe: string, nodes = 3): Promise<RunView> {
     const { runId } = await this.runs.deploy({ recipe, name: 'a', nodes });
-    return this.runs.done(runId);
+    return this.runs.waitUntilSettled(runId);
   }
 
   /** Returns the total number of containers and networks in the engine. */

@@ -53,7 +53,7 @@ const cutAction: RecipeAction = {
       title: 'Wait',
       timeout: 1000,
       unmet: () => null,
-      tells: ({ name }) => name,
+      describeResult: ({ name }) => name,
       script: [],
     },
     singleCommandStep('after', ['after']),

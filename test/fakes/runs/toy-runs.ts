@@ -39,25 +39,25 @@ export class ToyRuns {
   /** Deploys the lab, followed by the follow-up actions in `then`. */
   async deploy(then?: RequestInput['then']): Promise<RunView> {
     const { runId } = await this.runs.deploy({ recipe: 'toy', name: 'a', ...(then === undefined ? {} : { then }) });
-    return this.runs.done(runId);
+    return this.runs.waitUntilSettled(runId);
   }
 
   async action(actionRequest: Parameters<Runs['action']>[1]): Promise<RunView> {
-    return this.runs.done((await this.runs.action('a', actionRequest)).runId);
+    return this.runs.waitUntilSettled((await this.runs.action('a', actionRequest)).runId);
   }
 
   async finish(from?: number): Promise<RunView> {
-    return this.runs.done((await this.runs.finish('a', from)).runId);
+    return this.runs.waitUntilSettled((await this.runs.finish('a', from)).runId);
   }
 
   async retry(runId: string): Promise<RunView> {
     await this.runs.retry(runId);
-    return this.runs.done(runId);
+    return this.runs.waitUntilSettled(runId);
   }
 
   async undo(runId: string): Promise<RunView> {
     await this.runs.undo(runId);
-    return this.runs.done(runId);
+    return this.runs.waitUntilSettled(runId);
   }
 
   /** Lists the deploy's follow-up actions with their states, e.g. `cut node-2 done`. */
@@ -94,7 +94,7 @@ export class ToyRuns {
         return found;
       },
       inspect: async (lab) => view(lab),
-      hold: () => () => undefined,
+      keepObserving: () => () => undefined,
       waitFor: async (lab, unmet) => void unmet(view(lab)),
       setRun: () => undefined,
       record: (_lab, event) => this.events.push(event),

@@ -30,10 +30,10 @@ export const nodeKindWithVolume = (image: string): NodeKind => ({
 
 const upgrade: RecipeAction = {
   info,
-  plan: ({ request, subnets, image, nextImage = '', upgraded = [], again, node }) => {
+  plan: ({ request, subnets, image, nextImage = '', upgradedNodes = [], isRetry, node }) => {
     const place = getNodeAddresses(node ?? '', subnets);
-    if (upgraded.includes(place.node)) {
-      if (again === true) return [];
+    if (upgradedNodes.includes(place.node)) {
+      if (isRetry === true) return [];
       throw new LabError('input/invalid', `${place.node} already has the next version.`);
     }
     return [
@@ -44,7 +44,7 @@ const upgrade: RecipeAction = {
         timeout: 1000,
         nodes: [place.node],
         keepVolumes: true,
-        again: [nodeSpec(request, place, nodeKindWithVolume(image))],
+        recreateOnUndo: [nodeSpec(request, place, nodeKindWithVolume(image))],
       },
       nodesStep(request, [place], { ...nodeKindWithVolume(nextImage), takesOver: true }),
       commandsStep('begun', 'Begun', [[on(place.node, 'begun')]]),
@@ -106,7 +106,7 @@ export class UpgradeLab {
       labs: {
         find: (lab) => this.engine.list(lab),
         inspect: (lab) => Promise.resolve(this.#view(lab)),
-        hold: () => () => undefined,
+        keepObserving: () => () => undefined,
         waitFor: async (lab, unmet) => {
           const unmetCondition = unmet(this.#view(lab));
           if (unmetCondition !== null) throw new LabError('step/timeout', unmetCondition);
@@ -130,7 +130,7 @@ export class UpgradeLab {
 
   /** Waits until a run has ended. */
   async done(started: Promise<{ readonly runId: string }>): Promise<RunView> {
-    return this.runs.done((await started).runId);
+    return this.runs.waitUntilSettled((await started).runId);
   }
 
   upgrade(node: string): Promise<RunView> {
@@ -139,7 +139,7 @@ export class UpgradeLab {
 
   async undo({ id }: RunView): Promise<RunView> {
     await this.runs.undo(id);
-    return this.runs.done(id);
+    return this.runs.waitUntilSettled(id);
   }
 
   /** Lists the nodes with their images and states, e.g. `node-2 toy-next running`. */

@@ -16,6 +16,6 @@ export function listDialledPaths({ canary }: Recipe, from: Omit<ClientNode, 'soc
   const exec = () => Promise.reject(new Error('This client only opens sockets.'));
   const client = canary?.client({ ...from, exec, sockets: { open } as unknown as NodeSockets });
   for (const remote of client?.remotes ?? [])
-    client?.connect(remote, { serves: noop, arrived: noop, ended: noop }).close();
+    client?.connect(remote, { onRole: noop, onArrival: noop, onEnded: noop }).close();
   return paths;
 }

@@ -77,12 +77,12 @@ export function openDrill(
       recipe: 'ovn-raft',
       database: { id: 'nb', title: 'OVN Northbound' },
       target,
-      led: true,
+      wasLeader: true,
       from: 'node-2',
-      done: `${target} killed`,
+      eventText: `${target} killed`,
       remedy: () => [{ on: 'engine', line: `docker start a-${target}` }],
-      moves: ovnDrillWorkloads.listFailovers(before, target),
-      asked: { fault, target: 'leader', restore: false, limit },
+      failoverResources: ovnDrillWorkloads.listFailovers(before, target),
+      parameters: { fault, target: 'leader', restore: false, limit },
     },
     {
       clients,
@@ -105,7 +105,7 @@ export function openDrill(
   );
   const notes: string[] = [];
   const abort = new AbortController();
-  const task: StepTaskContext = { signal: abort.signal, note: (text) => notes.push(text), changed: () => {} };
+  const task: StepTaskContext = { signal: abort.signal, note: (text) => notes.push(text), notifyChange: () => {} };
   return {
     drill,
     task,

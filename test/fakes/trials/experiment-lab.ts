@@ -170,7 +170,7 @@ export class ExperimentLab {
       const survivor = names.find((node) => node !== request.node && this.server(node).source === null) ?? '';
       const missingRows = [...this.server(request.node).rows].filter((row) => !this.server(survivor).rows.has(row));
       const losses =
-        missingRows.length === 0 ? [] : [{ what: `${request.node} has ${missingRows.length} rows`, instead: '' }];
+        missingRows.length === 0 ? [] : [{ description: `${request.node} has ${missingRows.length} rows`, advice: '' }];
       acceptLosses(losses, getActionConsent('rejoin', request), null);
       this.server(request.node).source = survivor;
     };
@@ -180,7 +180,7 @@ export class ExperimentLab {
         : null;
     const recipe = defineRecipe({
       ...getLabRecipe(recipes, { recipe: 'ovn-raft' }),
-      copies: () => ({
+      createComparer: () => ({
         findMissingWrites: async (_operator, { source, survivor }) => {
           const missingRows = [...this.server(source).rows].filter((row) => !this.server(survivor).rows.has(row));
           return missingRows.length === 0 ? null : `${survivor} lacks ${missingRows.length} rows`;
@@ -207,8 +207,8 @@ export class ExperimentLab {
         },
         rejoin: ({ target }, [first]) => (first === undefined ? [] : [{ node: target, words: ['follow', first.node] }]),
         byHand: {
-          promote: 'promote',
-          follow: (node) => ({ action: 'rejoin', node }),
+          promoteActionId: 'promote',
+          chooseFollowAction: (node) => ({ action: 'rejoin', node }),
           replaceCopies: [],
           holdWrites: (node) => ({ hold: [{ node, words: ['hold'] }], release: [{ node, words: ['release'] }] }),
           digest: async (_operator, node) => {
@@ -273,7 +273,7 @@ export class ExperimentLab {
       remotes: names.map((node) => ({ address: node, node })),
       connect: ({ address }, events) => {
         void this.#listReachable(from).then((all) =>
-          all.includes(address) ? events.serves('standalone') : events.ended(),
+          all.includes(address) ? events.onRole('standalone') : events.onEnded(),
         );
         return this.#connection(from, address);
       },

@@ -118,7 +118,7 @@ export class ProvedLab {
       remotes: [{ address: 'tcp:10.0.0.100:6641', node: null }],
       local: { address: 'unix:/db.sock', node: from },
       connect: (_remote, events) => {
-        queueMicrotask(() => events.serves('forwarder'));
+        queueMicrotask(() => events.onRole('forwarder'));
         return connection;
       },
     };

@@ -76,7 +76,7 @@ export class ToyLab {
             this.#onTyped = onTyped;
             return () => undefined;
           },
-          share: async (_lab, values) => void (this.variables = values),
+          shareVariables: async (_lab, values) => void (this.variables = values),
           waitForIdleShell: async () => null,
           listBusyTerminalKeys: () => [],
         },

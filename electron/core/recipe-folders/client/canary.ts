@@ -85,8 +85,8 @@ function buildManualFailover(
   return {
     ...failover,
     byHand: {
-      promote: promoteAction.id,
-      follow: (node) => ({ action: demoteAction.id, node }),
+      promoteActionId: promoteAction.id,
+      chooseFollowAction: (node) => ({ action: demoteAction.id, node }),
       replaceCopies: [],
       ...(digest === undefined ? {} : { digest }),
       ...(holdWrites === undefined ? {} : { holdWrites }),

@@ -40,7 +40,7 @@ function connect(result: Partial<ExecResult>, to: string | null = null, took = 0
   const client = createScriptClient(canary, from);
   const remote = client.remotes.find(({ node }) => node === to) ?? expect.fail('There is no such remote.');
   const none = () => {};
-  return { ran, timeouts, connection: client.connect(remote, { serves: none, arrived: none, ended: none }) };
+  return { ran, timeouts, connection: client.connect(remote, { onRole: none, onArrival: none, onEnded: none }) };
 }
 
 it('writes from its own node, and asks each copy on its node', async () => {

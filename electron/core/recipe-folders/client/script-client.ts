@@ -84,7 +84,7 @@ export function createScriptClient(canary: FileCanary, clientNode: ClientNode): 
     connect: ({ node }, events) => {
       const isEntry = node === null;
       // Report the endpoint's role: a `forwarder` passes writes on to the leader, and a `copy` is only read.
-      queueMicrotask(() => events.serves(isEntry ? 'forwarder' : 'copy'));
+      queueMicrotask(() => events.onRole(isEntry ? 'forwarder' : 'copy'));
       return createConnection(node ?? clientNode.node, canary, clientNode, timeouts);
     },
   };

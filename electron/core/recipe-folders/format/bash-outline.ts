@@ -9,26 +9,26 @@ export interface ScriptFragment {
 /** A place where a script reads a variable. `text` is the variable's name. */
 export interface VariableUse extends ScriptFragment {
   /** Whether the script allows for the variable being unset, e.g. `${name:-default}`. */
-  readonly guarded: boolean;
+  readonly allowsUnset: boolean;
   /** Whether Bash evaluates the value as an arithmetic expression, which can run commands. */
-  readonly arithmetic: boolean;
+  readonly isArithmetic: boolean;
   /** The variable to which this value, or a part of it, is assigned. Null outside an assignment. */
-  readonly into: string | null;
+  readonly assignedTo: string | null;
 }
 
 /** The result of statically analysing a recipe's Bash script: what the recipe checks need to know about it. */
 export interface ScriptOutline {
   readonly errors: readonly ScriptFragment[];
-  readonly uses: readonly VariableUse[];
+  readonly variableUses: readonly VariableUse[];
   /** The variables that the script sets anywhere. */
-  readonly sets: ReadonlySet<string>;
+  readonly assignedVariables: ReadonlySet<string>;
   /** The script's simple commands, each as its arguments with quotes removed. */
   readonly commands: readonly (readonly ScriptFragment[])[];
   /** The text of commands that is neither quoted nor in a here-document. */
-  readonly bare: readonly ScriptFragment[];
+  readonly unquotedFragments: readonly ScriptFragment[];
 }
 
-interface Context extends Pick<VariableUse, 'arithmetic' | 'into'> {
+interface Context extends Pick<VariableUse, 'isArithmetic' | 'assignedTo'> {
   /**
    * The offset to report for everything inside this syntax node, or null to use the parser's offsets. Inside backquotes
    * with escapes, the parser's offsets refer to the unescaped text rather than to the script.
@@ -38,7 +38,7 @@ interface Context extends Pick<VariableUse, 'arithmetic' | 'into'> {
 }
 
 /** The context of ordinary command text: not arithmetic, not assigned to a variable, and not quoted. */
-const plainContext = { arithmetic: false, into: null, quoted: false } as const;
+const plainContext = { isArithmetic: false, assignedTo: null, quoted: false } as const;
 const identifier = /^[A-Za-z_]\w*/;
 /** The builtins that set the variables whose names are passed to them. */
 const assigningBuiltins = 'read mapfile readarray getopts local declare typeset export readonly printf wait let'.split(
@@ -63,9 +63,9 @@ export function outlineScript(script: string): ScriptOutline {
   /**
    * Records a read of the variable with whose name `text` begins. Special parameters such as `$1` and `$@` are ignored.
    */
-  function recordUse(text: string, pos: number, { arithmetic, into, at }: Context, guarded = false): void {
+  function recordUse(text: string, pos: number, { isArithmetic, assignedTo, at }: Context, guarded = false): void {
     const [name] = identifier.exec(text) ?? [];
-    if (name !== undefined) uses.push({ text: name, at: at ?? pos, guarded, arithmetic, into });
+    if (name !== undefined) uses.push({ text: name, at: at ?? pos, allowsUnset: guarded, isArithmetic, assignedTo });
   }
 
   /** Visits `${…}`: records the read of the variable, and visits the array index and the operands. */
@@ -81,10 +81,10 @@ export function outlineScript(script: string): ScriptOutline {
     if (operator.endsWith('=')) assignedVariables.add(parameter);
     if (operation?.type === 'Unknown') errors.push({ text: 'bad substitution', at: context.at ?? node.pos });
     else if (!listsNames) recordUse(parameter, node.pos, useContext, isGuarded);
-    if (index !== undefined) visit(index, { ...context, into: null, arithmetic: areIndexesArithmetic });
+    if (index !== undefined) visit(index, { ...context, assignedTo: null, isArithmetic: areIndexesArithmetic });
     // The offset and length in `${name:offset:length}` are arithmetic.
     if (operation !== undefined)
-      visit(operation, operation.type === 'Slice' ? { ...context, into: null, arithmetic: true } : context);
+      visit(operation, operation.type === 'Slice' ? { ...context, assignedTo: null, isArithmetic: true } : context);
   }
 
   /** Records a simple command, and the variables that it sets if it is a builtin such as `read`. */
@@ -99,13 +99,13 @@ export function outlineScript(script: string): ScriptOutline {
     if (assigningBuiltins.includes(name))
       for (const word of assignedNames) assignedVariables.add(identifier.exec(word)?.[0] ?? '');
     // The arguments of `let` are arithmetic.
-    forEachChild(node, (child) => visit(child, { ...context, arithmetic: name === 'let' && child !== node.name }));
+    forEachChild(node, (child) => visit(child, { ...context, isArithmetic: name === 'let' && child !== node.name }));
   }
 
   /** Records literal text. In an arithmetic context, a variable name needs no `$`. */
   function visitLiteral(text: string, pos: number, context: Context): void {
     if (!context.quoted) unquotedFragments.push({ text, at: context.at ?? pos });
-    if (!context.arithmetic) return;
+    if (!context.isArithmetic) return;
     // Matches identifiers, but not the letters of a number such as `0xff` or `16#ff`.
     for (const name of text.matchAll(/(?<![\w#])[A-Za-z_]\w*/g)) recordUse(name[0], pos + name.index, context);
   }
@@ -127,12 +127,12 @@ export function outlineScript(script: string): ScriptOutline {
     else if ((node.type === 'Word' || node.type === 'ArithmeticWord') && node.parts === undefined)
       visitLiteral(node.value, node.pos, context);
     else if (node.type === 'Assignment') {
-      if (node.index !== undefined) visit(node.index, { ...context, arithmetic: areIndexesArithmetic });
-      visit(node.value, { ...context, into: node.name });
+      if (node.index !== undefined) visit(node.index, { ...context, isArithmetic: areIndexesArithmetic });
+      visit(node.value, { ...context, assignedTo: node.name });
       assignedVariables.add(node.name);
     } else if (node.type === 'For' || node.type === 'Select') {
       // In `for name in words`, each word is assigned to `name`.
-      for (const word of node.wordlist ?? []) visit(word, { ...context, into: node.name.value });
+      for (const word of node.wordlist ?? []) visit(word, { ...context, assignedTo: node.name.value });
       visit(node.body, context);
       assignedVariables.add(node.name.value);
     } else {
@@ -144,7 +144,7 @@ export function outlineScript(script: string): ScriptOutline {
   }
 
   visit(parse(script), { ...plainContext, at: null });
-  return { errors, uses, sets: assignedVariables, commands, bare: unquotedFragments };
+  return { errors, variableUses: uses, assignedVariables, commands, unquotedFragments };
 }
 
 /** Returns the variable that a syntax node sets, or the empty string. */
@@ -159,9 +159,9 @@ function getAssignedVariable(node: SyntaxNode): string {
 /** Returns how a syntax node changes the context (arithmetic, quoted) for its children. */
 function getContextChange(node: SyntaxNode): Partial<Context> {
   if (['ArithmeticExpansion', 'ArithmeticCommand', 'ArithmeticFor'].includes(node.type))
-    return { arithmetic: true, into: null };
+    return { isArithmetic: true, assignedTo: null };
   // In `[[ a -eq b ]]`, Bash evaluates both operands as arithmetic.
-  if (node.type === 'TestBinary') return { arithmetic: /^-(?:eq|ne|lt|le|gt|ge)$/.test(node.operator) };
+  if (node.type === 'TestBinary') return { isArithmetic: /^-(?:eq|ne|lt|le|gt|ge)$/.test(node.operator) };
   if (node.type === 'CompoundList') return plainContext;
   return ['DoubleQuoted', 'HereDocBody'].includes(node.type) ? { quoted: true } : {};
 }

@@ -13,7 +13,10 @@ import { connectVariables, variablesByScriptKind } from './variables.ts';
  * Validates a `recipe.yaml` for its author. In addition to what {@link readRecipeFile} checks, it parses the scripts
  * and warns about likely errors. It runs none of them.
  */
-export function checkRecipeFile(text: string, options: Pick<ReadRecipeOptions, 'reserved'> = {}): RecipeFileResult {
+export function checkRecipeFile(
+  text: string,
+  options: Pick<ReadRecipeOptions, 'reservedNames'> = {},
+): RecipeFileResult {
   return readRecipeFile(text, { ...options, check: checkForAuthor });
 }
 
@@ -98,7 +101,13 @@ function parseScript(text: string): ScriptOutline {
     return outlineScript(text);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return { errors: [{ text: 'it is nested too deeply', at: 0 }], uses: [], sets: new Set(), commands: [], bare: [] };
+    return {
+      errors: [{ text: 'it is nested too deeply', at: 0 }],
+      variableUses: [],
+      assignedVariables: new Set(),
+      commands: [],
+      unquotedFragments: [],
+    };
   }
 }
 
@@ -147,7 +156,7 @@ const installers = ['apt', 'apt-get', 'pip', 'pip3'];
  */
 function checkCommands(
   { path }: RecipeScript,
-  { commands, bare: unquotedFragments }: ScriptOutline,
+  { commands, unquotedFragments }: ScriptOutline,
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
@@ -210,7 +219,7 @@ function warnAboutUnusedServices(
     .flatMap(({ commands }) => listServiceCommands(commands))
     .flatMap(({ verb, name }) => (verb === 'enable' ? name : []));
   // The list is unreliable if a service is named by a variable, or if the file has errors.
-  if (enabled.some((name) => name.includes('$')) || findings.mistakes.length > 0) return;
+  if (enabled.some((name) => name.includes('$')) || findings.errors.length > 0) return;
   for (const { name } of services.filter((service) => !enabled.includes(service.name)))
     findings.warn(
       ['services', name],

@@ -24,7 +24,7 @@ export const titleShape = lineShape(80);
 /** One or two sentences on one line. */
 export const sentenceShape = lineShape(300);
 /** A non-empty list of one-line texts. */
-export const textListShape = listShape(lineShape(200), 'a list of texts', { least: 1, most: 20 });
+export const textListShape = listShape(lineShape(200), 'a list of texts', { min: 1, max: 20 });
 /** The absolute path of a file in a node. */
 export const nodePathShape = wordShape(
   'path',
@@ -57,7 +57,7 @@ export function withRoleWords<const W extends string>(...words: readonly [W, ...
 
 /** Setting values by name, still as texts. */
 export const settingTextsShape = transformShape(
-  mapShape(variableNameShape, settingValue, 'values by name', { most: 30 }),
+  mapShape(variableNameShape, settingValue, 'values by name', { max: 30 }),
   (all) => Object.fromEntries(all),
 );
 

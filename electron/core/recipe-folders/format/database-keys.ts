@@ -27,10 +27,10 @@ const words = section('`words`', {
 });
 
 /**
- * Completes the role names that a recipe gives with the defaults for its kind of database. `blank` is the value of a
- * section in which no key is set.
+ * Completes the role names that a recipe gives with the defaults for its kind of database. `placeholder` is the value
+ * of a section in which no key is set.
  */
-function completeRoleWords(kind: FileDatabase['kind'], given: typeof words.blank): ProductRoleNames {
+function completeRoleWords(kind: FileDatabase['kind'], given: typeof words.placeholder): ProductRoleNames {
   const leader = given.leader ?? (kind === 'primary' ? 'primary' : raftRoleNames.leader);
   const term = given.term ?? raftRoleNames.term;
   return {
@@ -102,12 +102,12 @@ export const databaseShape = section(
       "The server's program, if it changes `data` with `write` and syncs with `fsync`, and not through `mmap` or asynchronous I/O. Adds the setting `diskFaults`.",
     ),
     user: userKey('the scripts of this database, and the owner of `data`'),
-    words: optional(words, words.blank, 'What the product calls its roles.'),
+    words: optional(words, words.placeholder, 'What the product calls its roles.'),
     ports: optional(
       // Accepts a single number as the short form of the map.
       shortOrLong(
         transformShape(portShape, (port) => ({ peers: port, clients: port })),
-        { ...ports, what: 'a map' },
+        { ...ports, description: 'a map' },
       ),
       null,
       'The ports of the database, for faults on a single port, packet captures and `forward`. Give one number if peers and clients use the same port.',
@@ -153,7 +153,7 @@ export const databaseShape = section(
       'For `primary`: prints a line for each part of the data on this node that is not replicated, e.g. `the unlogged table app.cache`. If it prints anything, erasing this node or moving the primary away from it needs `force`.',
     ),
     onDisk: optional(
-      mapShape(nodePathShape, lineShape(80), 'a map of paths', { least: 1, most: 8 }),
+      mapShape(nodePathShape, lineShape(80), 'a map of paths', { min: 1, max: 8 }),
       null,
       'For `primary`, if the server can start without its data: the files that show that persistence is on. Each path maps to the first words of a line that the file must have, e.g. `/etc/server.conf: persist yes`. The last line with that first word counts. If persistence is off, these need `force`: a start that would empty the other replicas, stopping the last replica, and a snapshot.',
     ),
@@ -177,7 +177,7 @@ export const databaseShape = section(
 );
 
 /** Converts an entry of `databases` to a `FileDatabase`, filling in the defaults that depend on its id and kind. */
-export function toFileDatabase([id, written]: readonly [string, typeof databaseShape.blank]): FileDatabase {
+export function toFileDatabase([id, written]: readonly [string, typeof databaseShape.placeholder]): FileDatabase {
   const { kind } = written;
   const title = written.title ?? id;
   return {

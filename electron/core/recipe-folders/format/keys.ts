@@ -57,7 +57,7 @@ const connection = section(
       'The port in the nodes, or the name of an `integer` setting that holds it.',
     ),
     commands: required(
-      listShape(lineShape(400), 'a list of commands', { least: 1, most: 4 }),
+      listShape(lineShape(400), 'a list of commands', { min: 1, max: 4 }),
       'Client commands that connect to 127.0.0.1. Quorate replaces `$port`, `$lab` and `$node`.',
     ),
   },
@@ -210,10 +210,10 @@ const program = wordShape('name of a program', /^\w[\w.-]{0,39}$/, 'letters, dig
 const recipe = section(
   'a recipe',
   {
-    format: required({ ...integer(1, 1), what: '`1`' }, 'The version of this format: 1.'),
+    format: required({ ...integer(1, 1), description: '`1`' }, 'The version of this format: 1.'),
     name: required(nameShape, 'The name of the recipe on the command line and in lab files.'),
     databases: required(
-      mapShape(nameShape, databaseShape, 'databases by id', { least: 1, most: 4 }),
+      mapShape(nameShape, databaseShape, 'databases by id', { min: 1, max: 4 }),
       'The parts of the cluster that replicate or vote, each with a status script.',
     ),
     bootstrap: required(
@@ -225,10 +225,10 @@ const recipe = section(
     purpose: optional(lineShape(120), null, 'What the product is for, for somebody who has never heard of it.'),
     nodes: optional(
       shortOrLong(
-        transformShape(nodeCountShape, (count) => ({ ...nodes.blank, default: count })),
-        { ...nodes, what: 'a map' },
+        transformShape(nodeCountShape, (count) => ({ ...nodes.placeholder, default: count })),
+        { ...nodes, description: 'a map' },
       ),
-      nodes.blank,
+      nodes.placeholder,
       'The size of a new lab. Default: 3.',
     ),
     memoryMiB: optional(
@@ -237,7 +237,7 @@ const recipe = section(
       'The memory limit of a node.',
     ),
     needs: optional(
-      mapShape(enumShape(...needNames), sentenceShape, 'reasons by privilege', { most: needNames.length }),
+      mapShape(enumShape(...needNames), sentenceShape, 'reasons by privilege', { max: needNames.length }),
       [],
       'The privileges that the nodes need, each with your reason for it.',
     ),
@@ -247,7 +247,7 @@ const recipe = section(
       'The values that the user can choose when deploying a lab. All scripts get them as variables.',
     ),
     services: optional(
-      mapShape(nameShape, service, 'services by name', { most: 12 }),
+      mapShape(nameShape, service, 'services by name', { max: 12 }),
       [],
       'The server processes of a node. A service is off until a step runs `systemctl enable --now NAME`. From then on it starts with the node, and is restarted whenever it exits.',
     ),
@@ -269,7 +269,7 @@ const recipe = section(
     ),
     forget: optional(stepListShape(), [], 'The steps that run on the remaining nodes after a node is removed.'),
     actions: optional(
-      mapShape(nameShape, action, 'actions by id', { most: 40 }),
+      mapShape(nameShape, action, 'actions by id', { max: 40 }),
       [],
       'The operations that users can start from menus and the command line.',
     ),
@@ -290,7 +290,7 @@ const recipe = section(
     ),
     canary: optional(canary, null, 'The test client. Drills, proofs, experiments and the test of the recipe need it.'),
     tests: optional(
-      listShape(test, 'a list of tests', { most: 30 }),
+      listShape(test, 'a list of tests', { max: 30 }),
       [],
       'Further states that `quorate recipe test` checks.',
     ),
@@ -305,17 +305,17 @@ const recipe = section(
       'Faults specific to this product. The recipe test injects them in addition to the generic ones.',
     ),
     console: optional(
-      listShape(lineShape(300), 'a list of commands', { most: 12 }),
+      listShape(lineShape(300), 'a list of commands', { max: 12 }),
       [],
       'Commands that the side panel suggests.',
     ),
     connect: optional(
-      listShape(connection, 'a list', { most: 4 }),
+      listShape(connection, 'a list', { max: 4 }),
       [],
       "How clients on the user's machine connect to a forwarded port. The commands are shown, and never run.",
     ),
     ports: optional(
-      mapShape(portName, lineShape(24), 'names by port', { most: 20 }),
+      mapShape(portName, lineShape(24), 'names by port', { max: 20 }),
       [],
       'Names for ports other than those of the databases, shown in packet captures, e.g. `8008: REST API` or `7946/udp: Gossip`.',
     ),
@@ -327,13 +327,13 @@ const recipe = section(
           log,
         ),
         'paths by name',
-        { most: 12 },
+        { max: 12 },
       ),
       [],
       'Additional log files. The output of each service is available as a log without being listed here.',
     ),
     programs: optional(
-      listShape(program, 'a list of names', { most: 30 }),
+      listShape(program, 'a list of names', { max: 30 }),
       [],
       "The product's programs. Walkthroughs use these names to tell commands from prose.",
     ),
@@ -351,8 +351,8 @@ const recipe = section(
 
 /**
  * The schema of a whole `recipe.yaml`, which yields a `RecipeFile` with all defaults filled in. The help texts of its
- * keys become the reference manual. A map is read as a list of `[key, value]` pairs, and `blank` is a section with only
- * its defaults. The values under `set` and `with` of tests and troubles are still texts at this stage.
+ * keys become the reference manual. A map is read as a list of `[key, value]` pairs, and `placeholder` is a section
+ * with only its defaults. The values under `set` and `with` of tests and troubles are still texts at this stage.
  */
 export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (written): RecipeFile => {
   const title = written.title ?? written.name;

@@ -8,7 +8,7 @@ import { checkRecipeFile } from './check-recipe-file.ts';
 import { recipeTemplateFolder } from './new-recipe.ts';
 import { readRecipeFile } from './read-recipe-file.ts';
 
-const read = (lines: string) => readRecipeFile(recipeText(lines), { reserved: ['taken'] });
+const read = (lines: string) => readRecipeFile(recipeText(lines), { reservedNames: ['taken'] });
 const template = readFileSync(join(recipeTemplateFolder, 'recipe.yaml'), 'utf8');
 const step = '[{ title: A, run: a }]';
 const canary = 'canary: { write: a, has: b, list: c, remove: d }\nservices: { db: { run: e } }';

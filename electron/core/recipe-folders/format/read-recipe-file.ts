@@ -31,7 +31,7 @@ export interface RecipeFileResult {
 /** Options for {@link readRecipeFile}. */
 export interface ReadRecipeOptions {
   /** The names that the recipe must not have, e.g. those of built-in recipes. */
-  readonly reserved?: readonly string[];
+  readonly reservedNames?: readonly string[];
   /**
    * Further checks. They run even if there are validation errors, on a recipe with placeholders for the values that
    * could not be read.
@@ -46,7 +46,10 @@ const fileStart = { line: 1, column: 1 };
  * not throw. Existing labs store such texts in their labels, so whatever this function accepts must stay accepted.
  * Stricter checks belong in `check-recipe-file.ts`.
  */
-export function readRecipeFile(fileText: string, { reserved = [], check }: ReadRecipeOptions = {}): RecipeFileResult {
+export function readRecipeFile(
+  fileText: string,
+  { reservedNames = [], check }: ReadRecipeOptions = {},
+): RecipeFileResult {
   const text = normaliseLineEnds(fileText);
   const bytes = Buffer.byteLength(text);
   if (bytes > maxRecipeFileBytes) {
@@ -59,10 +62,10 @@ export function readRecipeFile(fileText: string, { reserved = [], check }: ReadR
   const wrongFileError = detectWrongFile(yaml);
   if (wrongFileError !== null) return toFailedResult([wrongFileError]);
   // `findings` collects the validation errors (`mistakes`) and warnings of all checks below.
-  const { value: parsed, found: findings } = checkYaml(yaml, recipeShape);
-  if (parsed === null) return toFailedResult(findings.mistakes);
+  const { value: parsed, findings } = checkYaml(yaml, recipeShape);
+  if (parsed === null) return toFailedResult(findings.errors);
   const startOfValue = 0;
-  if (reserved.includes(parsed.name))
+  if (reservedNames.includes(parsed.name))
     findings.refuse(
       ['name'],
       [`Quorate has a recipe "${parsed.name}" itself.`, `Choose another name, e.g. \`my-${parsed.name}\`.`],
@@ -73,8 +76,8 @@ export function readRecipeFile(fileText: string, { reserved = [], check }: ReadR
   const recipe = { ...parsed, tests: validateTests(parsed, findings), troubles: validateTroubles(parsed, findings) };
   check?.(recipe, findings);
   return {
-    recipe: findings.mistakes.length === 0 ? recipe : null,
-    problems: toSortedProblems(findings.mistakes),
+    recipe: findings.errors.length === 0 ? recipe : null,
+    problems: toSortedProblems(findings.errors),
     warnings: toSortedProblems(findings.warnings, 'warning'),
     locateScriptLine(path, line) {
       const scriptLines = findings.findLeaf(path)?.text.split('\n') ?? [];

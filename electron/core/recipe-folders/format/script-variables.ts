@@ -69,14 +69,15 @@ export function checkScriptVariables(
   findings: ValidationFindings,
 ): void {
   const { all: availableVariables, texts: textVariables } = listScriptVariables(script, recipe);
-  const tainted = propagateTaint(textVariables, outline.uses);
+  const tainted = propagateTaint(textVariables, outline.variableUses);
   // Code that the script loads may set any variable, so an unknown one is then only a warning.
   const sourcesOtherCode = outline.commands.some(([name]) => ['source', '.', 'eval'].includes(name?.text ?? ''));
   const reported = new Set<string>();
-  for (const { text: name, at, guarded, arithmetic } of outline.uses) {
-    if (arithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), at);
-    // `guarded` means that the use allows for an unset variable, as in `${name:-default}`.
-    if (guarded || availableVariables.includes(name) || outline.sets.has(name) || reported.has(name)) continue;
+  for (const { text: name, at, allowsUnset, isArithmetic } of outline.variableUses) {
+    if (isArithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), at);
+    // `allowsUnset` means that the use allows for an unset variable, as in `${name:-default}`.
+    if (allowsUnset || availableVariables.includes(name) || outline.assignedVariables.has(name) || reported.has(name))
+      continue;
     reported.add(name);
     const isLowerCaseName = /^[a-z]/.test(name);
     if (isLowerCaseName) {
@@ -95,7 +96,7 @@ export function checkScriptVariables(
 /** Returns these variables together with all that the script copies them to, directly or indirectly. */
 function propagateTaint(names: readonly string[], uses: readonly VariableUse[]): ReadonlySet<string> {
   const targetsBySource = new Map<string, string[]>();
-  for (const { text: source, into: target } of uses) {
+  for (const { text: source, assignedTo: target } of uses) {
     if (target !== null) targetsBySource.set(source, [...(targetsBySource.get(source) ?? []), target]);
   }
   const tainted = new Set(names);

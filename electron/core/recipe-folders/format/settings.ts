@@ -36,9 +36,9 @@ export const variableNameShape = wordShape(
 const maxInteger = 1e12;
 const valueText = transformShape(settingValue, String);
 /** The shape of `min` and `max`. They stay text until the unit of their setting is known. */
-const limitShape = { ...valueText, what: 'number', schema: { type: ['integer', 'string'] } };
+const limitShape = { ...valueText, description: 'number', schema: { type: ['integer', 'string'] } };
 const choiceValue = wordShape('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
-const choiceCountLimits = { most: 20, least: 1 } as const;
+const choiceCountLimits = { max: 20, min: 1 } as const;
 
 const settingKeys = section(
   'a setting',
@@ -80,13 +80,16 @@ function choicesShape(): YamlShape<readonly (readonly [string, string])[]> {
   const titlesByValue = mapShape(choiceValue, lineShape(60), 'a list or map', choiceCountLimits);
   return {
     ...shortOrLong(valueList, titlesByValue),
-    what: 'list or map',
+    description: 'list or map',
     read: (tree, location) => (tree.kind === 'list' ? valueList : titlesByValue).read(tree, location),
   };
 }
 
-/** A setting as written in the file, except that its limits are numbers. `keys.blank` supplies the type of each key. */
-type WrittenSetting = Omit<typeof settingKeys.blank, 'min' | 'max'> & {
+/**
+ * A setting as written in the file, except that its limits are numbers. `keys.placeholder` supplies the type of each
+ * key.
+ */
+type WrittenSetting = Omit<typeof settingKeys.placeholder, 'min' | 'max'> & {
   readonly min: number | null;
   readonly max: number | null;
 };
@@ -129,7 +132,7 @@ function toParameter(key: string, written: WrittenSetting): Parameter {
  * Checks the keys of a setting against each other: its type allows them, the required ones exist, and the default is
  * valid. `findings` collects the validation errors.
  */
-function checkSetting(written: WrittenSetting, { path, found: findings }: ValueLocation): void {
+function checkSetting(written: WrittenSetting, { path, findings }: ValueLocation): void {
   const refuse = (key: string, message: string, fix: string) =>
     findings.reportUnreadable([...path, key], findings.getPosition([...path, key]), [message, fix]);
   const { type, min, max, choices } = written;
@@ -145,36 +148,36 @@ function checkSetting(written: WrittenSetting, { path, found: findings }: ValueL
   // Allow an empty default even for a required text, since the user then has to fill it in.
   const parsed =
     type === 'text' && written.default === '' ? null : parseSettingValue(written.default, toParameter('', written));
-  if (parsed !== null && 'why' in parsed) refuse('default', `The default ${parsed.why}.`, parsed.fix);
+  if (parsed !== null && 'reason' in parsed) refuse('default', `The default ${parsed.reason}.`, parsed.fix);
 }
 
 /**
  * The shape (parser and schema) of one setting. It reads the keys, parses `min` and `max` in the setting's unit, and
  * then checks the keys against each other. The second argument is the placeholder for a setting that cannot be read,
- * and `location.found` collects the validation errors.
+ * and `location.findings` collects the validation errors.
  */
-const setting = refineShape<typeof settingKeys.blank, WrittenSetting>(
+const setting = refineShape<typeof settingKeys.placeholder, WrittenSetting>(
   settingKeys,
-  { ...settingKeys.blank, min: null, max: null },
+  { ...settingKeys.placeholder, min: null, max: null },
   (withTextLimits, location) => {
     const readLimit = (key: 'min' | 'max') => {
       const text = withTextLimits[key];
       const path = [...location.path, key];
-      if (text === null || !location.found.wasRead(path)) return null;
+      if (text === null || !location.findings.wasRead(path)) return null;
       const parsed = parseAmount(text, { unit: withTextLimits.unit ?? '', min: -maxInteger, max: maxInteger });
       if ('value' in parsed) return parsed.value;
-      refuseValue({ ...location, path }, location.found.getValuePosition(path), parsed.why, parsed.fix);
+      refuseValue({ ...location, path }, location.findings.getValuePosition(path), parsed.reason, parsed.fix);
       return null;
     };
     const written = { ...withTextLimits, min: readLimit('min'), max: readLimit('max') };
-    if (location.found.wasFullyRead(location.path)) checkSetting(written, location);
+    if (location.findings.wasFullyRead(location.path)) checkSetting(written, location);
     return written;
   },
 );
 
 /** The schema of the key `settings` of a recipe or an action. */
 export const settingDeclarationsShape: YamlShape<readonly Parameter[]> = transformShape(
-  mapShape(variableNameShape, setting, 'settings by name', { most: 30 }),
+  mapShape(variableNameShape, setting, 'settings by name', { max: 30 }),
   (all) => all.map(([key, written]) => toParameter(key, written)),
 );
 
@@ -182,8 +185,8 @@ export const settingDeclarationsShape: YamlShape<readonly Parameter[]> = transfo
 export function parseSettingValue(
   text: string,
   parameter: Parameter,
-): { readonly value: Setting } | { readonly why: string; readonly fix: string } {
-  const mustBe = (what: string, fix: string) => ({ why: `must be ${what}, not "${sanitiseInput(text)}"`, fix });
+): { readonly value: Setting } | { readonly reason: string; readonly fix: string } {
+  const mustBe = (what: string, fix: string) => ({ reason: `must be ${what}, not "${sanitiseInput(text)}"`, fix });
   switch (parameter.type) {
     case 'integer': {
       const parsed = parseAmount(text, parameter);

@@ -51,4 +51,4 @@ const step: YamlShape<FileStep> = section(
  * @param least pass 1 if the list must not be empty
  */
 export const stepListShape = (least?: 1): YamlShape<readonly FileStep[]> =>
-  listShape(step, 'a list of steps', { most: 40, ...(least && { least }) });
+  listShape(step, 'a list of steps', { max: 40, ...(least && { min: least }) });

@@ -104,7 +104,7 @@ export function convertSettingValues(
     }
     const setting = parseSettingValue(String(text), parameter);
     if ('value' in setting) return [[key, setting.value]];
-    findings.refuse([...path, key], [`\`${key}\` ${setting.why}.`, setting.fix]);
+    findings.refuse([...path, key], [`\`${key}\` ${setting.reason}.`, setting.fix]);
     return [];
   });
   return Object.fromEntries(entries);

@@ -60,7 +60,7 @@ const cause: YamlShape<FileCause> = section(
  * The schema of the key `causes` in `recipe.yaml`: the product's known error messages. The first entry that matches the
  * newest log line applies.
  */
-export const causesShape = listShape(cause, 'a list of causes', { most: 60 });
+export const causesShape = listShape(cause, 'a list of causes', { max: 60 });
 
 const roleShape = withRoleWords('leader', 'follower', 'other', 'followers', 'all');
 
@@ -96,7 +96,7 @@ const writtenFaultStep = section(
 const faultStep = refineShape(
   writtenFaultStep,
   { on: 'leader', run: '' } as FaultStep,
-  (written, { path, found: findings }): FaultStep => {
+  (written, { path, findings }): FaultStep => {
     const { on, run, user: runAs, act } = written;
     const hasExactlyOneKind = [run, written.do, act].filter((value) => value !== null).length === 1;
     if (!hasExactlyOneKind && findings.wasRead(path))
@@ -109,7 +109,7 @@ const faultStep = refineShape(
   },
 );
 
-const faultSteps = listShape(faultStep, 'a list of fault steps', { least: 1, most: 12 });
+const faultSteps = listShape(faultStep, 'a list of fault steps', { min: 1, max: 12 });
 
 const challenge = section('a challenge', {
   level: optional(
@@ -182,7 +182,7 @@ const trouble = section(
  * The schema of the key `troubles` in `recipe.yaml`: the scripted faults that a recipe declares. The values of their
  * settings are still texts at this stage.
  */
-export const troublesShape = transformShape(mapShape(nameShape, trouble, 'troubles by name', { most: 40 }), (all) =>
+export const troublesShape = transformShape(mapShape(nameShape, trouble, 'troubles by name', { max: 40 }), (all) =>
   all.map(([id, written]): Trouble => {
     const { about, says, quotes, mend } = written;
     // The warning that the trouble must cause. `Trouble` holds it as `says`.

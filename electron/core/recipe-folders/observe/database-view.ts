@@ -26,7 +26,7 @@ export interface NodeStatusReport extends NodePollResult<StatusLine> {
   readonly address: string;
   readonly failure: StatusFailure | null;
   /** The line from the service's log that best explains why the server is stopped or unresponsive. */
-  readonly logged: Quote | null;
+  readonly logQuote: Quote | null;
   /** Whether the service exits after each start, whatever the status script reports in between. */
   readonly isCrashing: boolean;
   /** Whether the node has the marker file of an established member. Null if that is not known yet. */
@@ -197,7 +197,7 @@ function describeAbsentReplica(
   nodeReport: NodeStatusReport,
   reports: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
-  const { state, report: lastStatus, failure, logged } = nodeReport;
+  const { state, report: lastStatus, failure, logQuote } = nodeReport;
   // The script's response cannot be from a working server here, so a response means that the server is stopped.
   const isStopped = nodeReport.answers || nodeReport.isCrashing;
   const kind = getAbsentKind(state, isStopped);
@@ -209,7 +209,7 @@ function describeAbsentReplica(
   // Null if the last role is not known.
   const wasLeader = lastStatus === null || lastStatus.role === 'stopped' ? null : lastStatus.role === 'leader';
   const leads = kind === 'unknown' && isFollowed ? true : wasLeader;
-  const logSuffix = logged === null ? '' : `. Its log: ${sanitiseScriptText(logged.text)}`;
+  const logSuffix = logQuote === null ? '' : `. Its log: ${sanitiseScriptText(logQuote.text)}`;
   const errorSuffix = failure === null || failure.error === '' ? '' : `: ${failure.error}`;
   const failureStatus = failure === null ? null : `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
   const stoppedStatus = `${nodeReport.isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;

@@ -28,7 +28,7 @@ export interface NodeSymptom {
   /** The error that a client or the status script received. */
   readonly error?: Quote | null;
   /** The latest poll of the node's services, with the recent lines of its logs. */
-  readonly look: ServiceReport | null;
+  readonly serviceReport: ServiceReport | null;
   /** When the node was last seen without a problem, or null if it never was. */
   readonly lastHealthyAt: number | null;
 }
@@ -122,7 +122,7 @@ const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one
  * Lists the log lines that may explain a symptom: those that are recent, from the service's current start, and from the
  * time of the problem.
  */
-function listRecentLines({ look: latestPoll, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
+function listRecentLines({ serviceReport: latestPoll, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
   if (latestPoll === null) return [];
   const serviceState = latestPoll.services.get(service ?? '');
   const isStable = serviceState !== undefined && serviceState.pid !== null && !serviceState.isCrashing;
@@ -140,7 +140,7 @@ function listRecentLines({ look: latestPoll, service, lastHealthyAt }: NodeSympt
  * - Otherwise: the most recent error in any log.
  */
 export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
-  const { look: latestPoll, service } = symptom;
+  const { serviceReport: latestPoll, service } = symptom;
   const serviceState = latestPoll?.services.get(service ?? '');
   const hasExited = serviceState !== undefined && (serviceState.pid === null || serviceState.isCrashing);
   const serviceLines = latestPoll?.lines.filter(({ file }) => file === service) ?? [];

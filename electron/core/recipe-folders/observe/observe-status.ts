@@ -62,7 +62,7 @@ class StatusWatch implements ProductWatch {
   ) {
     this.#databases = file.databases.map((database) => ({
       database,
-      sources: lab.sources((_options, node) => this.#openSource(database, node)),
+      sources: lab.openSources((_options, node) => this.#openSource(database, node)),
       leaderless: new LeaderlessTimer(),
       lag: new LagDetector(),
     }));
@@ -106,7 +106,7 @@ class StatusWatch implements ProductWatch {
       const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
       const reportedView = markMayVote(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
       const view = markUnreachableVoters(lag.mark(reportedView), hasPersisted);
-      for (const node of lag.undecided) sources.of(node)?.pollOnceMore();
+      for (const node of lag.undecided) sources.get(node)?.pollOnceMore();
       return { database, leaderless, reports, view };
     });
     // Then add the effects of the databases on each other, the results of client probes, and the warnings.
@@ -119,7 +119,14 @@ class StatusWatch implements ProductWatch {
         since === null ? managedView : { ...managedView, leaderlessSince: since },
       );
       const symptom = (node: string) => this.#symptom(database, node);
-      const facts = { lab: lab.request.name, file, view, reports, diagnosis: this.#causeMatcher, symptom };
+      const facts = {
+        lab: lab.request.name,
+        file,
+        view,
+        reports,
+        causeMatcher: this.#causeMatcher,
+        collectSymptom: symptom,
+      };
       return { database, view, reports, warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...warnings] };
     });
     const nodeNames = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
@@ -164,7 +171,7 @@ class StatusWatch implements ProductWatch {
   /** Combines the last result of a database's status script on a node with the latest poll of that node's services. */
   #buildReport(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeStatusReport {
     const { name } = node;
-    const source = sources.of(name);
+    const source = sources.get(name);
     const isRunning = node.state === 'running';
     const servicePoll = this.#servicePoller.getLatest(name);
     const { service } = database;
@@ -176,10 +183,10 @@ class StatusWatch implements ProductWatch {
       lastAnswerAt: source?.lastAnswerAt ?? null,
       report: source?.status ?? null,
       failure: isRunning ? this.#markRefusal(source?.failure ?? null) : null,
-      logged: findRelevantLogLine({
+      logQuote: findRelevantLogLine({
         node: name,
         service,
-        look: servicePoll,
+        serviceReport: servicePoll,
         lastHealthyAt: source?.lastHealthyAt ?? null,
       }),
       isCrashing: servicePoll?.services.get(service ?? '')?.isCrashing === true,
@@ -199,11 +206,11 @@ class StatusWatch implements ProductWatch {
 
   /** Collects the evidence for diagnosing a problem of a database on a node. This starts polling the node's logs. */
   #symptom({ id, service }: FileDatabase, node: string): NodeSymptom {
-    const source = this.#databases.find(({ database }) => database.id === id)?.sources.of(node);
+    const source = this.#databases.find(({ database }) => database.id === id)?.sources.get(node);
     return {
       node,
       service,
-      look: this.#servicePoller.request(node),
+      serviceReport: this.#servicePoller.request(node),
       lastHealthyAt: source?.lastHealthyAt ?? null,
     };
   }
@@ -238,7 +245,7 @@ class StatusWatch implements ProductWatch {
     const publish = () => {
       this.#cancelRoundTimer?.();
       this.#cancelRoundTimer = null;
-      this.lab.changed();
+      this.lab.reportChange();
     };
     if (change === 'roles' && this.#cancelRoundTimer === null) {
       this.#cancelRoundTimer = nodeTimers.after(roleChangeRoundMs, publish);
@@ -246,7 +253,7 @@ class StatusWatch implements ProductWatch {
     }
     if (this.#cancelRoundTimer !== null) {
       if (!this.#sources().some(({ isBusy }) => isBusy)) publish();
-    } else if (change === null) this.lab.confirmed();
+    } else if (change === null) this.lab.reportUnchanged();
     else publish();
   }
 }

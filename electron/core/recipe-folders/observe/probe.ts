@@ -37,13 +37,13 @@ export function createCanaryProber(
     getAddress: ({ node }, writes) => (chooseScript(writes) === null ? null : getAddress(node)),
     canRunOn: (node) => clientNodes.includes(node),
     explain,
-    attempt: async ({ from, address, writes, timeout }) => {
+    attempt: async ({ from, address, acceptsWrites, timeout }) => {
       const environment = {
         ...buildMemberVariables(lab.nodes.names.map((node) => [node, getAddress(node)])),
         server: address,
       };
       // The fallback `false` never runs, because a server without a script gets no address above.
-      const argv = buildScriptArgv(chooseScript(writes) ?? 'false', canary.user, timeout);
+      const argv = buildScriptArgv(chooseScript(acceptsWrites) ?? 'false', canary.user, timeout);
       const result = await lab.engine.exec(lab.nodes.findByName(from)?.id ?? '', argv, {
         timeout,
         environment,

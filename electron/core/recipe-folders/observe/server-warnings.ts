@@ -25,12 +25,12 @@ export interface DatabaseWarningFacts {
   readonly file: RecipeFile;
   readonly view: DatabaseView;
   readonly reports: readonly NodeStatusReport[];
-  readonly diagnosis: CauseMatcher;
+  readonly causeMatcher: CauseMatcher;
   /**
    * Collects the evidence about a node. Call it only for a node with a problem, because it starts polling the node's
    * logs.
    */
-  symptom(node: string): NodeSymptom;
+  collectSymptom(node: string): NodeSymptom;
 }
 
 /** A warning without its node, which {@link listServerWarnings} adds. */
@@ -52,7 +52,7 @@ export function listServerWarnings(
   const replica = findReplica(facts.view, node);
   if (replica === undefined || report.state !== 'running' || report.asking) return [];
   // Start polling the node's logs now, so that they are available when the warning is due.
-  if (!replica.answers) facts.symptom(node);
+  if (!replica.answers) facts.collectSymptom(node);
   // A server that keeps crashing alternates between stopped and unresponsive, so both states share the key `down` and
   // its delay.
   if (!replica.answers && !hasPersisted(`down ${node}`, warningDelaysMs.server)) return [];
@@ -79,10 +79,10 @@ function diagnoseMembership(
   replica: Replica,
   hasPersisted: HasPersisted,
 ): WarningDraft | null {
-  const { lab, file, view, diagnosis } = facts;
+  const { lab, file, view, causeMatcher } = facts;
   const { node } = replica;
   const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
-  const replaceAdvice = diagnosis.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
+  const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
   if (replica.foreign === true) {
     const { code, message, ...advice } = foreignWarning(lab, view, replica);
     return { code, message, ...(file.join.length === 0 ? manualAdvice : advice) };
@@ -92,7 +92,7 @@ function diagnoseMembership(
   const hasLostReplica = isMarked === true && replica.kind === 'none';
   if (!hasLostReplica) return null;
   // This comes before the delay is checked, because `symptom` starts polling the node's logs.
-  const knownAdvice = diagnosis.findKnownAdvice(facts.symptom(node));
+  const knownAdvice = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
   if (!hasPersisted(`none ${node}`, warningDelaysMs.server)) return null;
   return {
     code: 'replica/lost',
@@ -107,21 +107,21 @@ function diagnoseUnresponsive(
   { name: node, failure, isCrashing }: NodeStatusReport,
   replica: Replica,
 ): WarningDraft | null {
-  const { lab, file, view, diagnosis } = facts;
-  const symptom = facts.symptom(node);
+  const { lab, file, view, causeMatcher } = facts;
+  const symptom = facts.collectSymptom(node);
   if (isCrashing)
     return {
       code: 'replica/crashing',
       message: `${view.short} keeps crashing on ${node}.`,
-      ...diagnosis.getAdvice(symptom),
+      ...causeMatcher.getAdvice(symptom),
     };
   if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
   if (replica.kind !== 'stopped') return null;
   const message = `${view.short} is stopped on ${node}.`;
   // If the service is running, it is already trying to start the server, so look for a known cause of its failure.
-  const servicePid = symptom.look?.services.get(symptom.service ?? '')?.pid ?? null;
+  const servicePid = symptom.serviceReport?.services.get(symptom.service ?? '')?.pid ?? null;
   const isServiceRunning = servicePid !== null;
-  const knownAdvice = isServiceRunning ? diagnosis.findKnownAdvice(symptom) : null;
+  const knownAdvice = isServiceRunning ? causeMatcher.findKnownAdvice(symptom) : null;
   const quote = findRelevantLogLine(symptom);
   const startAdvice = file.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(file, node));
   return {
@@ -136,13 +136,13 @@ function diagnoseUnresponsive(
  * to restart the server or to run the script by hand.
  */
 function diagnoseScriptFailure(
-  { lab, file, view, diagnosis }: DatabaseWarningFacts,
+  { lab, file, view, causeMatcher }: DatabaseWarningFacts,
   symptom: NodeSymptom,
   failure: StatusFailure,
 ): WarningDraft {
   const { node } = symptom;
   const error = failure.error === '' ? null : { node, text: failure.error };
-  const knownAdvice = diagnosis.findKnownAdvice({ ...symptom, error });
+  const knownAdvice = causeMatcher.findKnownAdvice({ ...symptom, error });
   if (failure.isRefusal === true)
     return { code: 'status/refused', message: `${view.short} on ${node} refuses to report its state.`, ...knownAdvice };
   // If the script fails on all nodes, the script itself is the likelier cause.
@@ -185,14 +185,14 @@ function diagnoseReplication(
   replica: Replica,
   hasPersisted: HasPersisted,
 ): WarningDraft | null {
-  const { view, diagnosis } = facts;
+  const { view, causeMatcher } = facts;
   const { node } = replica;
   const { state, leader } = getQuorum(view);
   const warnIfPersistent = (code: WarningDraft['code'], message: string, delayMs: number): WarningDraft | null => {
-    const symptom = facts.symptom(node);
+    const symptom = facts.collectSymptom(node);
     if (!hasPersisted(`${code} ${node}`, delayMs)) return null;
     // If the status line has a `warning`, that becomes a warning of its own, which already carries the advice.
-    return { code, message, peers: [], ...(report?.warning === undefined ? diagnosis.getAdvice(symptom) : {}) };
+    return { code, message, peers: [], ...(report?.warning === undefined ? causeMatcher.getAdvice(symptom) : {}) };
   };
   if (hasVotes(view) && report?.role === 'learner')
     return hasPersisted(`learner ${node}`, warningDelaysMs.server)

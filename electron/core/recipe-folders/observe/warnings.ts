@@ -217,21 +217,21 @@ function listPrimaryWarnings(
  * node's log, and the `repair` that the status line names.
  */
 function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
-  const { reports, diagnosis } = facts;
+  const { reports, causeMatcher } = facts;
   return (['outage', 'warning'] as const).flatMap((field) => {
     const reporting = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
     return [...new Set(reporting.map(({ report }) => report?.[field]))].map((sentence): Warning => {
       const withSameSentence = reporting.filter(({ report }) => report?.[field] === sentence);
       const node = withSameSentence[0]?.name ?? '';
-      const adviceFromLog = diagnosis.findKnownAdvice(facts.symptom(node));
-      const adviceFromSentence = diagnosis.findAdviceForText(sentence ?? '', node);
+      const adviceFromLog = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
+      const adviceFromSentence = causeMatcher.findAdviceForText(sentence ?? '', node);
       // Prefer the advice from the log, which includes a quote, unless the reported sentence points to a different
       // cause.
       const knownAdvice =
         adviceFromSentence === null || adviceFromSentence.fix === adviceFromLog?.fix
           ? adviceFromLog
           : adviceFromSentence;
-      const repairAdvice = diagnosis.findRepairAdvice(withSameSentence[0]?.report?.repair, node);
+      const repairAdvice = causeMatcher.findRepairAdvice(withSameSentence[0]?.report?.repair, node);
       // A cause that matches the sentence takes priority over the repair that the status line names.
       return {
         code: `status/${field}`,

@@ -70,7 +70,7 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
   return [
     ...setUpSteps,
     ...before,
-    { ...planner.start(nodes), replaces: partlyJoined },
+    { ...planner.start(nodes), replacedNodes: partlyJoined },
     ...after,
     ...planner.prepare(unfinishedNodes, { ...members, all: nodes }),
     ...planner.join(unfinishedNodes, members),
@@ -109,7 +109,7 @@ export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readon
     // The checks of `join` run before the new node exists.
     ...new FileStepPlanner(lab).plan({ id: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
     ...before,
-    { ...planner.start([node]), replaces: nodesToRecreate, afterUndo: planner.commands('forget', node, members) },
+    { ...planner.start([node]), replacedNodes: nodesToRecreate, afterUndo: planner.commands('forget', node, members) },
     ...after,
     ...planner.prepare([node], withMember(members, node)),
     ...planner.join([node], members, leavesOnUndo),

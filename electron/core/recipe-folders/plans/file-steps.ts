@@ -91,7 +91,7 @@ export class FileStepPlanner {
             stdin: [step.run],
             ...(step.save === null
               ? {}
-              : { capture: { name: getCaptureName(node), secret: isSecret(step.save, ''), foreign: true } }),
+              : { capture: { name: getCaptureName(node), secret: isSecret(step.save, ''), hasUnknownFormat: true } }),
           };
         }),
       );
@@ -106,7 +106,7 @@ export class FileStepPlanner {
         ...(request.isSwitchover === true && !step.check
           ? { noWayBack: { mustFinish: true, hadNoEffect: on(firstNode, 'true') } }
           : {}),
-        explain: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
+        explainFailure: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
       });
     });
   }

@@ -30,10 +30,10 @@ export function buildActionGuard(file: RecipeFile, action: FileAction, request: 
   const unknownEffectAdvice = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
   return guardSteps('guard', {
     changes,
-    copies: new FolderReplicaComparer(file, request, isEffectUnknown),
+    comparer: new FolderReplicaComparer(file, request, isEffectUnknown),
     // A refusal quotes this action, with these settings, as the command to repeat with `force`.
     consent: getActionConsent(action.id, request, settings),
-    ...(isEffectUnknown ? { instead: unknownEffectAdvice } : {}),
+    ...(isEffectUnknown ? { advice: unknownEffectAdvice } : {}),
   });
 }
 
@@ -57,7 +57,7 @@ function listChanges(
   const promoteThisNode =
     node === null
       ? []
-      : [{ does: 'promote', database, candidate: node, except: listNodesBeyondCut(view, node) } as const];
+      : [{ does: 'promote', database, candidate: node, exceptNodes: listNodesBeyondCut(view, node) } as const];
   if (effect === 'promotes node') {
     // If some databases name this action as their `promote`, it affects only those. Otherwise it affects all.
     const promoted = file.databases.filter(({ promote }) => promote === action.id);
@@ -84,7 +84,7 @@ export function buildStartGuard(file: RecipeFile, action: string, request: Actio
     .map((database): GuardedChange => ({ does: 'start', database, node }));
   const guarded = {
     changes,
-    copies: new FolderReplicaComparer(file, request),
+    comparer: new FolderReplicaComparer(file, request),
     consent: getActionConsent(action, request),
   };
   return guardSteps('guard-start', guarded, `Check that ${node} starts with its writes`);
@@ -106,5 +106,5 @@ export function buildRemovalGuard(
     isOnlyPrimary(database, node) ? { does: 'promote', database } : { does: 'erase', database, node, isNew },
   );
   const consent = getRemovalConsent(lab);
-  return guardSteps(`guard:${node}`, { changes, copies: new FolderReplicaComparer(file, lab), consent });
+  return guardSteps(`guard:${node}`, { changes, comparer: new FolderReplicaComparer(file, lab), consent });
 }

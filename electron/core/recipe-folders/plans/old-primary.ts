@@ -53,8 +53,8 @@ export function planOldPrimaryRejoin(
   // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
   // primary, it has no writes of its own, so the guard is skipped.
   let isFollower = false;
-  // Called with the view in which the server first responds, as `tells` of that wait. Sets `isFollower`, and returns
-  // the role as the result of the wait.
+  // Called with the view in which the server first responds, as `describeResult` of that wait. Sets `isFollower`, and
+  // returns the role as the result of the wait.
   const recordRole = (current: LabView) => {
     const mainDatabase = findMainDatabaseView(file, current);
     const replica = findReplica(mainDatabase, node);
@@ -82,7 +82,7 @@ export function planOldPrimaryRejoin(
       ...waitUntil('awake', `Wait until the server of ${node} responds`, (current) =>
         respondsWithRole(findMainDatabaseView(file, current), node),
       ),
-      tells: recordRole,
+      describeResult: recordRole,
     },
     ...withWritesHeld(file, runningRequest, [...guard.map(unlessFollower), ...steps]),
     waitUntil(

@@ -139,7 +139,7 @@ describe('finish', () => {
   it('keeps a node whose turn to join had not come', async () => {
     const says = (_: string, n: number) => (n === 1 ? buildRaftStatus(1, 1, [1]) : { role: 'none' });
     const { finish } = await labOf(raft, says, { unmarked: [2, 3] });
-    expect(step(finish(), 'nodes', 'nodes').replaces).toEqual(['node-2']);
+    expect(step(finish(), 'nodes', 'nodes').replacedNodes).toEqual(['node-2']);
   });
 
   it('does not erase a node that says nothing about its mark', async () => {
@@ -199,7 +199,7 @@ describe('removing a node', () => {
     const { lab, remove } = await labOf(raft, led);
     const plan = remove('node-1');
     lab.says = (_, n) => buildRaftStatus(n, 3, [2, 3]);
-    const captured = step(plan, 'wait', 'new-leader').captures?.((await lab.readState(1000)).view) ?? {};
+    const captured = step(plan, 'wait', 'new-leader').captureValues?.((await lab.readState(1000)).view) ?? {};
     const [forget] = step(plan, 'commands', 'forget:node-1:1').chains.flat();
     expect(captured[forget?.nodeFrom ?? '']).toBe('node-3');
     expect(forget && formatCommandLine(forget, new Map(Object.entries(captured)))).toContain(' leader=node-3 ');

@@ -20,7 +20,7 @@ export function buildFolderRecoveryAction(file: RecipeFile, { steps, log }: File
     comparedByFiles: [], // No database is compared by its files alone; `copies` compares the replicas.
     // A failover manager's store describes the old members, so it is recreated instead of recovered.
     disposableDatabases: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
-    copies: (request) =>
+    createComparer: (request) =>
       mainDatabase.kind === 'majority'
         ? createLogComparer(mainDatabase.id, log)
         : new FolderReplicaComparer(file, request),

@@ -101,8 +101,8 @@ function refuseEndOfWrites(
 
 /**
  * Refuses to form the cluster again from a node that may not have the newest data, because all other nodes would then
- * adopt its data. It lists the possible losses, each with `what` would be lost and what to do `instead`: the cluster
- * still has a quorum, another replica has a higher log index, or an index is unknown.
+ * adopt its data. It lists the possible losses, each with `description` would be lost and what to do `instead`: the
+ * cluster still has a quorum, another replica has a higher log index, or an index is unknown.
  * @throws LabError 'input/invalid' if there is a possible loss, unless `force` is set
  */
 export function refuseStaleBootstrap({ id }: FileAction, request: ActionRequest): void {
@@ -113,7 +113,10 @@ export function refuseStaleBootstrap({ id }: FileAction, request: ActionRequest)
       const { short, replicas } = database;
       if (getTally(database).state === 'quorum')
         return [
-          { what: `${short} has a quorum, so ${node} would begin a second cluster`, instead: 'Let it join that one.' },
+          {
+            description: `${short} has a quorum, so ${node} would begin a second cluster`,
+            advice: 'Let it join that one.',
+          },
         ];
       const nodeIndex = findReplica(database, node)?.index ?? null;
       return replicas.flatMap(({ node: other, kind, index }) => {
@@ -121,12 +124,12 @@ export function refuseStaleBootstrap({ id }: FileAction, request: ActionRequest)
         if (other === node || kind === 'none' || isKnownNotNewer) return [];
         return nodeIndex === null || index === null
           ? {
-              what: `It is not known whether ${other} has writes that ${node} lacks`,
-              instead: 'Start all nodes first.',
+              description: `It is not known whether ${other} has writes that ${node} lacks`,
+              advice: 'Start all nodes first.',
             }
           : {
-              what: `${other} is at index ${index} of ${short}, and ${node} only at ${nodeIndex}`,
-              instead: 'Use the node with the highest index.',
+              description: `${other} is at index ${index} of ${short}, and ${node} only at ${nodeIndex}`,
+              advice: 'Use the node with the highest index.',
             };
       });
     });

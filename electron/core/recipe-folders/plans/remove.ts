@@ -49,9 +49,9 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
       requireView(lab).databases.filter((one) => !hasVotes(one)),
     ),
     ...(isMarked && !planner.skipsNode(node) ? [unmarkStep] : []),
-    ...planner.before(),
+    ...planner.planBeforeRemoval(),
     removeContainerStep(node),
-    ...planner.after(),
+    ...planner.planAfterRemoval(),
   ];
 }
 
@@ -70,7 +70,7 @@ export function planDiscardPartialMembers(
   for (const removal of removals) refuseUnsafeRemoval(file, removal);
   const guards = removals.flatMap((removal) => buildRemovalGuard(file, removal, requireView(lab).databases));
   const planner = new LeavePlanner(file, { ...lab, force: false }, nodes);
-  return { before: [...guards, ...planner.before()], after: planner.after() };
+  return { before: [...guards, ...planner.planBeforeRemoval()], after: planner.planAfterRemoval() };
 }
 
 /** Plans only the recipe's `leave` steps for a node, without removing its container. */
@@ -124,12 +124,12 @@ class LeavePlanner {
   }
 
   /** Returns the steps that run while the nodes' containers still exist. */
-  before(): readonly Step[] {
+  planBeforeRemoval(): readonly Step[] {
     return this.nodes.flatMap((node) => [...this.leave(node), ...this.#waitForSwitchover(node)]);
   }
 
   /** Returns the steps that run once the nodes' containers are gone. */
-  after(): readonly Step[] {
+  planAfterRemoval(): readonly Step[] {
     const { nodes } = this;
     return [
       ...this.#planForget(),
@@ -198,7 +198,7 @@ class LeavePlanner {
       ...waitStep('new-leader', 'Wait for a leader', (view) =>
         findMainLeader(file, view) === null ? 'there is none' : null,
       ),
-      captures: (view) => {
+      captureValues: (view) => {
         const leader = findMainLeader(file, view) ?? '';
         return {
           [leaderCaptureNames.leader]: leader,

@@ -100,7 +100,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
       items.length === 0
         ? `${node} may have data that is not replicated: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`
         : `${node} has the only copy of ${formatList(shownItems)}`;
-    return { what, instead: 'Save it first, or store it so that it is replicated.' };
+    return { description: what, advice: 'Save it first, or store it so that it is replicated.' };
   }
 
   async isEmpty(operator: Operator, database: DatabaseView, node: string): Promise<boolean> {
@@ -118,8 +118,8 @@ export class FolderReplicaComparer implements ReplicaComparer {
     const isSaved = await this.#createTestWrite(database)?.changesFile(operator, node, users);
     if (isSaved !== false) return null; // Either the write has changed a file, or no test write was possible.
     return {
-      what: `${database.short} on ${node} keeps its writes only in memory, so it would start again without any of them`,
-      instead: 'Let it store them on disk first.',
+      description: `${database.short} on ${node} keeps its writes only in memory, so it would start again without any of them`,
+      advice: 'Let it store them on disk first.',
     };
   }
 

@@ -30,7 +30,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
     product: file.databases[0]?.title ?? file.title,
     previous: from,
     current: to,
-    other: { is: 'previous', image },
+    secondImage: { version: 'previous', image },
     help: `Installs ${to} in the running node, and restarts its servers.`,
     install,
     caution: ({ view, node }, nodesWithOldVersion) => {
@@ -52,7 +52,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, imag
       const members = withMember(getStepMembers(file, view), node);
       const guardOptions = {
         changes,
-        copies: new FolderReplicaComparer(file, request),
+        comparer: new FolderReplicaComparer(file, request),
         consent: getActionConsent(upgradeId, request),
       };
       const steps = new FileStepPlanner(request).plan({

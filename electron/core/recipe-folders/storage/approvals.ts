@@ -19,12 +19,12 @@ export interface RecipePermissions {
    * The extent of the approval. `nodes` allows only creating nodes from an existing image. It applies if the user has
    * seen only the recipe.yaml from a lab's labels, and not the Dockerfile.
    */
-  readonly may: 'nothing' | 'nodes' | 'all';
+  readonly extent: 'nothing' | 'nodes' | 'all';
   /**
    * The needs (privileges that the recipe requests for its nodes) that weaken host isolation and that the user has
    * explicitly allowed.
    */
-  readonly allowed: readonly string[];
+  readonly allowedNeeds: readonly string[];
   /** Whether the version must be stored again: it is new in a trusted folder, or its folder has moved. */
   readonly isUnrecorded?: boolean;
 }
@@ -44,7 +44,7 @@ export class RecipeApprovals {
   /** Returns what a version may do, from its approval or from the trust in its folder. */
   getPermissions(version: CompiledVersion): RecipePermissions {
     const needs = listNeeds(version);
-    if (this.versions.isShipped(version)) return { may: 'all', allowed: needs };
+    if (this.versions.isShipped(version)) return { extent: 'all', allowedNeeds: needs };
     const { approvals, trusted } = this.versions.approvalStore.records();
     const approval = approvals.find(({ hash }) => hash === version.hash);
     const trust = trusted.find(
@@ -56,10 +56,14 @@ export class RecipeApprovals {
     const allowed = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
     const currentFolder = this.versions.findFolder(version);
     const isMoved = currentFolder !== undefined && currentFolder !== approval?.folder;
-    if (approval !== undefined && approval.partial !== true) return { may: 'all', allowed, isUnrecorded: isMoved };
-    if (trust !== undefined) return { may: 'all', allowed, isUnrecorded: true };
+    if (approval !== undefined && approval.partial !== true)
+      return { extent: 'all', allowedNeeds: allowed, isUnrecorded: isMoved };
+    if (trust !== undefined) return { extent: 'all', allowedNeeds: allowed, isUnrecorded: true };
     // A partial approval covers only recipe.yaml. Once all files are available, the user has to review them.
-    return { may: approval === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
+    return {
+      extent: approval === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes',
+      allowedNeeds: allowed,
+    };
   }
 
   /**
@@ -87,7 +91,7 @@ export class RecipeApprovals {
     const wouldHideShippedRecipe =
       add === true &&
       this.versions.shippedNames().includes(file.name) &&
-      this.versions.findByName(file.name) === this.versions.shipped(file.name);
+      this.versions.findByName(file.name) === this.versions.findShipped(file.name);
     if (wouldHideShippedRecipe)
       throw refuse(
         'name',
@@ -110,7 +114,7 @@ export class RecipeApprovals {
         `The files of this version of ${file.name} have changed or are gone.`,
         'Open its folder again.',
       );
-    const allowed = [...new Set([...this.getPermissions(version).allowed, ...allow])].filter((need) =>
+    const allowed = [...new Set([...this.getPermissions(version).allowedNeeds, ...allow])].filter((need) =>
       hostNeeds.includes(need),
     );
     const approval = {
@@ -160,12 +164,14 @@ export class RecipeApprovals {
     );
     if (isOwnLab) return;
     const version = this.versions.getLabVersion(request.recipe, hash, labNetworks);
-    const { may, allowed, isUnrecorded } = this.getPermissions(version);
-    if (may === 'nothing') throw unapprovedError(version);
+    const { extent, allowedNeeds, isUnrecorded } = this.getPermissions(version);
+    if (extent === 'nothing') throw unapprovedError(version);
     // A virtual machine has its own kernel, so its privileges cannot affect the host.
     const isVirtual = (node: NodeSpec) => usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);
     const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
-    const unallowedNeeds = [...new Set(needs)].filter((need) => weakensHostIsolation(need) && !allowed.includes(need));
+    const unallowedNeeds = [...new Set(needs)].filter(
+      (need) => weakensHostIsolation(need) && !allowedNeeds.includes(need),
+    );
     if (unallowedNeeds.length > 0)
       throw new LabError(
         'input/unapproved',
@@ -189,7 +195,7 @@ export class RecipeApprovals {
    */
   getFilesToBuild(name: string, build: string): readonly TarFile[] {
     const { approvalStore } = this.versions;
-    const shipped = this.versions.shipped(name);
+    const shipped = this.versions.findShipped(name);
     const matchingApprovals = approvalStore
       .records()
       .approvals.filter((one) => one.build === build && one.partial !== true);

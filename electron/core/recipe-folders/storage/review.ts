@@ -28,7 +28,7 @@ export function buildRecipeReview(
   const { hash, file, manifest } = version;
   const getFiles = (one: CompiledVersion) => versions.files(one)?.map(convertWindowsScript) ?? null;
   const files = getFiles(version);
-  const { may, allowed } = approvals.getPermissions(version);
+  const { extent, allowedNeeds } = approvals.getPermissions(version);
   const otherApprovals = versions.approvalStore
     .records()
     .approvals.filter((one) => one.name === file.name && one.hash !== hash);
@@ -43,7 +43,7 @@ export function buildRecipeReview(
     name: file.name,
     title: file.title,
     summary: file.summary,
-    approved: may !== 'nothing',
+    approved: extent !== 'nothing',
     files: reviewFiles(
       files ?? [{ path: 'recipe.yaml', content: Buffer.from(manifest.text), mode: 0o644 }],
       earlierFiles,
@@ -53,7 +53,7 @@ export function buildRecipeReview(
     privileges: explainNeeds(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))).map(
       (privilege) => ({
         ...privilege,
-        ...(privilege.level === 'host' && allowed.includes(privilege.need) ? { allowed: true } : {}),
+        ...(privilege.level === 'host' && allowedNeeds.includes(privilege.need) ? { allowed: true } : {}),
         ...(hadNeed(privilege.need) ? {} : { isNew: true }),
       }),
     ),

@@ -23,7 +23,7 @@ export class RecipeTestResults {
     file: string,
     private readonly approvals: Pick<ApprovalStore, 'records'>,
   ) {
-    this.#lines = new ResultLines(file, { schema: storedTest, most: maxTestResults, keyOf: ({ hash }) => hash });
+    this.#lines = new ResultLines(file, { schema: storedTest, maxCount: maxTestResults, keyOf: ({ hash }) => hash });
   }
 
   find(hash: string): RecipeTestResult | undefined {

@@ -75,11 +75,11 @@ export class RecipeFolderVersions {
    */
   findByName(name: string): CompiledVersion | undefined {
     const added = this.approvalStore.records().approvals.find((one) => one.added && one.name === name);
-    return added === undefined ? this.shipped(name) : this.findByHash(added.hash);
+    return added === undefined ? this.findShipped(name) : this.findByHash(added.hash);
   }
 
   /** Returns the shipped version of a recipe, if there is one. @throws LabError 'internal' if it is invalid */
-  shipped(name: string): CompiledVersion | undefined {
+  findShipped(name: string): CompiledVersion | undefined {
     if (this.resources === null || !this.shippedNames().includes(name)) return undefined;
     const known = this.#shippedByName.get(name);
     if (known !== undefined) return known;
@@ -93,7 +93,7 @@ export class RecipeFolderVersions {
   }
 
   isShipped({ hash, file }: CompiledVersion): boolean {
-    return this.shipped(file.name)?.hash === hash;
+    return this.findShipped(file.name)?.hash === hash;
   }
 
   /** Finds a version that this process has seen, or that is stored with an approval. */
@@ -125,7 +125,7 @@ export class RecipeFolderVersions {
       const [problem] = compiled?.problems ?? [];
       if (problem !== undefined)
         throw refuse(formatProblem(problem), 'Another version of Quorate may have deployed it.');
-      version = compiled?.version ?? this.findByHash(hash) ?? this.shipped(name);
+      version = compiled?.version ?? this.findByHash(hash) ?? this.findShipped(name);
     }
     if (version?.hash === hash && version.file.name === name) return version;
     throw refuse(
@@ -234,7 +234,7 @@ export class RecipeFolderVersions {
    */
   #chooseReader(name: string, manifest: RecipeManifest): RecipeTextReader {
     const { resources } = this;
-    const current = supersededVersionHashes.includes(computeVersionHash(manifest)) ? this.shipped(name) : undefined;
+    const current = supersededVersionHashes.includes(computeVersionHash(manifest)) ? this.findShipped(name) : undefined;
     if (current === undefined || resources === null) return readRecipeCached;
     return (text) => {
       const old = readRecipeCached(text);
@@ -244,7 +244,7 @@ export class RecipeFolderVersions {
   }
 
   #compileWithAllChecks(files: FolderFiles): CompileResult {
-    return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reserved: this.reserved })));
+    return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reservedNames: this.reserved })));
   }
 
   /** Registers a compiled version. If its hash is already known, the result has the known object instead. */

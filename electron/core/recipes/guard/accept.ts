@@ -15,9 +15,9 @@ export function acceptLosses(
   instead: string | null,
 ): string | null {
   if (losses.length === 0) return null;
-  const sentences = [...new Set(losses.map(({ what }) => `${what}.`))].join(' ');
+  const sentences = [...new Set(losses.map(({ description }) => `${description}.`))].join(' ');
   if (force) return `Lost by force: ${sentences}`;
-  const advice = instead ?? [...new Set(losses.map((loss) => loss.instead))].join(' ');
+  const advice = instead ?? [...new Set(losses.map((loss) => loss.advice))].join(' ');
   throw new LabError('input/invalid', `Data would be lost. ${sentences}`, {
     reason: 'loses-data',
     fix: howToForce === null ? advice : `${advice} To accept the loss: ${howToForce}`,

@@ -17,7 +17,7 @@ type DatabaseChange = { readonly database: DatabaseView } & (
       /** The node to promote. If missing, it can be any that the failover manager or the administrator chooses. */
       readonly candidate?: string;
       /** Nodes that keep their replica and role, because they are on the other side of a partition. */
-      readonly except?: readonly string[];
+      readonly exceptNodes?: readonly string[];
       /**
        * Set if faults can take the best replica away before the promotion. Every other replica then has to be up to
        * date, too.
@@ -31,10 +31,10 @@ type DatabaseChange = { readonly database: DatabaseView } & (
   | { readonly does: 'erase'; readonly node: string; readonly isNew?: boolean }
   /**
    * The server on this node is killed.
-   * `returnsAsItWas`: the server restarts in its old role, either because no other replica has taken over yet, or
+   * `restartsInOldRole`: the server restarts in its old role, either because no other replica has taken over yet, or
    * because all replicas restart.
    */
-  | { readonly does: 'crash'; readonly node: string; readonly returnsAsItWas: boolean }
+  | { readonly does: 'crash'; readonly node: string; readonly restartsInOldRole: boolean }
   /**
    * The primary on this node loses its role, or is woken as a follower after it was replaced. This change only covers
    * data that is never replicated; a separate change compares the commits.

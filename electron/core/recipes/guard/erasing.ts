@@ -27,7 +27,7 @@ export async function findEraseLosses(
   const { short } = database;
   const saveAdvice = `Save what you need from ${node} first.`;
   // A loss says what is lost (`what`), and how to avoid that (`instead`).
-  const asLosses = (what: string, instead = saveAdvice) => [{ what, instead }];
+  const asLosses = (what: string, instead = saveAdvice) => [{ description: what, advice: instead }];
   const foreignClusterMessage = `${node} is in another cluster of ${short} than the other nodes, which lack all its writes`;
   // In a quorum-based database the majority has every acknowledged write, unless this replica belongs to another
   // cluster.
@@ -36,9 +36,9 @@ export async function findEraseLosses(
     .leaders.filter((leader) => leader !== node)
     .flatMap((leader) => findReplica(database, leader) ?? []);
   const [primary] = otherPrimaries;
-  // `comparer.compares` is only set if the recipe can compare any two replicas. Otherwise it can only compare a replica
+  // `comparer.scope` is only set if the recipe can compare any two replicas. Otherwise it can only compare a replica
   // with the primary, so there must be exactly one primary.
-  if (comparer.compares === undefined && otherPrimaries.length !== 1) {
+  if (comparer.scope === undefined && otherPrimaries.length !== 1) {
     const why =
       primary === undefined
         ? `No other node is ${getRolePhrases(database).theActive} of ${short}`
@@ -61,7 +61,7 @@ export async function findEraseLosses(
   if (await hasNoUniqueWrites(operator, database, replica, primary, comparer)) return unreplicated;
   // The replica may have unique writes, so look for another one that has them all.
   const followers = database.replicas.filter((one) => one !== replica && one.answers && one.leads === false);
-  const survivors = [...otherPrimaries, ...(comparer.compares === undefined ? [] : followers)].map((one) => one.node);
+  const survivors = [...otherPrimaries, ...(comparer.scope === undefined ? [] : followers)].map((one) => one.node);
   const [survivor] = survivors;
   if (survivor === undefined)
     return [
@@ -73,7 +73,7 @@ export async function findEraseLosses(
     ];
   // `gone`: the node is not running. `frozen`: the node is paused.
   const isNodeRunning = replica.kind !== 'gone' && replica.kind !== 'frozen';
-  const canCompareFiles = isNodeRunning && comparer.compares === 'running nodes';
+  const canCompareFiles = isNodeRunning && comparer.scope === 'running nodes';
   if (!replica.answers && !canCompareFiles)
     return [
       ...asLosses(

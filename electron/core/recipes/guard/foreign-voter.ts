@@ -17,7 +17,7 @@ export function foreignVoterGuardSteps(lab: Pick<LabContext, 'request' | 'view'>
     .map((database) => ({ does: 'erase', database, node }) as const);
   return guardSteps(`foreign:${node}`, {
     changes,
-    copies: undefined,
+    comparer: undefined,
     consent: getRemovalConsent(lab),
   });
 }

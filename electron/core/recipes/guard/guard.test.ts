@@ -71,8 +71,8 @@ describe('a start', () => {
 
   it('is refused for a node that would take over at once, even if it is new or only resumed', async () => {
     const takesOver: ReplicaComparer['findTakeoverLoss'] = async (_, { source, survivor }) => ({
-      what: `${survivor} replaces ${source}`,
-      instead: 'Do not.',
+      description: `${survivor} replaces ${source}`,
+      advice: 'Do not.',
     });
     const database = activeBackup(['active', 'silent']);
     expect(await start(database, { findTakeoverLoss: takesOver }, 'node-2', true)).toContain('node-2 replaces node-1');
@@ -84,7 +84,7 @@ describe('a start', () => {
 describe('a node that a manager prefers', () => {
   const beats = (...sources: readonly string[]): Partial<ReplicaComparer> => ({
     findTakeoverLoss: async (_, { source, survivor }) =>
-      sources.includes(source) ? { what: `${survivor} replaces ${source}`, instead: 'Do not.' } : null,
+      sources.includes(source) ? { description: `${survivor} replaces ${source}`, advice: 'Do not.' } : null,
   });
 
   it('is not reunited with a primary that it would replace', async () => {
@@ -172,15 +172,15 @@ describe('erasing a copy', () => {
   it('without a primary passes if the product can show that another follower has everything', async () => {
     const lost = ['dead', 'backup', 'backup', 'backup'] as const;
     expect(await erase(lost, 'node-2', keptBy('node-4'))).toContain('node-2 may have the newest copy');
-    expect(await erase(lost, 'node-2', { ...keptBy('node-4'), compares: 'servers' })).toBeNull();
-    expect(await erase(lost, 'node-2', { ...keptBy('none'), compares: 'servers' })).toContain('node-3 lacks rows');
-    expect(await erase(['dead', 'backup'], 'node-2', { compares: 'servers' })).toContain('may have the only copy');
+    expect(await erase(lost, 'node-2', { ...keptBy('node-4'), scope: 'servers' })).toBeNull();
+    expect(await erase(lost, 'node-2', { ...keptBy('none'), scope: 'servers' })).toContain('node-3 lacks rows');
+    expect(await erase(['dead', 'backup'], 'node-2', { scope: 'servers' })).toContain('may have the only copy');
   });
 
   it('compares a stopped server only if the product reads its files, and never a node that has ended', async () => {
-    const copies = { ...keptBy('node-2'), compares: 'running nodes' } as const;
+    const copies = { ...keptBy('node-2'), scope: 'running nodes' } as const;
     expect(await erase(['stopped', 'active'], 'node-1', copies)).toBeNull();
-    expect(await erase(['stopped', 'active'], 'node-1', { ...copies, compares: 'servers' })).toContain('is unknown');
+    expect(await erase(['stopped', 'active'], 'node-1', { ...copies, scope: 'servers' })).toContain('is unknown');
     expect(await erase(['dead', 'active'], 'node-1', copies)).toContain('node-1 is not running, so it is unknown');
   });
 
@@ -201,7 +201,7 @@ describe('the guard', () => {
   const replace = (survivor: string): GuardedChange => ({ does: 'replace', database, source: 'node-1', survivor });
   const asked = {
     changes: [replace('node-2'), replace('node-3')],
-    copies: stubStaleReplicas('node-3'),
+    comparer: stubStaleReplicas('node-3'),
     consent: noConsent,
   };
 
@@ -217,14 +217,16 @@ describe('the guard', () => {
   });
 
   it('prefers the advice of the product, which can depend on the changes that lose writes', async () => {
-    await expect(runGuard(unusedOperator, { ...asked, instead: 'Wait.' })).rejects.toMatchObject({ fix: 'Wait.' });
+    await expect(runGuard(unusedOperator, { ...asked, advice: 'Wait.' })).rejects.toMatchObject({ fix: 'Wait.' });
     const instead = (losing: readonly GuardedChange[]) => `Leave out ${losing.length}.`;
-    await expect(runGuard(unusedOperator, { ...asked, instead })).rejects.toMatchObject({ fix: 'Leave out 1.' });
+    await expect(runGuard(unusedOperator, { ...asked, advice: instead })).rejects.toMatchObject({
+      fix: 'Leave out 1.',
+    });
   });
 
   it('reports the outcome in its step, and takes no replica for current that it cannot compare', async () => {
     const forced = (copies: ReplicaComparer | undefined) =>
-      guardSteps('guard', { ...asked, copies, consent: { force: true, howToForce: null } })[0]?.run(
+      guardSteps('guard', { ...asked, comparer: copies, consent: { force: true, howToForce: null } })[0]?.run(
         unusedOperator,
         {} as StepTaskContext,
       );
@@ -252,8 +254,8 @@ describe('the guard', () => {
 
   it.for<[string, GuardedChange]>([
     ['node-1 has a table.', { does: 'demote', database, node: 'node-1' }],
-    ['node-1 has a table.', { does: 'crash', database, node: 'node-1', returnsAsItWas: false }],
-    ['node-1 has a table. node-1 saves nothing.', { does: 'crash', database, node: 'node-1', returnsAsItWas: true }],
+    ['node-1 has a table.', { does: 'crash', database, node: 'node-1', restartsInOldRole: false }],
+    ['node-1 has a table. node-1 saves nothing.', { does: 'crash', database, node: 'node-1', restartsInOldRole: true }],
     ['node-1 has an instance.', { does: 'remove', node: 'node-1' }],
   ])('counts what is not replicated: %s', async ([lost, change]) => {
     const stored: ReplicaComparer['findNodeLocalData'] = (_, node) =>
@@ -273,7 +275,7 @@ describe('the guard', () => {
       const copies = {
         ...fallbackComparer,
         explainEmptyStart: async () => 'Empty',
-        findTakeoverLoss: async () => ({ what: 'All', instead: '' }),
+        findTakeoverLoss: async () => ({ description: 'All', advice: '' }),
       };
       for (const node of ['node-1', 'node-2'])
         expect(

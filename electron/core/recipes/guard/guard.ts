@@ -18,13 +18,13 @@ export interface GuardRequest {
    * The recipe's comparer, which tells whether one replica has the writes of another. Without a comparer, no replica
    * counts as up to date.
    */
-  readonly copies: ReplicaComparer | undefined;
+  readonly comparer: ReplicaComparer | undefined;
   readonly consent: LossConsent;
   /**
    * A sentence that says how to keep the writes, if the recipe has better advice than the guard. A function gets the
    * changes that would lose data.
    */
-  readonly instead?: string | ((lossyChanges: readonly GuardedChange[]) => string | null);
+  readonly advice?: string | ((lossyChanges: readonly GuardedChange[]) => string | null);
 }
 
 /** The comparer for recipes that cannot compare replicas. It reports every pair as possibly different. */
@@ -41,7 +41,7 @@ export const fallbackComparer: ReplicaComparer = {
  */
 export async function runGuard(
   operator: Operator,
-  { changes, copies: comparer, consent, instead }: GuardRequest,
+  { changes, comparer, consent, advice: instead }: GuardRequest,
 ): Promise<string | null> {
   const losses: DataLoss[] = [];
   const lossyChanges: GuardedChange[] = [];
@@ -111,15 +111,17 @@ async function findLosses(
     case 'remove':
       return toLossList(await comparer.findNodeLocalData?.(operator, change.node));
     case 'crash': {
-      const { database, node, returnsAsItWas } = change;
+      const { database, node, restartsInOldRole } = change;
       const unreplicated = await comparer.findUnreplicatedData?.(operator, database, node);
       // A server that restarts in its old role also loses the data that it only had in memory.
-      const unsaved = returnsAsItWas ? await comparer.findUnsavedData?.(operator, database, node) : null;
+      const unsaved = restartsInOldRole ? await comparer.findUnsavedData?.(operator, database, node) : null;
       return [...toLossList(unreplicated), ...toLossList(unsaved)];
     }
     case 'replace': {
       const missingWrites = await comparer.findMissingWrites(operator, change);
-      return missingWrites === null ? [] : [{ what: missingWrites, instead: `Save them on ${change.source} first.` }];
+      return missingWrites === null
+        ? []
+        : [{ description: missingWrites, advice: `Save them on ${change.source} first.` }];
     }
     default:
       return assertNever(change);

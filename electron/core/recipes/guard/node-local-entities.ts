@@ -29,7 +29,9 @@ export function guardNodeLocalEntities(
       : [`${names.length} ${plural(names.length, kind, `${kind}s`)} (${names.join(', ')})`];
   });
   const losses =
-    descriptions.length === 0 ? [] : [{ what: `${node} has the only copy of ${formatList(descriptions)}`, instead }];
+    descriptions.length === 0
+      ? []
+      : [{ description: `${node} has the only copy of ${formatList(descriptions)}`, advice: instead }];
   const lossReport = acceptLosses(losses, consent, null);
   return lossReport === null
     ? []

@@ -46,9 +46,11 @@ it('compares with the other backups if the primary is down or beyond a partition
   expect(await promote(activeBackup(['dead', 'backup', 'backup', 'silent']), stubStaleReplicas('node-2'), second)).toBe(
     refusal,
   );
-  expect(await promote(twoBackups(), stubStaleReplicas('node-2'), { ...second, except: ['node-1'] })).toBe(refusal);
+  expect(await promote(twoBackups(), stubStaleReplicas('node-2'), { ...second, exceptNodes: ['node-1'] })).toBe(
+    refusal,
+  );
   expect(
-    await promote(twoBackups(), stubStaleReplicas('node-2'), { ...second, except: ['node-1', 'node-3'] }),
+    await promote(twoBackups(), stubStaleReplicas('node-2'), { ...second, exceptNodes: ['node-1', 'node-3'] }),
   ).toBeNull();
 });
 

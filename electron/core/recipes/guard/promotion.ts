@@ -25,12 +25,12 @@ export async function findPromotionLosses(
   change: Promotion,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  // `except` lists the nodes on the other side of a partition. `afterFaults` is set if faults can take the best replica
-  // away first.
-  const { database, candidate: requestedNode, except = [], afterFaults } = change;
+  // `exceptNodes` lists the nodes on the other side of a partition. `afterFaults` is set if faults can take the best
+  // replica away first.
+  const { database, candidate: requestedNode, exceptNodes = [], afterFaults } = change;
   if (hasVotes(database)) return [];
-  const reachable = database.replicas.filter(({ node }) => !except.includes(node));
-  const primaries = getTally(database).leaders.filter((node) => node !== requestedNode && !except.includes(node));
+  const reachable = database.replicas.filter(({ node }) => !exceptNodes.includes(node));
+  const primaries = getTally(database).leaders.filter((node) => node !== requestedNode && !exceptNodes.includes(node));
   const candidates =
     requestedNode === undefined
       ? listPromotableReplicas(database)
@@ -94,8 +94,8 @@ async function findCandidateLosses(
   if (!candidate.answers)
     return [
       {
-        what: `${subject} does not respond, so it is unknown which writes of ${database.short} it has`,
-        instead: repairAdvice,
+        description: `${subject} does not respond, so it is unknown which writes of ${database.short} it has`,
+        advice: repairAdvice,
       },
     ];
   // A follower has nothing that its primary lacks, so the other standbys are only compared if there is no primary.
@@ -106,14 +106,17 @@ async function findCandidateLosses(
   for (const source of primaries.length > 0 ? primaries : otherStandbys) {
     const what = await comparer.findMissingWrites(operator, { database, source, survivor: candidateNode });
     if (what !== null)
-      losses.push({ what, instead: primaries.length > 0 ? repairAdvice : `Promote the node with the newest copy.` });
+      losses.push({
+        description: what,
+        advice: primaries.length > 0 ? repairAdvice : `Promote the node with the newest copy.`,
+      });
   }
   // A candidate that does not replicate is unsafe even if it is up to date, because the primary keeps accepting writes.
   const notReplicatingReason = primaries.length === 0 ? null : explainNotReplicating(candidate, database);
   if (notReplicatingReason === null) return losses;
   const meanwhile = losses.length === 0 ? ', so it would lack the writes that arrive meanwhile' : '';
   return [
-    { what: `${subject} does not replicate (${notReplicatingReason})${meanwhile}`, instead: repairAdvice },
+    { description: `${subject} does not replicate (${notReplicatingReason})${meanwhile}`, advice: repairAdvice },
     ...losses,
   ];
 }
@@ -152,8 +155,8 @@ function findUnresponsivePrimaryLosses(
   const thePrimary = getRolePhrases(database).theActive.replace('t', 'T');
   return [
     {
-      what: `${thePrimary} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
-      instead: `Bring ${formatList(nodes)} back first.`,
+      description: `${thePrimary} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
+      advice: `Bring ${formatList(nodes)} back first.`,
     },
   ];
 }

@@ -14,9 +14,9 @@ export interface ReplicaPair {
 /** Data that a change would lose. */
 export interface DataLoss {
   /** What is lost and how much, in a sentence without its full stop. */
-  readonly what: string;
+  readonly description: string;
   /** A sentence that says how to avoid the loss. */
-  readonly instead: string;
+  readonly advice: string;
 }
 
 /**
@@ -35,7 +35,7 @@ export interface ReplicaComparer {
    * - `running nodes`: also the replicas of stopped servers, if their nodes are running.
    * If this is unset, a replica that is to be erased is only compared with the single primary.
    */
-  readonly compares?: 'servers' | 'running nodes';
+  readonly scope?: 'servers' | 'running nodes';
   /**
    * Whether a replica is known to be empty, or to have only what the primary has sent. If this is missing, the guard
    * decides from the observed roles and terms.

@@ -56,8 +56,8 @@ async function findPendingFailoverLoss(
   const why = (await comparer.explainPendingFailover?.(operator, database, primary)) ?? null;
   if (why === null) return null;
   return {
-    what: `${primary} is ${getRolePhrases(database).theActive}, but ${why}. ${node} could be promoted without the writes that it has missed`,
-    instead: `Repair ${primary} first.`,
+    description: `${primary} is ${getRolePhrases(database).theActive}, but ${why}. ${node} could be promoted without the writes that it has missed`,
+    advice: `Repair ${primary} first.`,
   };
 }
 
@@ -85,7 +85,10 @@ export async function findTakeoverLosses(
     // displace every one of them.
     if (firstLoss == null || lossesBySource.includes(null)) return [];
     return [
-      { ...firstLoss, what: `${returningNode} can lose its role, and would come back by itself. ${firstLoss.what}` },
+      {
+        ...firstLoss,
+        description: `${returningNode} can lose its role, and would come back by itself. ${firstLoss.description}`,
+      },
     ];
   }
   const { leaders } = getTally(database);
@@ -101,7 +104,7 @@ export async function findTakeoverLosses(
     const loss = await findLossAgainst(node);
     if (loss === null) continue;
     const advice = `Bring the other nodes back without ${returningNode}, so that ${node} takes the writes again.`;
-    return [{ ...loss, instead: `${advice} ${loss.instead}` }];
+    return [{ ...loss, advice: `${advice} ${loss.advice}` }];
   }
   return [];
 }
@@ -115,8 +118,8 @@ async function findRestartLoss(
   const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
   if (emptyStartReason === null) return (await comparer.findUnsavedData?.(operator, database, node)) ?? null;
   return {
-    what: `${emptyStartReason}, so it would start again without its writes`,
-    instead: 'Let it store them on disk first.',
+    description: `${emptyStartReason}, so it would start again without its writes`,
+    advice: 'Let it store them on disk first.',
   };
 }
 
@@ -146,16 +149,16 @@ async function findLossOnFollowers(
   // side effect of the user's request (`isImplied`).
   if (change.isImplied && comparer.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
     return {
-      what: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
-      instead: `If you know that it does, start ${node} first.`,
+      description: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
+      advice: `If you know that it does, start ${node} first.`,
     };
   const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
   if (emptyStartReason === null) return null;
   const { backup, theActive } = getRolePhrases(database);
   if (followers.length > 0)
     return {
-      what: `${emptyStartReason}, so ${formatNodes(followers)} would lose all rows`,
-      instead:
+      description: `${emptyStartReason}, so ${formatNodes(followers)} would lose all rows`,
+      advice:
         database.promotedBy === undefined
           ? `Promote a ${backup} instead.`
           : `Wait until ${database.promotedBy} has promoted a ${backup}. Repair it first if it cannot.`,
@@ -163,8 +166,8 @@ async function findLossOnFollowers(
   const replicasWithData = await listReplicasWithData(operator, change, others, comparer);
   if (replicasWithData.length === 0) return null;
   return {
-    what: `${emptyStartReason}, so ${formatNodes(replicasWithData)} would lose all rows if it is ${theActive}`,
-    instead: `Bring ${formatNodes(replicasWithData)} back first.`,
+    description: `${emptyStartReason}, so ${formatNodes(replicasWithData)} would lose all rows if it is ${theActive}`,
+    advice: `Bring ${formatNodes(replicasWithData)} back first.`,
   };
 }
 

@@ -69,7 +69,7 @@ async function findMemoryOnlyData(
 ): Promise<DataLoss | null> {
   const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, replica.node)) ?? null;
   if (emptyStartReason !== null)
-    return { what: `${emptyStartReason}, so they end with it`, instead: 'Let it store them on disk first.' };
+    return { description: `${emptyStartReason}, so they end with it`, advice: 'Let it store them on disk first.' };
   // Persistence can be turned off at runtime without changing any file. Only a test write reveals that, and only a
   // primary accepts one.
   return replica.answers && replica.leads === true
@@ -95,7 +95,7 @@ async function findLossesOnSurvivors(
   if (survivors.length === 0) return null;
   if (!replica.answers) {
     const what = `It does not respond, so it is unknown which of its writes the others lack`;
-    return wasPrimary(database, replica) ? [{ what, instead: `Bring ${replica.node} back first.` }] : [];
+    return wasPrimary(database, replica) ? [{ description: what, advice: `Bring ${replica.node} back first.` }] : [];
   }
   const candidates = listPromotableReplicas(database).filter(({ node }) => !nodes.includes(node));
   if (replica.leads === true && database.promotedBy !== undefined && candidates.length > 0) {
@@ -108,5 +108,5 @@ async function findLossesOnSurvivors(
   }
   const survivorNodes = survivors.map(({ node }) => node);
   const what = await findWritesMissingFromAll(operator, { database, source: replica.node }, survivorNodes, comparer);
-  return what === null ? [] : [{ what, instead: 'Or repair the replication.' }];
+  return what === null ? [] : [{ description: what, advice: 'Or repair the replication.' }];
 }

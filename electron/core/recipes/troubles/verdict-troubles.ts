@@ -69,15 +69,15 @@ interface MarginTrouble extends Staging {
   /** The warning that names the cause. If unset, no warning may blame a server. */
   readonly warning?: WarningCode;
   /** Other warnings that are allowed, because they are true at least for a moment. */
-  readonly also?: readonly WarningCode[];
+  readonly allowedWarnings?: readonly WarningCode[];
 }
 
 /** Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. */
-export function marginTrouble({ margin, warning, also = [], ...staging }: MarginTrouble): Trouble {
-  const invariants = [noOtherCause([warning ?? [], also].flat())];
+export function marginTrouble({ margin, warning, allowedWarnings = [], ...staging }: MarginTrouble): Trouble {
+  const invariants = [noOtherCause([warning ?? [], allowedWarnings].flat())];
   // `says` is the expected warning. Without one, the lab may stay healthy (`mayHeal`).
   if (warning !== undefined) return { ...staging, ...margin, invariants, says: { code: warning } };
-  const claims = [...(margin.claims ?? []), noServerWarning(also)];
+  const claims = [...(margin.claims ?? []), noServerWarning(allowedWarnings)];
   return { ...staging, ...margin, invariants, claims, says: {}, mayHeal: true };
 }
 

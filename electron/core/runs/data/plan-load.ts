@@ -71,8 +71,8 @@ export async function planLoad(
   return {
     ...run,
     steps: [],
-    conducted: { ...conducted, conduct },
-    loaded: () => (isLoaded ? result : null),
+    conductedRun: { ...conducted, conduct },
+    getLoadResult: () => (isLoaded ? result : null),
     replan: async () => null,
     closeTerminals: () => 0,
   };
@@ -93,5 +93,5 @@ export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string)
     { kind: 'wait', id: 'writer', title: 'Wait until a server takes writes', timeout: 180_000, unmet, script: [] },
   ];
   const ended = async () => deps.openChanges?.forget(lab);
-  return { kind: 'finish', lab, title, steps, ended, replan: async () => null, closeTerminals: () => 0 };
+  return { kind: 'finish', lab, title, steps, onDone: ended, replan: async () => null, closeTerminals: () => 0 };
 }

@@ -52,7 +52,7 @@ export function buildWipeSteps(
       addresses: [],
     }));
   return [
-    ...guardSteps('compare', { changes, copies: recipe.copies?.(lab), consent }),
+    ...guardSteps('compare', { changes, comparer: recipe.createComparer?.(lab), consent }),
     ...nodes.flatMap((node) => disk.beforeWipe?.({ ...lab, node, force }, consent) ?? []),
     commandsStep('wipe', `Erase the data of ${formatList(nodes)}`, nodes.map(buildEraseCommands), {
       noWayBack: { mustFinish: true },
@@ -73,8 +73,8 @@ export function listWipeLosses(database: DatabaseView, nodes: readonly string[])
     return leaders
       .filter((node) => nodes.includes(node))
       .map((node) => ({
-        what: `${node} is ${getRolePhrases(database).theActive} of ${short}, so its last writes are on no other node, and the others may copy it when it is empty`,
-        instead: `Wipe a ${getRolePhrases(database).backup} instead.`,
+        description: `${node} is ${getRolePhrases(database).theActive} of ${short}, so its last writes are on no other node, and the others may copy it when it is empty`,
+        advice: `Wipe a ${getRolePhrases(database).backup} instead.`,
       }));
   const intactVoters = voting.filter((node) => !nodes.includes(node)).length;
   // `withoutQuorum` is set if clients can write even while this database has no quorum.
@@ -83,8 +83,8 @@ export function listWipeLosses(database: DatabaseView, nodes: readonly string[])
   if (onlyCoordinatesFailover || intactVoters >= needed || !wipesMember) return [];
   return [
     {
-      what: `Fewer than a majority of ${short} would keep their copy: ${intactVoters} of ${members.length}`,
-      instead: 'Repair or add a member first.',
+      description: `Fewer than a majority of ${short} would keep their copy: ${intactVoters} of ${members.length}`,
+      advice: 'Repair or add a member first.',
     },
   ];
 }

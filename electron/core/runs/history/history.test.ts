@@ -95,7 +95,7 @@ it('says why the engine refused an action', async () => {
 it('is removed with its lab, even if the deploy is undone', async () => {
   await toy.deploy();
   expect(await entries()).toHaveLength(1);
-  await toy.runs.done((await toy.runs.destroy('a')).runId);
+  await toy.runs.waitUntilSettled((await toy.runs.destroy('a')).runId);
   await written();
   expect(await readdir(folder)).toEqual([]);
 

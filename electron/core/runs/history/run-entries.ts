@@ -51,7 +51,8 @@ export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine,
     if (view.state !== 'undoing' && view.state !== 'undone')
       hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
     // Record a failed remedy, so that the lab's warnings can take the failure into account.
-    const repair = hasFailed && run.asRemedy !== undefined ? { failedRepair: getRepairKey(run.asRemedy) } : {};
+    const repair =
+      hasFailed && run.equivalentRemedy !== undefined ? { failedRepair: getRepairKey(run.equivalentRemedy) } : {};
     history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...repair });
     if (view.state === 'undone') history.forget(view.lab, isGone);
   });

@@ -64,8 +64,8 @@ export async function planFinishSteps(
   const steps = reuseVolumes(plan, { found, volumes }, reusedVolumes);
   // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only
   // create the nodes.
-  const { upgraded } = await getLabImages(deps, recipe, { request, found });
-  const hasMixedVersions = upgraded.length > 0 && upgraded.length < found.nodes.length;
+  const { upgradedNodes } = await getLabImages(deps, recipe, { request, found });
+  const hasMixedVersions = upgradedNodes.length > 0 && upgradedNodes.length < found.nodes.length;
   return hasMixedVersions ? steps.filter(({ kind }) => kind === 'nodes') : steps;
 }
 

@@ -25,7 +25,7 @@ function remains(nodes: Readonly<Record<string, FoundNode['state']>>, volumes: r
     subnets: { mgmt: '172.28.0' },
     found: found(nodes),
     volumes: volumes.map((number) => `a-node-${number}-data`),
-    images: { usual: { folder: 'lxd', tag: 'quorate/lxd:1' }, next: lxdNext, upgraded: [] },
+    images: { defaultImage: { folder: 'lxd', tag: 'quorate/lxd:1' }, upgradeImage: lxdNext, upgradedNodes: [] },
     members: [],
   };
 }
@@ -50,7 +50,7 @@ it('does not recreate a node that the cluster no longer lists, because its remov
 it('recreates nothing if no node responds, except in the middle of an upgrade', () => {
   const silent = { ...remains({ 'node-1': 'running' }, [1, 2]), members: null };
   expect(listNodesToRecreate(silent)).toEqual([]);
-  const mixed = { ...silent, images: { ...silent.images, upgraded: ['node-1'] } };
+  const mixed = { ...silent, images: { ...silent.images, upgradedNodes: ['node-1'] } };
   expect(listNodesToRecreate(mixed).map(({ node }) => node)).toEqual(['node-2']);
 });
 
@@ -152,7 +152,7 @@ describe('recreated nodes', () => {
     const last = remains({ 'node-2': 'running', 'node-3': 'running' }, [1, 2, 3]);
     for (const { node, id } of (await engine.list('a')).nodes)
       if (node === 'node-1') await engine.nodes.remove(id, { keepVolumes: true });
-    await make({ ...last, images: { ...last.images, upgraded: ['node-2', 'node-3'] } });
+    await make({ ...last, images: { ...last.images, upgradedNodes: ['node-2', 'node-3'] } });
     expect(await nodes()).toContain(running(1, 'lxd-next'));
   });
 

@@ -49,7 +49,7 @@ export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpe
   const { request, found, volumes, images, members } = remains;
   const existing = new Set(found.nodes.map(({ node }) => node));
   const hasAnyNodeRun = found.nodes.some(({ state }) => state !== 'created');
-  const isUpgrading = images.upgraded.length > 0;
+  const isUpgrading = images.upgradedNodes.length > 0;
   if (hasAnyNodeRun && members === null && !isUpgrading) return [];
   const specs = listPossibleNodes(remains);
   const hasMemberList = hasAnyNodeRun && (members ?? []).length > 0;
@@ -74,7 +74,7 @@ function listPossibleNodes({ recipe, request, subnets, images }: UnqueriedRemain
     ...emptyLab,
     request: { ...request, nodes: Math.max(request.nodes, nodeLimits.usual) },
     subnets,
-    image: images.usual.tag,
+    image: images.defaultImage.tag,
   });
   const specs = plan.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
   // The label must contain the original request, not the one above with the maximum number of nodes.
@@ -95,8 +95,8 @@ const withExistingData = (spec: NodeSpec): NodeSpec => ({
  */
 function listUnstartedNodes(remains: UnqueriedRemains): readonly NewNode[] {
   const { found, images } = remains;
-  const nodes = found.nodes.filter(({ node, state }) => state === 'created' && !images.upgraded.includes(node));
-  if (images.next === null || nodes.length === 0) return [];
+  const nodes = found.nodes.filter(({ node, state }) => state === 'created' && !images.upgradedNodes.includes(node));
+  if (images.upgradeImage === null || nodes.length === 0) return [];
   const specs = listPossibleNodes(remains);
   return nodes.flatMap(({ node, id }) =>
     specs.filter((spec) => spec.node === node).map((spec) => ({ node, spec, id })),
@@ -144,7 +144,7 @@ export async function recreateNodes(
     created = created.filter((one) => !nodes.includes(one));
     for (const { id } of nodes) idsToStart.delete(id);
   };
-  const { usual: usualImage, next: nextImage } = remains.images;
+  const { defaultImage: usualImage, upgradeImage: nextImage } = remains.images;
   try {
     // Create all containers before starting any: once one has run, missing ones count as deliberately removed.
     await createContainers(usualImage, missing);
@@ -184,7 +184,7 @@ async function findNodesWithNewerData(
   const isVersionKnown = ({ node }: { readonly node: string }) =>
     trace === undefined || !nodes.some((one) => one.node === node);
   const withKnownVersion = new Set(found.nodes.filter(isVersionKnown).map(({ node }) => node));
-  const nodesOnNextVersion = new Set(images.upgraded);
+  const nodesOnNextVersion = new Set(images.upgradedNodes);
   const readTrace = async ({ node, id }: NewNode) => {
     const content = trace === undefined ? null : await engine.copyFrom(id, trace.file);
     if (trace === undefined || content === null) return;

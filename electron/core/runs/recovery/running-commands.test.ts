@@ -80,7 +80,7 @@ beforeEach(async () => {
         const view = { name, nodes: [], databases: [], members: [], state: 'complete' };
         return Promise.resolve(view as unknown as LabView);
       },
-      hold: () => () => undefined,
+      keepObserving: () => () => undefined,
       waitFor: () => Promise.resolve(),
       setRun: () => undefined,
       record: () => undefined,
@@ -89,7 +89,7 @@ beforeEach(async () => {
     recipes: new Map([['toy', recipe]]),
     closeTerminals: () => 0,
   });
-  await runs.done((await runs.deploy({ recipe: 'toy', name: 'a' })).runId);
+  await runs.waitUntilSettled((await runs.deploy({ recipe: 'toy', name: 'a' })).runId);
   for (const { id, node } of (await engine.list('a')).nodes) if (node === 'node-3') await engine.nodes.pause(id);
   log = [];
   engine.onExec = ({ command }) => {
@@ -118,7 +118,7 @@ const changes = {
 
 describe.each(Object.entries(changes))('%s', (_what, change) => {
   it('is planned immediately if no commands are running on the nodes', async () => {
-    const run = await runs.done((await change()).runId);
+    const run = await runs.waitUntilSettled((await change()).runId);
     expect(run.state).toBe('done');
     expect(run.steps.map(({ id }) => id)).not.toContain('rest');
     const asked = log.slice(0, log.indexOf('plan')).filter((one) => one.startsWith('until-idle'));
@@ -127,7 +127,7 @@ describe.each(Object.entries(changes))('%s', (_what, change) => {
 
   it('waits for running commands in its first step, and is planned when they have ended', async () => {
     runCommandOn('node-2');
-    const run = await runs.done((await change()).runId);
+    const run = await runs.waitUntilSettled((await change()).runId);
     expect(run).toMatchObject({ state: 'done', title: expect.stringMatching(/ a$|^Flow$/) as string });
     expect(run.steps[0]).toMatchObject({
       id: 'rest',
@@ -141,12 +141,12 @@ describe.each(Object.entries(changes))('%s', (_what, change) => {
   it('names the command that does not end, and can be retried', async () => {
     runCommandOn('node-2', { exitCode: 124, stdout: '? pcs status\n? pcs cluster setup a node-1\n' });
     const { runId } = await change();
-    const failed = await runs.done(runId);
+    const failed = await runs.waitUntilSettled(runId);
     expect(failed.error?.message).toBe('A command is still running on node-2: ? pcs cluster setup a node-1');
     expect(log).not.toContain('plan');
     runCommandOn('node-2');
     await runs.retry(runId);
-    expect((await runs.done(runId)).state).toBe('done');
+    expect((await runs.waitUntilSettled(runId)).state).toBe('done');
     expect(log).toContain('plan');
   });
 
@@ -162,13 +162,13 @@ describe.each(Object.entries(changes))('%s', (_what, change) => {
     const { runId } = await change();
     await waiting.promise;
     await runs.cancel(runId);
-    expect(['undone', 'cancelled']).toContain((await runs.done(runId)).state);
+    expect(['undone', 'cancelled']).toContain((await runs.waitUntilSettled(runId)).state);
     expect(log).not.toContain('plan');
   });
 
   it('continues if the nodes cannot be asked', async () => {
     engine.fail('exec');
-    expect((await runs.done((await change()).runId)).state).toBe('done');
+    expect((await runs.waitUntilSettled((await change()).runId)).state).toBe('done');
     expect(log).toContain('plan');
   });
 });

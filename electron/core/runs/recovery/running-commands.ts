@@ -25,7 +25,7 @@ const stepTimeoutMs = 190_000;
  * was killed. A plan made in the meantime could repeat those commands, or be refused because of them.
  *
  * If such commands are running, this returns a preliminary plan that only waits for them. The run then continues with
- * the actual plan (`becomes`).
+ * the actual plan (`planNext`).
  * @param run the kind, lab and title of the preliminary plan
  */
 export async function planWhenIdle(
@@ -45,7 +45,7 @@ export async function planWhenIdle(
     ...(waitStep === null ? [] : [waitStep]),
   ];
   if (steps.length === 0) return plan();
-  return { ...run, steps, replan: () => Promise.resolve(steps), becomes: plan, closeTerminals: () => 0 };
+  return { ...run, steps, replan: () => Promise.resolve(steps), planNext: plan, closeTerminals: () => 0 };
 }
 
 /**
@@ -91,7 +91,7 @@ async function planWaitForCommands(
     note: 'They were started before this run. Its steps are planned when they have ended.',
     timeout: stepTimeoutMs,
     chains: busy.map((node) => [waitUntilIdle(node)]),
-    explain: (output, { node }) => {
+    explainFailure: (output, { node }) => {
       const lastLine = output.trim().split('\n').at(-1) ?? '';
       return {
         message: lastLine === '' ? `${node} does not respond.` : `A command is still running on ${node}: ${lastLine}`,

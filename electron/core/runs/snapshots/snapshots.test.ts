@@ -29,10 +29,10 @@ async function act(node: string, action: 'stop' | 'pause' | 'cut'): Promise<void
   await actOnNode({ engine: fake.engine, labs }, 'a', node, action);
 }
 async function take(name?: string): Promise<RunView> {
-  return fake.runs.done((await fake.runs.takeSnapshot('a', name)).runId);
+  return fake.runs.waitUntilSettled((await fake.runs.takeSnapshot('a', name)).runId);
 }
 async function restore(name: string): Promise<RunView> {
-  return fake.runs.done((await fake.runs.restoreSnapshot('a', name)).runId);
+  return fake.runs.waitUntilSettled((await fake.runs.restoreSnapshot('a', name)).runId);
 }
 /** Simulates a backend that is killed during this call to the engine, and starts another backend. */
 async function killedIn(method: 'save' | 'unpause' | 'create' | 'start' | 'remove', begin: () => Promise<unknown>) {
@@ -113,7 +113,7 @@ describe('taking a snapshot', () => {
   it('keeps the snapshot if it is killed after saving all nodes, and a finish resumes them', async () => {
     await killedIn('unpause', () => fake.runs.takeSnapshot('a', 'one'));
     expect(Object.values(await states())).toContain('paused');
-    await fake.runs.done((await fake.runs.finish('a')).runId);
+    await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
     expect(await fake.runs.snapshots()).toMatchObject([{ name: 'one', complete: true }]);
   });
@@ -142,7 +142,7 @@ describe('restoring a snapshot', () => {
 
   it('removes a node that was added later', async () => {
     await take('one');
-    await fake.runs.done((await fake.runs.addMember('a')).runId);
+    await fake.runs.waitUntilSettled((await fake.runs.addMember('a')).runId);
     expect(Object.keys(await states())).toHaveLength(4);
     await restore('one');
     expect(Object.keys(await states())).toEqual(['node-1', 'node-2', 'node-3']);
@@ -153,7 +153,7 @@ describe('restoring a snapshot', () => {
     await take('one');
     const before = (await fake.engine.list('a')).networks.map(({ name, subnet }) => ({ name, subnet }));
     const destroyed = await fake.runs.destroy('a', true);
-    expect((await fake.runs.done(destroyed.runId)).receipt).toMatchObject({ remained: [] });
+    expect((await fake.runs.waitUntilSettled(destroyed.runId)).receipt).toMatchObject({ remained: [] });
     expect(await fake.countResources()).toBe(0);
     expect((await restore('one')).state).toBe('done');
     expect((await fake.engine.list('a')).networks.map(({ name, subnet }) => ({ name, subnet }))).toEqual(before);
@@ -163,7 +163,7 @@ describe('restoring a snapshot', () => {
   it("changes nothing if another network now uses the lab's addresses", async () => {
     await take('one');
     const { subnet = '' } = (await fake.engine.list('a')).networks[0] ?? {};
-    await fake.runs.done((await fake.runs.destroy('a', true)).runId);
+    await fake.runs.waitUntilSettled((await fake.runs.destroy('a', true)).runId);
     fake.engine.addForeignNetwork('theirs', subnet);
     await expect(restore('one')).rejects.toMatchObject({
       code: 'engine/subnet-taken',
@@ -178,14 +178,14 @@ describe('restoring a snapshot', () => {
       await take('one');
       await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
       expect(await fake.runs.snapshots('a')).toMatchObject([{ name: 'one', restoring: true }]);
-      const finished = await fake.runs.done((await fake.runs.finish('a')).runId);
+      const finished = await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
       expect([finished.state, finished.title]).toEqual(['done', 'Finish restoring a to one']);
       expect(await read()).toEqual(['then', 'then', 'then']);
       expect((await fake.runs.snapshots('a')).map(({ restoring }) => restoring)).toEqual([undefined]);
       await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
       expect((await restore('one')).state).toBe('done');
       await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
-      await fake.runs.done((await fake.runs.destroy('a')).runId);
+      await fake.runs.waitUntilSettled((await fake.runs.destroy('a')).runId);
       expect([await fake.countResources(), await fake.runs.snapshots()]).toEqual([0, []]);
     },
   );
@@ -194,8 +194,8 @@ describe('restoring a snapshot', () => {
     await take('one');
     await killedIn('start', () => fake.runs.restoreSnapshot('a', 'one'));
     for (const { id } of await nodes()) await fake.engine.nodes.start(id);
-    await fake.runs.done((await fake.runs.addMember('a')).runId);
-    await fake.runs.done((await fake.runs.finish('a')).runId);
+    await fake.runs.waitUntilSettled((await fake.runs.addMember('a')).runId);
+    await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
     expect(Object.keys(await states())).toHaveLength(4);
   });
 
@@ -208,14 +208,14 @@ describe('restoring a snapshot', () => {
 describe('snapshots and their lab', () => {
   it('are removed together, and the receipt lists the snapshots', async () => {
     await take('one');
-    const { receipt } = await fake.runs.done((await fake.runs.destroy('a')).runId);
+    const { receipt } = await fake.runs.waitUntilSettled((await fake.runs.destroy('a')).runId);
     expect(receipt?.removed).toContainEqual({ kind: 'snapshot', name: 'one' });
     expect(await fake.runs.snapshots()).toEqual([]);
   });
 
   it('keep the name in use while snapshots of a destroyed lab exist', async () => {
     await take('one');
-    await fake.runs.done((await fake.runs.destroy('a', true)).runId);
+    await fake.runs.waitUntilSettled((await fake.runs.destroy('a', true)).runId);
     await expect(fake.runs.deploy({ recipe: 'ovn-raft', name: 'a' })).rejects.toMatchObject({
       code: 'input/taken',
       message: 'There are still snapshots of an earlier lab named a.',

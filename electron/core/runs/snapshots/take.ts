@@ -56,15 +56,15 @@ export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string
 async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
   // A restore starts every node, so run the guard on a start of each. Give the guard only the check for servers that
   // start without their data, because the other checks would write to the lab that is about to be saved.
-  const explainEmptyStart = lab.recipe.copies?.(lab).explainEmptyStart;
+  const explainEmptyStart = lab.recipe.createComparer?.(lab).explainEmptyStart;
   if (explainEmptyStart === undefined) return;
   await runGuard(createUnrecordedOperator(engine, lab.found), {
     changes: (lab.view?.databases ?? []).flatMap((database) =>
       database.replicas.map(({ node }) => ({ does: 'start', database, node }) as const),
     ),
-    copies: { ...fallbackComparer, explainEmptyStart },
+    comparer: { ...fallbackComparer, explainEmptyStart },
     consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
-    instead: 'A snapshot only holds files, so store the writes on disk first.',
+    advice: 'A snapshot only holds files, so store the writes on disk first.',
   });
 }
 

@@ -34,7 +34,7 @@ export interface NamedSidecar extends SidecarSpec {
 /** Lists the sidecars of one lab or all labs, in any state. */
 export async function listSidecars(api: DockerApi, lab?: string): Promise<readonly ListedSidecar[]> {
   const filters = { label: [lab === undefined ? labelKeys.sidecarOf : `${labelKeys.sidecarOf}=${lab}`] };
-  const containers = await api.withClient({ what: 'list sidecars' }, (docker) =>
+  const containers = await api.withClient({ purpose: 'list sidecars' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
   return containers.map(({ Id: id, Names: [name = ''], Labels: labels }) => ({
@@ -73,7 +73,7 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
     },
   };
   // This call takes no signal: the engine would create the container anyway, and nobody would remove it.
-  const container = await api.withClient({ what: `create ${spec.name}`, timeout: 60_000 }, (docker) =>
+  const container = await api.withClient({ purpose: `create ${spec.name}`, timeout: 60_000 }, (docker) =>
     docker.createContainer(body),
   );
   return container.id;
@@ -85,7 +85,7 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
 async function getNetworkMode(api: DockerApi, { node, isIsolated, joinsByPath }: NamedSidecar): Promise<string> {
   if (isIsolated === true) return 'none';
   if (joinsByPath !== true) return `container:${node.id}`;
-  const inspected = await api.withClient({ what: 'inspect the node' }, (docker) =>
+  const inspected = await api.withClient({ purpose: 'inspect the node' }, (docker) =>
     docker.getContainer(node.id).inspect(),
   );
   return `ns:${inspected.NetworkSettings.SandboxKey}`;
@@ -117,7 +117,7 @@ export function formatSidecarCommand(cli: string, spec: NamedSidecar): string {
  * @param id its id or name
  */
 export async function removeSidecar(api: DockerApi, id: string): Promise<void> {
-  const options = { what: 'remove a sidecar', accept: [404], timeout: 60_000 };
+  const options = { purpose: 'remove a sidecar', acceptedStatuses: [404], timeout: 60_000 };
   try {
     await api.withClient(options, (docker) => docker.getContainer(id).remove({ force: true }));
   } catch (error) {
@@ -134,7 +134,7 @@ export const sidecarGraceSeconds = 2;
 /** Stops a sidecar gracefully, then removes it with {@link removeSidecar}. */
 export async function stopSidecar(api: DockerApi, id: string): Promise<void> {
   try {
-    await api.withClient({ what: 'stop a sidecar', accept: [304, 404] }, (docker) =>
+    await api.withClient({ purpose: 'stop a sidecar', acceptedStatuses: [304, 404] }, (docker) =>
       docker.getContainer(id).stop({ t: sidecarGraceSeconds }),
     );
   } catch (error) {

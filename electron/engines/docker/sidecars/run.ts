@@ -38,7 +38,7 @@ export async function startSidecar(
       path: `${containerPath}/attach`,
       query,
       file: Buffer.alloc(0),
-      what,
+      purpose: what,
     });
     openStreams.push(socket);
     // The sidecar removes itself on exit, so its exit code has to be requested before it starts.
@@ -46,7 +46,7 @@ export async function startSidecar(
       method: 'POST',
       path: `${containerPath}/wait`,
       query: { condition: 'next-exit' },
-      what,
+      purpose: what,
     });
     openStreams.push(waitResponse);
     let isRunning = true;
@@ -55,7 +55,7 @@ export async function startSidecar(
       kill: () => removeSidecar(api, id),
       exitCode: () => exitCode,
     });
-    await api.withClient({ what }, (docker) => docker.getContainer(id).start());
+    await api.withClient({ purpose: what }, (docker) => docker.getContainer(id).start());
     // On a Windows named pipe, Node does not notice by itself that the stream has ended.
     if (api.isPipe) void closeStreamOnExit(socket, () => Promise.resolve({ running: isRunning, code: null }));
     return { attached, detach };

@@ -49,7 +49,7 @@ export function isSidecarCurrent(sidecar: ContainerFacts, node: NodeFacts | null
 
 /** Inspects a container, or returns null if it does not exist. @param id its id or name */
 async function inspectContainer(api: DockerApi, id: string): Promise<ContainerInspectInfo | null> {
-  const container = await api.withClient({ what: 'inspect a container', accept: [404] }, (docker) =>
+  const container = await api.withClient({ purpose: 'inspect a container', acceptedStatuses: [404] }, (docker) =>
     docker.getContainer(id).inspect(),
   );
   return container.State === undefined ? null : container;

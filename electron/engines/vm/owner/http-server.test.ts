@@ -48,16 +48,16 @@ test('calls the handler with the parts of the path, the query and the body', asy
     path: '/v1.41/containers/a%20b/exec',
     query: { h: 3 },
     body: { Cmd: ['x'] },
-    what: '',
+    purpose: '',
   } as const;
   expect(await api.json(call)).toEqual({ parameters: { id: 'a b' }, size: '3', body: { Cmd: ['x'] } });
-  expect(await api.json({ method: 'GET', path: '/images/quorate/ovn:1/json', what: '' })).toEqual({
+  expect(await api.json({ method: 'GET', path: '/images/quorate/ovn:1/json', purpose: '' })).toEqual({
     id: 'quorate/ovn:1',
   });
 });
 
 test('passes refusals on, so that the client knows their meaning', async () => {
-  await expect(api.json({ method: 'DELETE', path: '/containers/x', what: 'remove it' })).rejects.toMatchObject({
+  await expect(api.json({ method: 'DELETE', path: '/containers/x', purpose: 'remove it' })).rejects.toMatchObject({
     code: 'engine/not-found',
     detail: 'No such container: x',
   });
@@ -65,7 +65,7 @@ test('passes refusals on, so that the client knows their meaning', async () => {
 
 test('hands over the connection of a command, without the body of its call', async () => {
   const start = (id: string) =>
-    api.hijack({ method: 'POST', path: `/exec/${id}/start`, body: { Tty: false }, what: 'run' });
+    api.hijack({ method: 'POST', path: `/exec/${id}/start`, body: { Tty: false }, purpose: 'run' });
   const stream = await start('1');
   stream.write('input');
   expect(String(await new Promise((resolve) => stream.once('data', resolve)))).toBe('input');

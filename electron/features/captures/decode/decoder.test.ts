@@ -14,7 +14,7 @@ const brackets: KnownPort = {
   transport: 'TCP',
   port: 7,
   name: 'Brackets',
-  messages: () => {
+  createMessageReader: () => {
     let rest = '';
     return {
       push: (bytes) => {

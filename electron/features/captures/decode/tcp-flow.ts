@@ -92,7 +92,7 @@ export class TcpFlow {
    * Parses chunks with the port's parser, if any, and records the messages as unacknowledged. A gap resets the parser.
    */
   #parseMessages(chunks: readonly StreamChunk<MessageOrigin>[]): readonly CapturedMessage[] {
-    const createReader = this.knownPort?.messages;
+    const createReader = this.knownPort?.createMessageReader;
     if (createReader === undefined || this.#isTls) return [];
     return chunks.flatMap(({ bytes, end, followsGap, tag: origin }) => {
       if (this.#reader === null || followsGap) this.#reader = createReader();

@@ -60,7 +60,7 @@ test('does not take a write that was acknowledged during the fault for the first
     length: 590,
   });
   // An old write that fails after writes work again does not open the gap.
-  expect(findLongestWriteGap(attempts(...failing, '1500>1700-', '1600>1610+'), fault).first).toBe(1610);
+  expect(findLongestWriteGap(attempts(...failing, '1500>1700-', '1600>1610+'), fault).firstAckAfter).toBe(1610);
 });
 
 test('ignores failures before the fault', () => {

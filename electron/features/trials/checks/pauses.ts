@@ -23,7 +23,7 @@ export const getPauseThresholdMs = ({ pace, roundTrip }: Pick<WriteHistory, 'pac
  */
 export const listAcknowledgementTimes = (history: WriteHistory, since?: Millis): readonly Millis[] =>
   history
-    .acknowledged(since)
+    .listAcknowledged(since)
     .map(({ endedAt }) => endedAt)
     .toSorted((a, b) => a - b);
 
@@ -35,7 +35,7 @@ export function splitTimeSpan(times: readonly Millis[], { from, to }: TimeSpan):
 
 /** Whether a write failed that was pending at the time of a fault, or was sent after it. */
 export const wasInterrupted = (history: WriteHistory, faultAt: Millis): boolean =>
-  history.failed.some(({ endedAt }) => (endedAt ?? 0) >= faultAt);
+  history.failedWrites.some(({ endedAt }) => (endedAt ?? 0) >= faultAt);
 
 /**
  * Returns the longest period without an acknowledged write since a fault, rounded to 0.1 s. Returns 0 if no write
@@ -52,9 +52,9 @@ export function measureDowntimeSeconds(history: WriteHistory, faultAt: Millis, n
 /** The interruption of writes by a fault. */
 export interface WriteGap {
   /** The time of the last acknowledged write before the gap, or null if there is none. */
-  readonly last: Millis | null;
+  readonly lastAckBefore: Millis | null;
   /** The time of the first acknowledged write after the gap, or null if there is none. */
-  readonly first: Millis | null;
+  readonly firstAckAfter: Millis | null;
   /** The milliseconds between `last` and `first`. */
   readonly length: number | null;
 }
@@ -96,6 +96,7 @@ export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): Wri
   const longestGapMs = longestGap?.length ?? -1;
   const isOngoing =
     isFailing && lastAcknowledgedAt !== null && (newestEndedWrite.endedAt ?? 0) - lastAcknowledgedAt > longestGapMs;
-  if (isOngoing || longestGap === undefined) return { last: lastAcknowledgedAt, first: null, length: null };
-  return { last: longestGap.last, first: longestGap.first, length: longestGap.length };
+  if (isOngoing || longestGap === undefined)
+    return { lastAckBefore: lastAcknowledgedAt, firstAckAfter: null, length: null };
+  return { lastAckBefore: longestGap.last, firstAckAfter: longestGap.first, length: longestGap.length };
 }

@@ -80,7 +80,7 @@ export async function waitForStableHeadline(
     return isSteady();
   };
   try {
-    await changes.within({ signal }, stableHeadlineTimeoutMs + steady, () => isSteady() && isSteadyAfterChecks());
+    await changes.waitAtMost({ signal }, stableHeadlineTimeoutMs + steady, () => isSteady() && isSteadyAfterChecks());
     return latestView;
   } finally {
     unsubscribe();

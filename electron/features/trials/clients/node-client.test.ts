@@ -42,7 +42,7 @@ test('calls a write refused if it could not be sent', async () => {
   servers.get('node-1').die();
   await advanceFakeTime(1000);
   expect(resultsOn(0).slice(5)).toEqual(['refused', 'refused']);
-  expect(clients.nodeClients[0]?.history.why).toBe('No connection to node-1.');
+  expect(clients.nodeClients[0]?.history.lastError).toBe('No connection to node-1.');
 });
 
 test('does not write its mark again after it was stopped', async () => {

@@ -41,13 +41,13 @@ export class ServerSession {
     onChange: () => void,
   ) {
     this.#connection = client.connect(remote, {
-      arrived: (at) => (this.#arrivedAt = at ?? Date.now()),
-      serves: (role) => {
+      onArrival: (at) => (this.#arrivedAt = at ?? Date.now()),
+      onRole: (role) => {
         if (role !== this.role) this.#roleSince = this.#arrivedAt ?? Date.now();
         this.role = role;
         onChange();
       },
-      ended: () => {
+      onEnded: () => {
         this.endedAt ??= Date.now();
         onChange();
       },

@@ -66,7 +66,7 @@ export class TrialClients {
 
   /** Whether any client has sent a write that can still be acknowledged. */
   get hasPendingWrites(): boolean {
-    return this.#allClients.some(({ history }) => history.waiting.length > 0);
+    return this.#allClients.some(({ history }) => history.pendingWrites.length > 0);
   }
 
   /**
@@ -74,7 +74,7 @@ export class TrialClients {
    * sent faster than one round trip would queue up. A factor of 1 gives the default interval, 2 gives four times that,
    * and 3 seven times.
    */
-  get pace(): number {
+  get writeIntervalMs(): number {
     return defaultWriteIntervalMs + (this.parts.factors.links - 1) * 3 * defaultWriteIntervalMs;
   }
 
@@ -93,7 +93,7 @@ export class TrialClients {
       node,
       series: this.#writers.length === 0 ? id : `${id}.w${this.#writers.length}`,
       client: createClient(node),
-      pace: this.pace,
+      writeIntervalMs: this.writeIntervalMs,
       onChange: () => this.changes.notify(),
       onServer,
     });
@@ -113,7 +113,7 @@ export class TrialClients {
   async finish(task: Cancellable): Promise<void> {
     this.stop();
     const describeUnmet = () => 'Some writes have no response yet.';
-    await this.changes.until(
+    await this.changes.waitUntil(
       task,
       this.scaleTimeout(pendingWritesTimeoutMs),
       describeUnmet,

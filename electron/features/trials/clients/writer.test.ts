@@ -13,7 +13,7 @@ function openWriter(options = {}): SeriesWriter {
   const opened = new SeriesWriter({
     node: 'node-2',
     series: 'd1',
-    pace: 200,
+    writeIntervalMs: 200,
     client: {
       remotes,
       connect: (remote, events) => {
@@ -58,7 +58,7 @@ test('opens few new connections during a long election, because they would slow 
   servers.setLeader('node-2');
   const elected = Date.now();
   await advanceFakeTime(400);
-  const first = writer.history.acknowledged(elected)[0];
+  const first = writer.history.listAcknowledged(elected)[0];
   expect((first?.endedAt ?? Infinity) - elected).toBeLessThanOrEqual(200);
 });
 
@@ -73,21 +73,21 @@ test('without reads, finds a new leader that has given up its connection during 
   servers.setLeader('node-3');
   const elected = Date.now();
   await advanceFakeTime(2000);
-  expect(writer.history.acknowledged(elected)).not.toEqual([]);
+  expect(writer.history.listAcknowledged(elected)).not.toEqual([]);
 });
 
 test('keeps its one connection to a forwarder that waits for a leader', async () => {
   writer.close();
   const never = () => new Promise<never>(() => {});
   const connect = vi.fn<TestClient['connect']>((_remote, events) => {
-    queueMicrotask(() => events.serves('forwarder'));
+    queueMicrotask(() => events.onRole('forwarder'));
     return { mark: never, write: never, read: never, list: never, cleanUp: never, close: () => {} };
   });
   const client = { remotes: [{ address: 'unix:/a', node: 'node-2' }], connect };
   writer = new SeriesWriter({
     node: 'node-2',
     series: 'd1',
-    pace: 200,
+    writeIntervalMs: 200,
     client,
     onChange: () => {},
     onServer: () => {},
@@ -103,7 +103,7 @@ test('does not give up the writes of a slow leader for a newer connection', asyn
   await advanceFakeTime(1000);
   servers.get('node-1').release();
   await advanceFakeTime(200);
-  expect(writer.history.failed).toEqual([]);
+  expect(writer.history.failedWrites).toEqual([]);
   expect(writer.history.writes.length).toBeGreaterThan(10);
 });
 
@@ -125,22 +125,25 @@ test('after a promotion, a server that is slow for a moment keeps its writes, an
   await advanceFakeTime(1200);
   promoted.release();
   await advanceFakeTime(3000);
-  expect(writer.history.failed.filter(({ sentAt }) => sentAt >= since)).toEqual([]);
+  expect(writer.history.failedWrites.filter(({ sentAt }) => sentAt >= since)).toEqual([]);
 });
 
 test('tells a write that a server may still commit from one that no server has taken', async () => {
   servers.get('node-1').hold();
   await advanceFakeTime(2300);
-  expect(writer.history.failed[0]?.result).toBe('unknown');
+  expect(writer.history.failedWrites[0]?.result).toBe('unknown');
   servers.get('node-1').die();
   await advanceFakeTime(400);
-  expect(writer.history.failed.at(-1)).toMatchObject({ result: 'refused', why: 'No leader among node-2, node-3.' });
+  expect(writer.history.failedWrites.at(-1)).toMatchObject({
+    result: 'refused',
+    why: 'No leader among node-2, node-3.',
+  });
 });
 
 test('does not call servers silent that end each connection, as they do for a wrong password', async () => {
   const { remotes } = servers.client();
   const connect: TestClient['connect'] = (_, events) => {
-    setTimeout(events.ended);
+    setTimeout(events.onEnded);
     return { close: () => {} } as never;
   };
   writer.close();

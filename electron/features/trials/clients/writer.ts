@@ -15,9 +15,9 @@ export interface WriterOptions {
   readonly series: string;
   readonly client: TestClient;
   /** Milliseconds between two writes. */
-  readonly pace: number;
+  readonly writeIntervalMs: number;
   /** False if the writer does not read its rows back. */
-  readonly reads?: false;
+  readonly readsBack?: false;
   /** Called after each response, each failure, and each change of a server's state. */
   readonly onChange: () => void;
   /**
@@ -57,7 +57,7 @@ export class SeriesWriter {
     this.node = options.node;
     this.series = options.series;
     this.client = options.client;
-    this.history = new WriteHistory(options.pace);
+    this.history = new WriteHistory(options.writeIntervalMs);
     this.#connections = new WriterConnections({
       ...options,
       client: withMarkTracking(options.client, this.marked),
@@ -121,7 +121,7 @@ export class SeriesWriter {
     this.#connections.connect();
     if (!this.#isWriting) return;
     if (!this.#isBacklogged()) void this.#attemptWrite();
-    if (this.options.reads !== false) for (const session of this.#connections.all()) void this.#read(session);
+    if (this.options.readsBack !== false) for (const session of this.#connections.all()) void this.#read(session);
     // A server that dropped a connection during a partition cannot announce on it that it has become leader. Only a
     // request reveals that the connection is dead.
     for (const session of this.#connections.listSessionsToProbe())
@@ -134,16 +134,16 @@ export class SeriesWriter {
    */
   #isBacklogged(): boolean {
     if (this.options.client.isCostly !== true) return false;
-    const { waiting, roundTrip } = this.history;
-    const sinceLastSendMs = Date.now() - (waiting.at(-1)?.sentAt ?? 0);
+    const { pendingWrites, roundTrip } = this.history;
+    const sinceLastSendMs = Date.now() - (pendingWrites.at(-1)?.sentAt ?? 0);
     const isWithinRoundTrip = sinceLastSendMs < roundTrip;
-    const awaitsFirstAcknowledgement = waiting.length > 0 && this.history.acknowledged().length === 0;
-    return isWithinRoundTrip || awaitsFirstAcknowledgement || waiting.length >= costlyLimits.pendingWrites;
+    const awaitsFirstAcknowledgement = pendingWrites.length > 0 && this.history.listAcknowledged().length === 0;
+    return isWithinRoundTrip || awaitsFirstAcknowledgement || pendingWrites.length >= costlyLimits.pendingWrites;
   }
 
   /** Sends the next numbered write, and records its result in the history. */
   async #attemptWrite(): Promise<void> {
-    const [n, sentAt] = [this.history.sent + 1, Date.now()];
+    const [n, sentAt] = [this.history.sentCount + 1, Date.now()];
     const recordResult = this.history.send(n, sentAt);
     // True if the write failed without a refusal, so the server may still have committed it.
     let isInDoubt = false;
@@ -227,7 +227,7 @@ export class SeriesWriter {
    */
   async #read(session: ServerSession): Promise<void> {
     const { onChange, client } = this.options;
-    const lastAcknowledged = this.history.acknowledged().at(-1);
+    const lastAcknowledged = this.history.listAcknowledged().at(-1);
     if (!session.open || session.isReading || lastAcknowledged === undefined) return;
     const costlyReadIntervalMs =
       client.isCostly === true ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip) : null;

@@ -51,7 +51,7 @@ export class DrillGuard {
    * @throws LabError 'input/invalid' if they would, and the drill is not forced
    */
   async beforeFault(operator: Operator): Promise<string> {
-    const { recipe, canary, drill, parameters: asked } = this;
+    const { recipe, canary, drill, parameters } = this;
     const digestSpec = this.#candidate === null ? undefined : canary.byHand?.digest;
     const digestBeforeFault = digestSpec === undefined ? null : await tryReadDigest(digestSpec, operator, drill.target);
     const forcedDrillArgv = [
@@ -59,18 +59,29 @@ export class DrillGuard {
       'drill',
       drill.request.name,
       '--fault',
-      asked.fault,
+      parameters.fault,
       '--target',
-      asked.target,
-      ...(asked.restore ? ['--restore'] : []),
+      parameters.target,
+      ...(parameters.restore ? ['--restore'] : []),
       '--force',
     ];
-    const consent = { force: asked.force === true, howToForce: `\`${formatShellLine(forcedDrillArgv)}\` in a shell` };
-    let acceptedLoss = await runGuard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
-    const willRejoinAfterPromotion = asked.restore && this.#candidate !== null && canary.byHand !== undefined;
+    const consent = {
+      force: parameters.force === true,
+      howToForce: `\`${formatShellLine(forcedDrillArgv)}\` in a shell`,
+    };
+    let acceptedLoss = await runGuard(operator, {
+      changes: this.#changes,
+      comparer: recipe.createComparer?.(drill),
+      consent,
+    });
+    const willRejoinAfterPromotion = parameters.restore && this.#candidate !== null && canary.byHand !== undefined;
     if (willRejoinAfterPromotion && digestSpec === undefined) {
       const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
-      acceptedLoss ??= acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
+      acceptedLoss ??= acceptLosses(
+        [{ description: what, advice: 'Run the drill without the repair.' }],
+        consent,
+        null,
+      );
     }
     this.digest = digestBeforeFault;
     return acceptedLoss ?? 'No write is at risk.';
@@ -86,7 +97,7 @@ export class DrillGuard {
    * @throws LabError 'input/invalid'
    */
   async beforeRejoin(operator: Operator, waitForView: () => Promise<LabView>, isFinalCheck: boolean): Promise<string> {
-    const { recipe, canary, drill, parameters: asked } = this;
+    const { recipe, canary, drill, parameters } = this;
     const { byHand } = canary;
     const survivor = this.#candidate;
     const notComparedText = 'Not compared.';
@@ -99,21 +110,21 @@ export class DrillGuard {
     const writeBlock = isFinalCheck && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined;
     const { hold = [], release = [] } = writeBlock ?? {};
     for (const command of hold) await operator.run(command);
-    if (asked.force === true) return notComparedText;
+    if (parameters.force === true) return notComparedText;
     const database = view.databases.find(({ id }) => id === canary.database);
-    const comparer = recipe.copies?.({ ...drill, view });
+    const comparer = recipe.createComparer?.({ ...drill, view });
     if (database === undefined || comparer === undefined) return notComparedText;
     // This action is not run here. A refusal names it as the way to force the change.
-    const followAction = byHand.follow(drill.target, survivor, true);
+    const followAction = byHand.chooseFollowAction(drill.target, survivor, true);
     const canBlockWrites = byHand.holdWrites !== undefined;
     const canForce = recipe.info.actions.some((one) => one.id === followAction.action && hasForceParameter(one));
     const settings = { ...followAction.settings, ...(canForce ? { force: true } : {}) };
     await runGuard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, survivor }],
-      copies:
+      comparer:
         byHand.digest === undefined ? comparer : ignoringTestRows(comparer, byHand.digest, this.digest, canBlockWrites),
       consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...followAction, settings }) },
-      instead: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
+      advice: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
       for (const command of release) await operator.run(command);
       throw error;
@@ -141,7 +152,7 @@ function listPlannedChanges(
         ...(hasFailoverManager ? [{ does: 'promote', database } as const] : []),
         ...(candidate === null ? [] : [{ does: 'promote', database, candidate } as const]),
         ...(fault === 'kill' || fault === 'process'
-          ? [{ does: 'crash', database, node: target, returnsAsItWas } as const]
+          ? [{ does: 'crash', database, node: target, restartsInOldRole: returnsAsItWas } as const]
           : []),
       ];
     });

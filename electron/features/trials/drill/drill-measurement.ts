@@ -80,7 +80,7 @@ export class DrillMeasurement {
    * back.
    */
   view(): DrillView {
-    const { lab, recipe, way, database, target, led, from, asked, remedy } = this.subject;
+    const { lab, recipe, way, database, target, wasLeader, from, parameters, remedy } = this.subject;
     const { history, reads } = this.#writer;
     const { laps } = this.#failover;
     const faultAt = this.#faultAt;
@@ -88,8 +88,8 @@ export class DrillMeasurement {
       lab,
       recipe,
       ...(way === undefined ? {} : { way }),
-      fault: asked.fault,
-      target: { asked: asked.target, node: target, led },
+      fault: parameters.fault,
+      target: { asked: parameters.target, node: target, led: wasLeader },
       database: database.title,
       at: faultAt,
       outcome: this.#outcome,
@@ -132,7 +132,7 @@ export class DrillMeasurement {
     this.#writer.write();
     for (const client of clients.nodeClients) client.start({ reads: false });
     await this.#waitForWrites(task, () => {
-      task.note(`${history.acknowledged().length} writes acknowledged`);
+      task.note(`${history.listAcknowledged().length} writes acknowledged`);
       return this.#failover.isObserved && areWritesWorking(history, 0, Date.now());
     });
     await rows.assertNoOtherTrial(task);
@@ -144,18 +144,18 @@ export class DrillMeasurement {
    */
   async injectFault(task: StepTaskContext, inject: () => Promise<unknown>): Promise<void> {
     const requestedAt = Date.now();
-    await this.#waitForWrites(task, () => this.#writer.history.acknowledged(requestedAt).length > 0);
+    await this.#waitForWrites(task, () => this.#writer.history.listAcknowledged(requestedAt).length > 0);
     const faultAt = Date.now();
     this.#faultAt = faultAt;
     const laps = this.#failover.begin(faultAt, this.#writer.receivesLeaderEvents);
     const injecting = inject();
-    task.changed();
+    task.notifyChange();
     await injecting;
-    laps.add('broken', this.subject.done, Date.now());
+    laps.add('broken', this.subject.eventText, Date.now());
     // Write at once. The next regular write can be 200 ms away, and a fast promotion could be over by then, which would
     // hide the interruption.
     this.#writer.writeNow();
-    task.changed();
+    task.notifyChange();
   }
 
   /** Records the start of a manual promotion. Call it before the first of its commands. */
@@ -169,7 +169,7 @@ export class DrillMeasurement {
    */
   commandEnded(): void {
     const justAfterFaultAt = (this.#faultAt ?? 0) + 1;
-    const hasWrittenSinceFault = this.#writer.history.acknowledged(justAfterFaultAt).length > 0;
+    const hasWrittenSinceFault = this.#writer.history.listAcknowledged(justAfterFaultAt).length > 0;
     if (!hasWrittenSinceFault) this.#writer.writeNow();
   }
 
@@ -180,9 +180,9 @@ export class DrillMeasurement {
   async measure(task: StepTaskContext): Promise<void> {
     const faultAt = this.#faultAt ?? 0;
     const { history } = this.#writer;
-    const { limit: timeoutSeconds } = this.subject.asked;
+    const { limit: timeoutSeconds } = this.subject.parameters;
     const describeUnsettled = () => this.#failover.describeUnsettled(this.#pings?.view(faultAt) ?? null);
-    const hasSettledInTime = await this.instruments.clients.changes.within(
+    const hasSettledInTime = await this.instruments.clients.changes.waitAtMost(
       task,
       faultAt + timeoutSeconds * 1000 - Date.now(),
       () => {
@@ -192,7 +192,8 @@ export class DrillMeasurement {
         task.note(formatDrillProgress(now - faultAt, working, instabilityReason));
         // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
         const isCalm =
-          now - faultAt >= timeoutsMs.calm && history.waiting.every(({ sentAt }) => now - sentAt < steadyWritesMs);
+          now - faultAt >= timeoutsMs.calm &&
+          history.pendingWrites.every(({ sentAt }) => now - sentAt < steadyWritesMs);
         return working && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
       },
     );
@@ -227,7 +228,7 @@ export class DrillMeasurement {
 
   #waitForWrites(task: Cancellable, isMet: () => boolean): Promise<void> {
     const { clients } = this.instruments;
-    const unmet = () => `The canary's writes do not succeed: ${this.#writer.history.why ?? 'no response'}`;
-    return clients.changes.until(task, clients.scaleTimeout(timeoutsMs.start), unmet, isMet);
+    const unmet = () => `The canary's writes do not succeed: ${this.#writer.history.lastError ?? 'no response'}`;
+    return clients.changes.waitUntil(task, clients.scaleTimeout(timeoutsMs.start), unmet, isMet);
   }
 }

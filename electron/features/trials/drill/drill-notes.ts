@@ -15,15 +15,15 @@ export function addWriteEvents(
   const hasNewLeader = findDrillEvent({ laps: observed }, 'leader') !== undefined;
   // If no write failed and the leader stayed, nothing was unstable, so the event `settled` is left out.
   if (!wasInterrupted(history, faultAt)) return observed.filter(({ id }) => hasNewLeader || id !== 'settled');
-  const { last, first } = findLongestWriteGap(history, faultAt);
+  const { lastAckBefore, firstAckAfter } = findLongestWriteGap(history, faultAt);
   const writeEvents = [
-    ...(last === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: last - faultAt }]),
-    ...(first === null ? [] : [{ id: 'first-write', title: 'First good write', ms: first - faultAt }]),
+    ...(lastAckBefore === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: lastAckBefore - faultAt }]),
+    ...(firstAckAfter === null ? [] : [{ id: 'first-write', title: 'First good write', ms: firstAckAfter - faultAt }]),
   ];
   // Without a new leader, the roles may look stable only because the cluster has not noticed the fault yet. Drop such a
   // premature `settled` event.
   const isEarly = ({ id, ms }: DrillEvent) =>
-    id === 'settled' && !hasNewLeader && (first === null || ms < first - faultAt);
+    id === 'settled' && !hasNewLeader && (firstAckAfter === null || ms < firstAckAfter - faultAt);
   return [...observed.filter((lap) => !isEarly(lap)), ...writeEvents].toSorted((a, b) => a.ms - b.ms);
 }
 

@@ -45,10 +45,10 @@ export interface DrillRunDependencies {
 
 /**
  * Runs the steps of a drill, a trial with a single fault: start writing, inject the fault, promote a server if needed,
- * measure the downtime, and check for lost writes.
- * The node stays broken unless the user has asked for a repair (`asked.restore`), or the drill fails or is cancelled. A
- * repair ends the fault. After a manual promotion, it also has the guard compare the replicas, and then makes the old
- * primary follow. A fault whose `remedy` is null needs no repair, because a supervisor restarts the server.
+ * measure the downtime, and check for lost writes. The node stays broken unless the user has asked for a repair
+ * (`parameters.restore`), or the drill fails or is cancelled. A repair ends the fault. After a manual promotion, it
+ * also has the guard compare the replicas, and then makes the old primary follow. A fault whose `remedy` is null needs
+ * no repair, because a supervisor restarts the server.
  */
 export class DrillRun implements TrialConductor {
   /**
@@ -84,12 +84,13 @@ export class DrillRun implements TrialConductor {
       });
     } catch (error) {
       // A 'cancelled' error implies that the lab was rolled back, so report a failed rollback instead.
-      const rollbackFailure = trial.left.find(({ isRows }) => isRows !== true);
+      const rollbackFailure = trial.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval !== true);
       throw rollbackFailure !== undefined && toWireError(error).code === 'cancelled'
         ? fromWireError(rollbackFailure.error)
         : error;
     } finally {
-      measurement.cleanupFailure = trial.left.find(({ isRows }) => isRows)?.error.message ?? null;
+      measurement.cleanupFailure =
+        trial.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval)?.error.message ?? null;
       measurement.close();
     }
   }
@@ -105,13 +106,13 @@ export class DrillRun implements TrialConductor {
       schedule: () => this.#bringBackAndWait(stage),
       // Only a failed repair leaves faults for `quorate finish`.
       undo: () => Promise.resolve(this.#repairState !== 'failed'),
-      hasRows: () => false,
+      shouldRemoveRows: () => false,
     });
   }
 
   async #schedule(stage: TrialStage): Promise<void> {
     const { subject, measurement, guard, promotion } = this.parts;
-    const { database, from, asked } = subject;
+    const { database, from, parameters } = subject;
     const title = `Write to ${database.title} every ${measurement.view().canary.every} ms from ${from}`;
     const check = (operator: Operator) => guard.beforeFault(operator);
     // Add all steps at once, so that nothing comes between the fault and the promotion.
@@ -124,10 +125,10 @@ export class DrillRun implements TrialConductor {
       workStep('measure', 'Wait until writes work and the cluster is stable', (task) => measurement.measure(task)),
       workStep('read-back', 'Check each acknowledged write', (task) => this.#readBack(task)),
     ]);
-    if (!asked.restore || !this.isBroken) return;
+    if (!parameters.restore || !this.isBroken) return;
     await this.#bringBackAndWait(stage);
     // The returning replica can overwrite acknowledged writes, so check them again.
-    await stage.work('read-again', 'Check the writes again', (task) => this.#readBack(task));
+    await stage.runStep('read-again', 'Check the writes again', (task) => this.#readBack(task));
   }
 
   /** Builds the step that injects the fault, after recording what `quorate finish` would need to roll it back. */
@@ -135,7 +136,7 @@ export class DrillRun implements TrialConductor {
     const { trial } = this;
     const { subject, measurement, fault, guard, promotion } = this.parts;
     // An engine action such as `kill`, or a command to run in the node.
-    const injection = fault.by;
+    const injection = fault.injection;
     const isEngineAction = typeof injection === 'string';
     return workStep(
       'strike',
@@ -201,7 +202,7 @@ export class DrillRun implements TrialConductor {
   async #bringBackAndWait(stage: TrialStage): Promise<void> {
     const { database, target } = this.parts.subject;
     await this.#bringBack(stage);
-    await stage.work('restore', 'Wait until the cluster is stable', async (task) => {
+    await stage.runStep('restore', 'Wait until the cluster is stable', async (task) => {
       const unmet = (view: LabView) =>
         describeInstability(view, database.id, null) ?? describePendingRepair(view, database.id, target);
       await stage.inspectLab();
@@ -217,7 +218,7 @@ export class DrillRun implements TrialConductor {
    */
   async #bringBack(stage: TrialStage): Promise<void> {
     const { subject, measurement, fault, guard, promotion } = this.parts;
-    const { target, database, asked } = subject;
+    const { target, database, parameters } = subject;
     const rejoinCommands = promotion.rejoin();
     const buildCommandsStep = (id: string, title: string, stepCommands: readonly NodeCommand[]) =>
       procedureStep(id, title, async (operator) => {
@@ -230,7 +231,7 @@ export class DrillRun implements TrialConductor {
       fault.start === undefined
         ? workStep('wake', title, async (_task, onCommand) => {
             // After a cancellation, the failover that the guard relied on may not have happened yet.
-            if (asked.force !== true) await waitUntilSafeToEndFaults(this.trial);
+            if (parameters.force !== true) await waitUntilSafeToEndFaults(this.trial);
             await this.trial.faults.end(onCommand);
           })
         : buildCommandsStep('wake', title, [fault.start]);
@@ -242,7 +243,7 @@ export class DrillRun implements TrialConductor {
       );
     // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
     const guardedEndFaultSteps = [
-      ...(asked.fault === 'cut' ? [buildCompareStep('guard-apart', /* isFinalCheck */ false)] : []),
+      ...(parameters.fault === 'cut' ? [buildCompareStep('guard-apart', /* isFinalCheck */ false)] : []),
       endFaultStep,
       buildCompareStep('guard-rejoin', /* isFinalCheck */ true),
     ];

@@ -35,7 +35,7 @@ export class DrillWrites {
    */
   check(rows: RowsBySeries, faultAt: Millis): void {
     const findLost = ({ history, series }: Pick<SeriesWriter, 'history' | 'series'>) =>
-      findLostWrites(history.acknowledged(), rows.get(series) ?? new Set()).map(({ n, endedAt }) => ({
+      findLostWrites(history.listAcknowledged(), rows.get(series) ?? new Set()).map(({ n, endedAt }) => ({
         n,
         ms: endedAt - faultAt,
       }));
@@ -69,7 +69,7 @@ export class DrillWrites {
         lost: this.#lost,
         unacknowledged: this.#rows && (counts.unknownPresent ?? 0) + (counts.refusedPresent ?? 0),
         longestGap: faultAt === null ? null : findLongestWriteGap(history, faultAt).length,
-        why: history.why,
+        why: history.lastError,
         ...(this.#checkedAt === null ? {} : { checkedAt: this.#checkedAt }),
       },
       clients: this.clients.nodeClients.map(({ node, history: clientHistory }) => {

@@ -33,8 +33,11 @@ export class FailoverTracker {
    */
   begin(at: Millis, isToldOfLeaders: boolean): LapRecorder {
     if (this.#latestView === null) throw new LabError('internal', 'The lab was not observed before the fault.');
-    const { database, moves } = this.subject;
-    this.laps = new LapRecorder(at, database.id, this.#ignoredNode(), this.#latestView, { moves, isToldOfLeaders });
+    const { database, failoverResources } = this.subject;
+    this.laps = new LapRecorder(at, database.id, this.#ignoredNode(), this.#latestView, {
+      failoverResources,
+      isToldOfLeaders,
+    });
     return this.laps;
   }
 
@@ -43,7 +46,7 @@ export class FailoverTracker {
    * connection ended. `wrote`: a standalone server accepted a write. `leads`: a cluster has a new leader.
    */
   readonly onServer: WriterOptions['onServer'] = (event, { node, address }, at) => {
-    const { target, asked } = this.subject;
+    const { target, parameters } = this.subject;
     if (event === 'closed') {
       if (node === null || node === target) this.laps?.add('closed', `Connection to ${node ?? address} closed`, at);
     } else if (event === 'wrote') {
@@ -51,7 +54,7 @@ export class FailoverTracker {
       if (node !== null && node !== target) this.laps?.recordLeader(node, at, /* mayBeOldLeader */ false);
     } else if (node !== null) {
       // A server whose process was killed restarts, and can be elected again.
-      const mayBeOldLeader = asked.fault === 'process';
+      const mayBeOldLeader = parameters.fault === 'process';
       this.laps?.recordLeader(node, at, mayBeOldLeader);
     }
   };
@@ -61,7 +64,7 @@ export class FailoverTracker {
     const [laps, view] = [this.laps, this.#latestView];
     if (laps === null || view === null) return;
     const node = view.nodes.find(({ name }) => name === this.subject.target);
-    if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.done, view.at);
+    if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.eventText, view.at);
     laps.observe(view);
   }
 
@@ -85,11 +88,11 @@ export class FailoverTracker {
 
   /** Returns what has yet to move off the broken node, such as a gateway, or that pings still fail. Null if neither. */
   #describePendingMove(path: PathView | null): string | null {
-    const { moves, target } = this.subject;
+    const { failoverResources, target } = this.subject;
     const view = this.#latestView;
-    const [firstMove] = moves;
+    const [firstMove] = failoverResources;
     if (firstMove === undefined || view === null) return null;
-    const pendingMove = moves.find(({ findHost }) => findHost(view) === null || findHost(view) === target);
+    const pendingMove = failoverResources.find(({ findHost }) => findHost(view) === null || findHost(view) === target);
     if (pendingMove !== undefined) return `The ${pendingMove.kind} ${pendingMove.name} has not moved yet.`;
     return isDataPathInterrupted(path) ? `Pings through the ${firstMove.kind} fail.` : null;
   }

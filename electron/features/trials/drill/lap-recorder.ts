@@ -28,10 +28,13 @@ export class LapRecorder {
     private readonly ignored: string | null,
     initialView: LabView,
     /**
-     * `moves`: what has to move off the broken node, such as a gateway. `isToldOfLeaders`: the test client reports each
-     * new leader, so the views are not used for that.
+     * `failoverResources`: what has to move off the broken node, such as a gateway. `isToldOfLeaders`: the test client
+     * reports each new leader, so the views are not used for that.
      */
-    private readonly options: { readonly moves?: readonly FailoverResource[]; readonly isToldOfLeaders?: boolean } = {},
+    private readonly options: {
+      readonly failoverResources?: readonly FailoverResource[];
+      readonly isToldOfLeaders?: boolean;
+    } = {},
   ) {
     const databaseView = initialView.databases.find(({ id }) => id === database);
     this.#initialLeader = databaseView === undefined ? null : findDatabaseLeader(databaseView);
@@ -93,7 +96,7 @@ export class LapRecorder {
     for (const [name, holders] of mapVirtualAddresses(view))
       if (holders !== '' && holders !== this.#initialAddressHolders.get(name))
         this.add('address', `${name} is on ${holders}`, view.at);
-    for (const { kind, name, findHost } of this.options.moves ?? []) {
+    for (const { kind, name, findHost } of this.options.failoverResources ?? []) {
       const node = findHost(view) ?? null;
       if (node !== null && node !== this.ignored) this.add(kind, `The ${kind} ${name} is on ${node}`, view.at);
     }

@@ -45,8 +45,8 @@ function plan(asked: Partial<DrillParameters> = {}, view = whole) {
   const found = { nodes, networks: [], missing: [] };
   const lab = { recipe, canary, request, subnets: { mgmt: '172.28.0', underlay: '172.28.1' }, image: '', found, view };
   const usual = { fault: 'kill', target: 'leader', restore: false, limit: drillTimeoutSeconds.usual } as const;
-  const { title, drill } = buildDrillPlan(deps, lab, { ...usual, ...asked }, new StoresInMemory());
-  return { title, view: drill ?? expect.fail('no drill') };
+  const { title, getDrillView } = buildDrillPlan(deps, lab, { ...usual, ...asked }, new StoresInMemory());
+  return { title, view: getDrillView ?? expect.fail('no drill') };
 }
 
 test('kills the leader by default, and writes from another node that does not lead', () => {

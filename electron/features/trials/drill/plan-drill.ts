@@ -60,7 +60,7 @@ export function buildDrillPlan(
 ): RunPlan {
   const { recipe, canary, request, view } = lab;
   const database = requireUnsplitDatabase(lab);
-  const target = chooseDrillTarget(options, view, database, canary.workloads?.targets);
+  const target = chooseDrillTarget(options, view, database, canary.workloads?.targetValidators);
   const writerNode = chooseWriterNode(options, view, database, target);
   const leader = findDatabaseLeader(database);
   const drillRequest: DrillRequest = { ...lab, nodes: listReplicaNodes(lab), target, fault: options.fault };
@@ -78,14 +78,14 @@ export function buildDrillPlan(
     ...(canary.getClientRoute === undefined ? {} : { way: canary.getClientRoute(request) }),
     database: { id: database.id, title: database.title },
     target,
-    led: target === leader,
+    wasLeader: target === leader,
     from: writerNode,
-    done: fault.done,
+    eventText: fault.eventText,
     // A function, because the commands to rejoin depend on how far the promotion has got.
     remedy: remedy && (() => [...remedy, ...formatNodeCommands(promotion.rejoin())]),
     // Without a remedy, a supervisor restarts the killed server, so nothing has to move off the node.
-    moves: remedy === null ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
-    asked: options,
+    failoverResources: remedy === null ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
+    parameters: options,
   };
   const record = createTrialRecord('drill', lab.found, {
     clients: listServingNodes(lab),
@@ -101,9 +101,9 @@ export function buildDrillPlan(
       conduct: (stage) => run[phase](stage),
       isRolledBack: () => run.isRolledBack(),
     }),
-    drill: () => measurement.view(),
+    getDrillView: () => measurement.view(),
     // While the node is broken, the finished run offers its repair as a second run.
-    after: () => (run.isBroken ? buildPlan('repair') : null),
+    planRepair: () => (run.isBroken ? buildPlan('repair') : null),
   });
   return buildPlan('conduct');
 }
@@ -113,7 +113,7 @@ export function buildDrillPlan(
  */
 function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillInstruments {
   const { deps, name, lab, clients, rows, sockets } = trial;
-  const pingEndpoints = lab.canary.workloads?.ping(lab.view, target, from) ?? null;
+  const pingEndpoints = lab.canary.workloads?.choosePingEndpoints(lab.view, target, from) ?? null;
   const virtualAddress = findVirtualAddress(lab.view, clients.parts.createClient(from).remotes);
   return {
     clients,

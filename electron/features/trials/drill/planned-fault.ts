@@ -13,9 +13,9 @@ export interface PlannedFault {
   /** The title of its step, e.g. `Kill node-1`. */
   readonly title: string;
   /** The event shown once the fault is injected, e.g. `node-1 killed`. */
-  readonly done: string;
+  readonly eventText: string;
   /** How the fault is injected: an engine action on the node, or a command to run inside it. */
-  readonly by: NodeAction | NodeCommand;
+  readonly injection: NodeAction | NodeCommand;
   /** The commands that end the fault, as a user would type them. Null if a supervisor restarts the server. */
   readonly remedy: DrillView['remedy'] | null;
   /** The command that starts the killed server, if no supervisor does. */
@@ -46,23 +46,33 @@ export function planDrillFault(
   };
   switch (fault) {
     case 'kill':
-      return { title: `Kill ${name}`, done: `${name} killed`, by: fault, remedy: formatEngineCommands('start') };
+      return {
+        title: `Kill ${name}`,
+        eventText: `${name} killed`,
+        injection: fault,
+        remedy: formatEngineCommands('start'),
+      };
     case 'pause':
       assertEngineSupports(engine, ['pause']);
-      return { title: `Pause ${name}`, done: `${name} paused`, by: fault, remedy: formatEngineCommands('resume') };
+      return {
+        title: `Pause ${name}`,
+        eventText: `${name} paused`,
+        injection: fault,
+        remedy: formatEngineCommands('resume'),
+      };
     case 'cut':
       return {
         title: `Disconnect ${name} from its networks`,
-        done: `${name} disconnected`,
-        by: fault,
+        eventText: `${name} disconnected`,
+        injection: fault,
         remedy: formatEngineCommands('reconnect'),
       };
     case 'process': {
       const start = server.startServer?.(name);
       return {
         title: `Kill the database server on ${name}`,
-        done: `Database server on ${name} killed`,
-        by: server.killServer(name),
+        eventText: `Database server on ${name} killed`,
+        injection: server.killServer(name),
         ...(start === undefined ? { remedy: null } : { start, remedy: formatNodeCommands([start]) }),
       };
     }

@@ -15,17 +15,17 @@ export interface DrillSubject {
   /** The node to break. */
   readonly target: string;
   /** Whether `target` led the database before the fault. */
-  readonly led: boolean;
+  readonly wasLeader: boolean;
   /** The node in which the writing test client runs. */
   readonly from: string;
   /** The event shown once the fault is injected, e.g. `node-1 killed`. */
-  readonly done: string;
+  readonly eventText: string;
   /**
    * Returns the commands that bring the node back, and make it follow in the databases that were promoted manually so
    * far. Null if a supervisor restarts its server.
    */
   readonly remedy: (() => DrillView['remedy']) | null;
   /** What has to move off the broken node before traffic flows again, such as a gateway. */
-  readonly moves: readonly FailoverResource[];
-  readonly asked: DrillParameters;
+  readonly failoverResources: readonly FailoverResource[];
+  readonly parameters: DrillParameters;
 }

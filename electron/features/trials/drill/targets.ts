@@ -14,7 +14,7 @@ export function chooseDrillTarget(
   options: DrillParameters,
   view: LabView,
   database: DatabaseView,
-  checks: DrillWorkloads['targets'] = {},
+  checks: DrillWorkloads['targetValidators'] = {},
 ): string {
   const { target: selector, fault } = options;
   const isUsable = (name: string) =>

@@ -93,7 +93,8 @@ export class ExperimentRun implements TrialConductor {
     } finally {
       await this.#storeReport();
     }
-    if (!trial.isRolledBack) throw new LabError('engine/refused', trial.left.map(describeRollbackFailure).join(' '));
+    if (!trial.isRolledBack)
+      throw new LabError('engine/refused', trial.cleanupFailures.map(describeRollbackFailure).join(' '));
   }
 
   /**
@@ -106,10 +107,10 @@ export class ExperimentRun implements TrialConductor {
       this.trial.lab,
       {
         // Without a failover manager, only a `failover` step promotes. With one, any fault can cause a promotion.
-        promotes: ({ promotedBy }) =>
+        canPromote: ({ promotedBy }) =>
           promotedBy === undefined ? hasStepKind('failover') : hasStepKind('node', 'disk', 'link', 'partition'),
         afterFaults: true,
-        crashes:
+        crashesServers:
           hasStepKind('disk') ||
           steps.some((step) => step.kind === 'node' && ['kill', 'stop', 'restart'].includes(step.action)),
       },
@@ -155,7 +156,7 @@ export class ExperimentRun implements TrialConductor {
     const { lab, rows, clients } = trial;
     const digestSpec = canEraseData(lab.recipe, this.experiment.steps) ? lab.canary.byHand?.digest : undefined;
     const digest = digestSpec === undefined ? null : await new UserDataChecker(stage, trial, digestSpec).read();
-    await stage.work('clients', `Start a client on ${formatList(trial.record.clients)}`, async (task) => {
+    await stage.runStep('clients', `Start a client on ${formatList(trial.record.clients)}`, async (task) => {
       await rows.begin(task);
       await rows.assertNoOtherTrial(task);
       const isDigestOnAllNodes = digest !== null && (await rows.waitUntilReplicated(task));
@@ -167,7 +168,7 @@ export class ExperimentRun implements TrialConductor {
 
   async #check(stage: TrialStage): Promise<void> {
     if (this.#progress.at === null) return;
-    await stage.work('check', 'Check each acknowledged write', async (task) => {
+    await stage.runStep('check', 'Check each acknowledged write', async (task) => {
       this.#updateProgress({ read: await this.#readBack(stage, task) });
       task.note(describeExperimentVerdict(this.view) ?? '');
     });
@@ -188,7 +189,10 @@ export class ExperimentRun implements TrialConductor {
     return trial.rows.read(task, servers, durationsMs.read);
   }
 
-  /** Stores the report. A failure to do so is added to `trial.left`, the list of what the rollback could not do. */
+  /**
+   * Stores the report. A failure to do so is added to `trial.cleanupFailures`, the list of what the rollback could not
+   * do.
+   */
   async #storeReport(): Promise<void> {
     const { trial, experiment, parts } = this;
     const { at, read } = this.#progress;
@@ -198,7 +202,7 @@ export class ExperimentRun implements TrialConductor {
     await parts.results
       .storeExperiment(buildExperimentReport(trial, experiment, this.#progress))
       .catch((error: unknown) => {
-        trial.left.push({ what: 'The report was not stored', error: toWireError(error) });
+        trial.cleanupFailures.push({ summary: 'The report was not stored', error: toWireError(error) });
       });
     this.#cachedView = null;
   }

@@ -14,7 +14,7 @@ import { resolveExperiment } from './preview.ts';
 /**
  * Validates an experiment against a lab, creates the trial's record, and plans the run.
  * @param dependencies `open` tracks the trials that have not been cleaned up yet
- * @throws LabError 'input/*' with all validation errors (`mistakes`) | 'lab/busy', before anything is changed
+ * @throws LabError 'input/*' with all validation errors (`errors`) | 'lab/busy', before anything is changed
  */
 export async function planExperiment(
   deps: RunsDeps,
@@ -26,7 +26,7 @@ export async function planExperiment(
   await dependencies.open.assertNoOtherTrial(name, lab.found);
   const resolved = resolveExperiment(deps, lab, namedExperiment, dependencies.force);
   const { isUpgrade } = namedExperiment;
-  const [firstError] = resolved.mistakes;
+  const [firstError] = resolved.errors;
   // An upgrade's schedule is generated, so report the error without a position in a file.
   if (isUpgrade && firstError !== undefined)
     throw new LabError(
@@ -34,7 +34,7 @@ export async function planExperiment(
       firstError.message,
       firstError.fix === undefined ? {} : { fix: firstError.fix },
     );
-  if (firstError !== undefined) throw combineValidationErrors(resolved.mistakes, resolved.file);
+  if (firstError !== undefined) throw combineValidationErrors(resolved.errors, resolved.file);
   const record = createTrialRecord('experiment', lab.found, {
     clients: listServingNodes(lab),
     leaders: listInitialLeaders(lab),
@@ -45,7 +45,10 @@ export async function planExperiment(
     dependencies,
   );
   const title = `Experiment: ${resolved.experiment.title}`;
-  return { ...buildTrialRunPlan(deps, { kind: 'experiment', lab: name, title }, run), experiment: () => run.view };
+  return {
+    ...buildTrialRunPlan(deps, { kind: 'experiment', lab: name, title }, run),
+    getExperimentView: () => run.view,
+  };
 }
 
 /**

@@ -16,10 +16,10 @@ import type { Recipe } from '../../../core/recipes/recipe.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { readTrialLab, listServingNodes, listUsableNodes, type TrialLab } from '../trial-lab.ts';
 
-/** An experiment resolved for one lab: its concrete steps, and all validation errors (`mistakes`). */
+/** An experiment resolved for one lab: its concrete steps, and all validation errors (`errors`). */
 export interface ResolvedExperiment extends NamedExperiment {
   readonly steps: readonly ScheduleStep[];
-  readonly mistakes: readonly ValidationError[];
+  readonly errors: readonly ValidationError[];
 }
 
 /**
@@ -33,7 +33,7 @@ export function resolveExperiment(
   force: boolean,
 ): ResolvedExperiment {
   const { engine } = deps;
-  const unsupported: StepValidationContext['lacks'] = {
+  const unsupported: StepValidationContext['unsupportedReasons'] = {
     pause: findUnsupportedFeature(engine, ['pause'])?.message ?? null,
   };
   const nodes = listUsableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
@@ -44,7 +44,10 @@ export function resolveExperiment(
   return {
     ...namedExperiment,
     steps,
-    mistakes: [...namedExperiment.mistakes, ...checkStepsAgainstLab(steps, { ...lab, lacks: unsupported, force })],
+    errors: [
+      ...namedExperiment.errors,
+      ...checkStepsAgainstLab(steps, { ...lab, unsupportedReasons: unsupported, force }),
+    ],
   };
 }
 
@@ -73,7 +76,7 @@ export async function previewExperiment(
   const namedExperiment = await readExperimentSource(source);
   const lab = await readTrialLab(deps, name);
   const force = true;
-  const { steps, mistakes } = resolveExperiment(deps, lab, namedExperiment, force);
+  const { steps, errors } = resolveExperiment(deps, lab, namedExperiment, force);
   return {
     ...toExperimentCard(namedExperiment),
     steps: steps.map(
@@ -81,11 +84,11 @@ export async function previewExperiment(
     ),
     waits: sumWaitsMs(steps),
     firstFault:
-      mistakes.length > 0
+      errors.length > 0
         ? null
         : previewFirstFault(lab.view, steps, { database: lab.canary.database, clients: listServingNodes(lab) }),
     mayErase: canEraseData(lab.recipe, steps),
-    problems: toSortedProblems(mistakes),
+    problems: toSortedProblems(errors),
   };
 }
 
@@ -93,6 +96,6 @@ export async function previewExperiment(
 export async function listRunnableExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
   const lab = await readTrialLab(deps, name);
   return (await readBuiltInExperiments())
-    .filter((namedExperiment) => resolveExperiment(deps, lab, namedExperiment, /* force */ false).mistakes.length === 0)
+    .filter((namedExperiment) => resolveExperiment(deps, lab, namedExperiment, /* force */ false).errors.length === 0)
     .map(toExperimentCard);
 }

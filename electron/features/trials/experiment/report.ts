@@ -85,13 +85,13 @@ export function buildExperimentView(
     gaps: checked.gaps,
     clients: checked.clients.map((summary, index) => {
       const client = trial.clients.nodeClients[index];
-      return { ...summary, server: client?.server.remote.address ?? '', why: client?.history.why ?? null };
+      return { ...summary, server: client?.server.remote.address ?? '', why: client?.history.lastError ?? null };
     }),
     readFrom: finalRead === null ? [] : [finalRead.node],
     points: keepLargestPerKey(checked.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
     stale: keepLargestPerKey(checked.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     // What the rollback could not undo.
-    left: trial.left.map(describeRollbackFailure),
+    left: trial.cleanupFailures.map(describeRollbackFailure),
   };
 }
 

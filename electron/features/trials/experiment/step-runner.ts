@@ -60,31 +60,31 @@ export class ScheduleStepRunner {
     };
     switch (step.kind) {
       case 'wait':
-        return stage.work('wait', title, (task) => this.#wait(task, step.ms));
+        return stage.runStep('wait', title, (task) => this.#wait(task, step.ms));
       case 'node':
-        return stage.work(step.action, title, async (task, onCommand) => {
+        return stage.runStep(step.action, title, async (task, onCommand) => {
           const { nodes } = await withResolvedNodes(step, task);
           if (isReturnAction(step.action)) await parts.waitUntilSafe({ nodes });
           await trial.faults.actOnNodes(nodes, step.action, onCommand);
         });
       case 'link':
       case 'partition':
-        return stage.work(step.kind, title, async (task, onCommand) =>
+        return stage.runStep(step.kind, title, async (task, onCommand) =>
           this.#injectLinkFault(await withResolvedNodes(step, task), onCommand),
         );
       case 'action': {
-        const { nodes } = await stage.work('do', title, (task) => withResolvedNodes(step, task));
+        const { nodes } = await stage.runStep('do', title, (task) => withResolvedNodes(step, task));
         return parts.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
       }
       case 'disk': {
-        const { nodes } = await stage.work('disk', `Find ${formatList(step.nodes.map(formatNodeOrRole))}`, (task) =>
+        const { nodes } = await stage.runStep('disk', `Find ${formatList(step.nodes.map(formatNodeOrRole))}`, (task) =>
           withResolvedNodes(step, task),
         );
         return parts.disks.break(nodes, step.fault, parts.force);
       }
       case 'heal':
         await parts.disks.heal();
-        return stage.work('heal', title, async (_task, onCommand) => {
+        return stage.runStep('heal', title, async (_task, onCommand) => {
           await parts.waitUntilSafe({ nodes: [], links: 'heal' });
           await trial.faults.heal(onCommand);
         });
@@ -113,7 +113,7 @@ export class ScheduleStepRunner {
     for (const client of oldPrimaryClients) client.areWritesPaused = true;
     await this.dependencies.disks.heal();
     await failoverDriver.startServers();
-    await stage.work('recover', title, async (_task, onCommand) => {
+    await stage.runStep('recover', title, async (_task, onCommand) => {
       await this.dependencies.waitUntilSafe();
       await trial.faults.end(onCommand);
     });
@@ -127,13 +127,13 @@ export class ScheduleStepRunner {
   async #wait(task: StepTaskContext, durationMs: number): Promise<void> {
     const { changes } = this.trial.clients;
     const wakeTimer = setTimeout(() => changes.notify(), durationMs);
-    // `within` calls this condition after each change in the clients. It is never met, so the wait takes its full
+    // `waitAtMost` calls this condition after each change in the clients. It is never met, so the wait takes its full
     // duration.
     const refreshView = () => {
-      if (this.dependencies.isViewOld()) task.changed();
+      if (this.dependencies.isViewOld()) task.notifyChange();
       return false;
     };
-    await changes.within(task, durationMs, refreshView).finally(() => clearTimeout(wakeTimer));
+    await changes.waitAtMost(task, durationMs, refreshView).finally(() => clearTimeout(wakeTimer));
   }
 
   /**

@@ -24,7 +24,7 @@ export function buildUpgradeExperiment(versions: ProductVersions, request: Actio
     name: upgradeId,
     file: upgradeId,
     isUpgrade: true,
-    mistakes: [],
+    errors: [],
     experiment: {
       title: `Upgrade ${product} from ${previous} to ${current}`,
       description: 'One node after the other, in the documented order.',

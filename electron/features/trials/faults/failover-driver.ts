@@ -58,7 +58,7 @@ export class FailoverDriver {
     const areHealed = await attempt('Not all disks were healed', () => this.disks.heal());
     await attempt('A server did not start', () => this.startServers());
     const areFaultsEnded = await attempt('Not all faults were ended', async () => {
-      await stage.work('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));
+      await stage.runStep('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));
       await this.disks.replaceWiped();
     });
     await attempt('The lab has not recovered', async () => {
@@ -80,8 +80,8 @@ export class FailoverDriver {
   async failover(title: string): Promise<void> {
     const { stage, trial } = this;
     const { byHand } = trial.lab.canary;
-    if (byHand === undefined) return stage.work('failover', title, (task) => this.#awaitWrites(task));
-    const rankedNodes = await stage.work('failover', title, (task) => this.#rankCandidates(task));
+    if (byHand === undefined) return stage.runStep('failover', title, (task) => this.#awaitWrites(task));
+    const rankedNodes = await stage.runStep('failover', title, (task) => this.#rankCandidates(task));
     const view = await stage.inspectLab();
     // A disconnected leader has test rows that the candidate lacks, because the leader's own client has continued to
     // write. The guard would refuse the promotion because of those rows. `actions.run` therefore forces the promotion
@@ -89,7 +89,7 @@ export class FailoverDriver {
     const isLeaderCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
     for (const node of rankedNodes) {
       try {
-        const input = { action: byHand.promote, node };
+        const input = { action: byHand.promoteActionId, node };
         return await (isLeaderCut ? this.actions.run(input) : this.actions.runUnchecked(input));
       } catch (error) {
         // A standby can have received more data than it shows, in which case the guard refuses to promote another one.
@@ -134,7 +134,7 @@ export class FailoverDriver {
       if (byHand === undefined) return describeInstability(view, database, null);
       return trial.listLeaders(view).length === 0 ? 'No server accepts writes.' : null;
     };
-    return stage.work('settle', 'Wait until all servers are back', async (task) => {
+    return stage.runStep('settle', 'Wait until all servers are back', async (task) => {
       await stage.inspectLab();
       return stage.waitFor(task, timeoutsMs.settle, unmet);
     });
@@ -167,7 +167,7 @@ export class FailoverDriver {
       if (node === undefined) return;
       handledNodes.add(node);
       const isRival = rivals.includes(node);
-      await this.actions.run(byHand.follow(node, survivor, isRival), {
+      await this.actions.run(byHand.chooseFollowAction(node, survivor, isRival), {
         nodes: isRival ? rivals : [node],
         survivor,
       });
@@ -229,8 +229,8 @@ export class FailoverDriver {
     const listWritingNodes = () =>
       clients.filter(({ history }) => areWritesWorking(history, startedAt, Date.now())).map(({ node }) => node);
     let writingNodes: readonly string[] = [];
-    await trial.clients.changes.within(task, timeoutMs, () => {
-      task.changed();
+    await trial.clients.changes.waitAtMost(task, timeoutMs, () => {
+      task.notifyChange();
       writingNodes = listWritingNodes();
       return writingNodes.length > 0;
     });

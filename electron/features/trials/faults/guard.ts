@@ -15,14 +15,14 @@ import type { Trial } from '../trial.ts';
 /** What the faults of a trial can do to a lab, whichever nodes they hit. */
 export interface FaultImpact {
   /** Whether another replica of a database without elections can become its primary. */
-  readonly promotes: (database: DatabaseView) => boolean;
+  readonly canPromote: (database: DatabaseView) => boolean;
   /**
    * Set if several faults can be in place at the promotion. A failover manager may then be unable to see the newest
    * replica.
    */
   readonly afterFaults?: true;
   /** Whether servers are killed, stopped or restarted. */
-  readonly crashes: boolean;
+  readonly crashesServers: boolean;
 }
 
 /**
@@ -33,7 +33,7 @@ export interface FaultImpact {
  */
 export function listFaultChanges(
   { view }: Pick<TrialLab, 'view'>,
-  { promotes, crashes, ...promoteOptions }: FaultImpact,
+  { canPromote: promotes, crashesServers, ...promoteOptions }: FaultImpact,
 ): readonly GuardedChange[] {
   return view.databases.flatMap((database): readonly GuardedChange[] => {
     const { leaders, voting } = getTally(database);
@@ -48,8 +48,8 @@ export function listFaultChanges(
     const changes: GuardedChange[] = [];
     if (canPromote) changes.push({ does: 'promote', database, ...promoteOptions });
     for (const node of returningPrimaries) changes.push({ does: 'reunite', database, node, after: candidates });
-    if (crashes)
-      for (const node of writableNodes) changes.push({ does: 'crash', database, node, returnsAsItWas: true });
+    if (crashesServers)
+      for (const node of writableNodes) changes.push({ does: 'crash', database, node, restartsInOldRole: true });
     return changes;
   });
 }
@@ -59,10 +59,10 @@ export function listFaultChanges(
  * not covered: each passes its own guard when it runs.
  */
 export function buildFaultGuardSteps(lab: TrialLab, impact: FaultImpact, consent: LossConsent): readonly Step[] {
-  const comparer = lab.recipe.copies?.(lab);
+  const comparer = lab.recipe.createComparer?.(lab);
   if (comparer === undefined) return [];
   const changes = listFaultChanges(lab, impact);
-  return guardSteps('guard', { changes, copies: comparer, consent }, 'Check that your data survives the faults');
+  return guardSteps('guard', { changes, comparer, consent }, 'Check that your data survives the faults');
 }
 
 /** The time that a failover manager has to replace a lost primary. */

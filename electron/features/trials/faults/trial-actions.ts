@@ -107,7 +107,7 @@ export class TrialActions {
     const { stage, trial } = this;
     const { title, steps } = await this.plan(input);
     const { node = null } = input;
-    if (node !== null && input.action === trial.lab.canary.byHand?.promote)
+    if (node !== null && input.action === trial.lab.canary.byHand?.promoteActionId)
       await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
     await trial.timeline.recordAction(title, node, () => stage.run(steps, { whole: true }));
     const hasCreatedContainers = steps.some(({ kind }) => kind === 'nodes');
@@ -138,7 +138,7 @@ export class TrialActions {
     }
     // Include disconnected nodes, which commands still reach, and nodes that the user has brought back meanwhile.
     const running = listUsableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
-    if (action !== trial.lab.canary.byHand?.promote) return { nodes: running, survivor: null };
+    if (action !== trial.lab.canary.byHand?.promoteActionId) return { nodes: running, survivor: null };
     return { nodes: running.filter((one) => one !== node), survivor: node ?? null };
   }
 }

@@ -56,7 +56,7 @@ export class TrialDisks {
     const { stage, trial } = this;
     const { disks = [] } = trial.record;
     if (disks.length === 0) return;
-    await stage.work('disks', `Heal the disk of ${formatList([...new Set(disks)])}`, () =>
+    await stage.runStep('disks', `Heal the disk of ${formatList([...new Set(disks)])}`, () =>
       healDisks(trial.deps, trial.name, disks),
     );
     for (const node of disks) trial.timeline.recordDiskFaultEnd(node, 'bad');
@@ -67,12 +67,12 @@ export class TrialDisks {
   async replaceWiped(): Promise<void> {
     const { stage, trial } = this;
     for (const node of new Set(trial.record.wiped)) {
-      // A replacement can consist of several plans. `becomes` returns the next plan, and `nodesMade` tells a plan that
-      // its new containers exist.
+      // A replacement can consist of several plans. `planNext` returns the next plan, and `onNodesRunning` tells a plan
+      // that its new containers exist.
       let plan: RunPlan | undefined = await this.planReplace(node);
-      for (; plan !== undefined; plan = await plan.becomes?.()) {
+      for (; plan !== undefined; plan = await plan.planNext?.()) {
         await stage.run(plan.steps, { whole: true });
-        await plan.nodesMade?.();
+        await plan.onNodesRunning?.();
       }
       await trial.trackReplacedContainers();
       trial.timeline.recordDiskFaultEnd(node, 'wipe');

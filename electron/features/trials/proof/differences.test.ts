@@ -16,7 +16,7 @@ const promoting = (view: LabView): LabView => ({
 it('a promotion needs a restore, and an election is only reported', () => {
   expect(describePersistentChange(promoting(before), promoting(after))).toBe('node-2 took over OVN Northbound');
   expect(describePersistentChange(before, after)).toBeNull();
-  expect(listLabDifferences({ view: before, held: [] }, { view: after, held: [] })).toEqual([
+  expect(listLabDifferences({ view: before, heldDaemons: [] }, { view: after, heldDaemons: [] })).toEqual([
     'OVN Northbound is led by node-2. It was led by node-1.',
   ]);
 });

@@ -17,7 +17,7 @@ import { getIdleHeadline, predictWrites } from '../checks/prediction.ts';
  */
 export interface ObservedLabState {
   readonly view: LabView;
-  readonly held: readonly HeldDaemon[];
+  readonly heldDaemons: readonly HeldDaemon[];
 }
 
 /** Pairs each database in the earlier view with the same one in the later view. */
@@ -81,11 +81,11 @@ export function describeIncompleteRecovery(before: LabView, after: LabView): str
 /** Lists what differs in the lab between two moments, one sentence each, for the end of a proof. */
 export function listLabDifferences(before: ObservedLabState, after: ObservedLabState): readonly string[] {
   const [oldHeadline, newHeadline] = [getIdleHeadline(before.view).text, getIdleHeadline(after.view).text];
-  const stillHeld = after.held.map(describeHeldDaemon);
+  const stillHeld = after.heldDaemons.map(describeHeldDaemon);
   return [
     ...(oldHeadline === newHeadline ? [] : [`The headline is "${newHeadline}". It was "${oldHeadline}".`]),
     ...listLinkChanges(before.view, after.view),
-    ...before.held
+    ...before.heldDaemons
       .filter((daemon) => !stillHeld.includes(describeHeldDaemon(daemon)))
       .map(({ node, name, state }) => `${name} on ${node} is no longer ${state}.`),
     ...pairDatabases(before.view, after.view).flatMap(([old, database]) => listDatabaseChanges(old, database)),

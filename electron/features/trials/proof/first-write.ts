@@ -44,16 +44,16 @@ export async function awaitFirstWrite(
   // Start the periodic writes, and send one at once.
   writer.write();
   writer.writeNow();
-  const isWritten = await changes.within(
+  const isWritten = await changes.waitAtMost(
     task,
     clients.scaleTimeout(timeoutMs),
-    () => history.acknowledged(startedAt).length > 0,
+    () => history.listAcknowledged(startedAt).length > 0,
   );
   return isWritten ? null : describeWriteFailure(writer);
 }
 
 /** Returns the reason why a writer's last write failed. */
-export const describeWriteFailure = ({ history }: SeriesWriter): string => history.why ?? 'No server responds.';
+export const describeWriteFailure = ({ history }: SeriesWriter): string => history.lastError ?? 'No server responds.';
 
 /**
  * Stops all clients, and counts the writer's writes that were acknowledged by `cutoffAt` but have no row. Returns `why`
@@ -68,6 +68,6 @@ export async function countLostWritesUntil(
 ): Promise<{ readonly lost: number } | { readonly why: string }> {
   const read = await rows.read(task, [writer]);
   if ('why' in read) return read;
-  const earlier = writer.history.acknowledged().filter(({ endedAt }) => endedAt <= cutoffAt);
+  const earlier = writer.history.listAcknowledged().filter(({ endedAt }) => endedAt <= cutoffAt);
   return { lost: findLostWrites(earlier, read.found.get(writer.series) ?? new Set()).length };
 }

@@ -79,7 +79,7 @@ export class KillMeasurement {
   }
 
   /** The lab just before the kill. */
-  get before(): LabView {
+  get viewBeforeKill(): LabView {
     return this.#before;
   }
 
@@ -183,7 +183,7 @@ export class KillMeasurement {
       task.note(`${areWorking ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
       return areWorking && now - killedAt >= clients.scaleTimeout(holdMs) && this.#describeOtherOutage() === null;
     };
-    const hasRecovered = await clients.changes.within(task, timeoutMs, isRecovered);
+    const hasRecovered = await clients.changes.waitAtMost(task, timeoutMs, isRecovered);
     const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
     const outage = hasRecovered ? null : this.#describeOtherOutage();
     const workedUntilEnd = Date.now() - lastWorkedAt < steadyWritesMs;

@@ -38,10 +38,19 @@ export const buildProofConsent = (lab: string, force: boolean): LossConsent => (
  */
 async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<void> {
   const changes = lab.view.databases.flatMap((database) =>
-    getTally(database).leaders.map((node): GuardedChange => ({ does: 'crash', database, node, returnsAsItWas: false })),
+    getTally(database).leaders.map((node): GuardedChange => ({
+      does: 'crash',
+      database,
+      node,
+      restartsInOldRole: false,
+    })),
   );
   const consent = buildProofConsent(lab.request.name, false);
-  await runGuard(createUnrecordedOperator(engine, lab.found), { changes, copies: lab.recipe.copies?.(lab), consent });
+  await runGuard(createUnrecordedOperator(engine, lab.found), {
+    changes,
+    comparer: lab.recipe.createComparer?.(lab),
+    consent,
+  });
 }
 
 /**

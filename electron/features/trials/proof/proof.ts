@@ -69,7 +69,7 @@ export async function planProof(
   stores: ProofStores,
 ): Promise<RunPlan> {
   const proof = new ProofRun(await previewProof(deps, run.lab, parameters, stores.open), parameters, stores);
-  return { ...buildTrialRunPlan(deps, run, proof), proof: () => proof.view };
+  return { ...buildTrialRunPlan(deps, run, proof), getProofView: () => proof.view };
 }
 
 /**
@@ -106,7 +106,7 @@ class ProofRun implements TrialConductor {
   /** Runs the proof. After a cancellation or a failure, it rolls the lab back before it throws. @throws LabError */
   async conduct(stage: TrialStage): Promise<void> {
     const { deps } = stage;
-    await stage.work('headline', 'Read the headline', async (task) => {
+    await stage.runStep('headline', 'Read the headline', async (task) => {
       const [observed, afresh] = await Promise.all([observeLab(stage, task), inspectWithNewObservers(stage)]);
       this.#initialState = { ...observed, afresh };
       this.#updateView({ headline: getIdleHeadline(this.#initialState.view).text });
@@ -143,8 +143,9 @@ class ProofRun implements TrialConductor {
     return buildFaultGuardSteps(
       lab,
       {
-        promotes: (one) => one.promotedBy !== undefined && getTally(one).leaders.some((node) => killed.includes(node)),
-        crashes: true,
+        canPromote: (one) =>
+          one.promotedBy !== undefined && getTally(one).leaders.some((node) => killed.includes(node)),
+        crashesServers: true,
       },
       buildProofConsent(this.view.lab, this.parameters.force === true),
     );
@@ -157,7 +158,7 @@ class ProofRun implements TrialConductor {
   async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
     const { deps } = stage;
     this.#updateView({ current: node });
-    const lab = await stage.work(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
+    const lab = await stage.runStep(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
       // No minimum duration is needed here: the prediction is taken after the first write, and the headline has to be
       // stable then.
       const view = await waitForStableHeadline(deps, stage.lab, { signal, steady: 0 });
@@ -179,11 +180,11 @@ class ProofRun implements TrialConductor {
             restoreReason = await this.#restartNode(stage, trial, measurement);
           return restoreReason === null;
         },
-        hasRows: () => restoreReason === null && trial.clients.writers.length > 0,
+        shouldRemoveRows: () => restoreReason === null && trial.clients.writers.length > 0,
       });
     } finally {
       measurement.close();
-      const hasRollbackFailures = trial.left.length > 0;
+      const hasRollbackFailures = trial.cleanupFailures.length > 0;
       if (hasRollbackFailures || hasWrittenToSeveralServers(trial))
         restoreReason ??= "the test client's rows could not be removed";
       const reason: string | null = restoreReason;
@@ -196,7 +197,7 @@ class ProofRun implements TrialConductor {
   /** Writes, kills the node and watches the writes. Then adds the result to the view, or lists the node as skipped. */
   async #killAndMeasure(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<void> {
     const { node } = measurement;
-    const canKill = await stage.work(`write:${node}`, `Write to ${this.view.database}`, async (task) => {
+    const canKill = await stage.runStep(`write:${node}`, `Write to ${this.view.database}`, async (task) => {
       const hasWritten = await measurement.prepare(task);
       if (!hasWritten) task.note('no write was acknowledged');
       return hasWritten;
@@ -222,7 +223,7 @@ class ProofRun implements TrialConductor {
    */
   #restartNode(stage: TrialStage, trial: Trial, measurement: KillMeasurement): Promise<string | null> {
     const { node } = measurement;
-    return stage.work(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
+    return stage.runStep(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
       try {
         await trial.faults.actOnNodes([node], 'start', onCommand);
       } catch (error) {
@@ -233,7 +234,7 @@ class ProofRun implements TrialConductor {
       this.#updateView({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
       // A persistent change ends the wait at once, because the snapshot has to be restored anyway.
       const unmet = (view: LabView) =>
-        measurement.persistentChange === null ? describeIncompleteRecovery(measurement.before, view) : null;
+        measurement.persistentChange === null ? describeIncompleteRecovery(measurement.viewBeforeKill, view) : null;
       const missing = await stage.waitFor(task, durationsMs.started, unmet);
       if (missing === null) return measurement.persistentChange;
       return `the lab was not as before within ${stage.scaleTimeout(durationsMs.started) / 1000} s (${missing})`;
@@ -267,7 +268,7 @@ class ProofRun implements TrialConductor {
     this.#updateView({ current: null });
     await stage.run([removeProofSnapshotStep(stage.deps.engine, this.#snapshot)]);
     this.#isRolledBack = true;
-    await stage.work('compare', 'Compare the lab with how it began', async (task) => {
+    await stage.runStep('compare', 'Compare the lab with how it began', async (task) => {
       const isTouched = restarted.length + restores.length > 0;
       const initial = this.#initialState;
       if (isTouched && initial !== null) await waitUntilReconnected(stage, task, initial.afresh);
@@ -292,7 +293,7 @@ class ProofRun implements TrialConductor {
 /** Returns the lab's view once its headline is stable, and the daemons that are stopped or paused (`held`). */
 async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext): Promise<ObservedLabState> {
   const view = await waitForStableHeadline(deps, lab, { signal, steady: durationsMs.steady });
-  return { view, held: await findHeldDaemons(deps.engine, await deps.labs.find(lab)) };
+  return { view, heldDaemons: await findHeldDaemons(deps.engine, await deps.labs.find(lab)) };
 }
 
 const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
@@ -304,7 +305,7 @@ const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
  * no failure: the comparison that follows lists what has changed.
  */
 async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initial: LabView): Promise<void> {
-  await new ConditionWaiter(durationsMs.pollInterval).within(
+  await new ConditionWaiter(durationsMs.pollInterval).waitAtMost(
     task,
     stage.scaleTimeout(durationsMs.reconnected),
     async () => {

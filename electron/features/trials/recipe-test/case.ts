@@ -17,7 +17,7 @@ export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
   /** Skips the kills after which the headline promises nothing. They take longest, and can only end in a warning. */
   readonly quick: boolean;
   /** The kills that any case of this run has begun, each with the id of that case, so that none is repeated. */
-  readonly tried: Map<string, string>;
+  readonly triedKills: Map<string, string>;
   /**
    * Skips a trouble's kills that need it to be staged a second time, or that have to wait for a failover that never
    * comes.
@@ -25,7 +25,7 @@ export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
   readonly skipsSlowKills: boolean;
   report(check: CaseCheck): void;
   /** Receives each view that the case judges, so that it can be recorded. */
-  witness(moment: JudgedMoment): void;
+  onJudgedMoment(moment: JudgedMoment): void;
   /** Reports what the case is currently doing. */
   note(text: string): void;
 }

@@ -121,10 +121,10 @@ class RecipeTest {
         recipe,
         labFixture,
         quick,
-        tried: this.#triedKills,
+        triedKills: this.#triedKills,
         skipsSlowKills: false,
         note,
-        witness: () => undefined,
+        onJudgedMoment: () => undefined,
       },
       signal,
     );

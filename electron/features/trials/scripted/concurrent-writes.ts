@@ -28,7 +28,8 @@ export async function writeDuringChange(
     return hasChangeEnded;
   });
   const changeAfterFirstWrite = async () => {
-    if (await client.lab.waitUntil(client.timeoutMs, () => writes.history.acknowledged().length > 0)) return change();
+    if (await client.lab.waitUntil(client.timeoutMs, () => writes.history.listAcknowledged().length > 0))
+      return change();
     throw new LabError('command/failed', 'No write is acknowledged, so none could be lost.', {
       detail: client.lastFailure.join('\n'),
     });
@@ -38,7 +39,7 @@ export async function writeDuringChange(
     hasChangeEnded = true;
   });
   await waitForAll([changing, writeLoop.then(() => {})]).finally(() => writes.stop());
-  return writes.history.acknowledged().map(({ n }) => n);
+  return writes.history.listAcknowledged().map(({ n }) => n);
 }
 
 /**

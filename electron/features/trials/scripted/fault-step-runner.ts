@@ -57,12 +57,13 @@ export class FaultStepRunner {
       const settings = roles.substituteVariables(step.with ?? {});
       // An action on the whole lab runs once, without a node.
       for (const node of isOnNode ? nodes : [undefined])
-        await user.follow({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
+        await user.applyRemedy({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
       if (step.reports !== undefined) requireText(`The report of ${step.do}`, lab.lastNotes.join(' '), step.reports);
     } else if ('remedy' in step) {
       note(step.remedy);
-      if (step.remedy !== 'remove-member') await user.follow({ do: step.remedy });
-      else for (const node of nodes) await user.follow({ do: step.remedy, node, ...(step.force && { force: true }) });
+      if (step.remedy !== 'remove-member') await user.applyRemedy({ do: step.remedy });
+      else
+        for (const node of nodes) await user.applyRemedy({ do: step.remedy, node, ...(step.force && { force: true }) });
     } else if ('partition' in step) {
       note(`cutting the links to a ${step.partition}`);
       await lab.setLinks({ partition: { shape: step.partition } });

@@ -15,7 +15,10 @@ export interface ScriptedPlan<T> {
 }
 
 /** Executes steps directly instead of in a run of the lab, because a lab offers no remedies during a run. */
-const directSteps: TrialSteps = { runUncancellable: (work) => work(), work: (_id, _title, run) => run(neverCancelled) };
+const directSteps: TrialSteps = {
+  runUncancellable: (work) => work(),
+  runStep: (_id, _title, run) => run(neverCancelled),
+};
 
 /**
  * Runs a trial whose test client consists of the recipe's scripts, and returns the result of its schedule. It adapts
@@ -25,7 +28,7 @@ const directSteps: TrialSteps = { runUncancellable: (work) => work(), work: (_id
  */
 export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPlan<T>): Promise<T> {
   const subject: TrialSubject = {
-    left: [],
+    cleanupFailures: [],
     // There is nothing to stop: each write loop has ended together with the wait that started it.
     stopClients: () => Promise.resolve(true),
     removeRows: async () => {
@@ -46,10 +49,10 @@ export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPl
       });
     },
     check: async () => (isRecovered ? plan.check?.(result) : undefined),
-    hasRows: () => isRecovered,
+    shouldRemoveRows: () => isRecovered,
   });
-  // `left` holds the parts of the rollback that failed. `isRows` marks the removal of the rows.
-  const failure = subject.left.find(({ isRows }) => isRows !== true);
+  // `cleanupFailures` holds the parts of the rollback that failed. `isRowRemoval` marks the removal of the rows.
+  const failure = subject.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval !== true);
   if (failure !== undefined) throw fromWireError(failure.error);
   return result;
 }

@@ -41,12 +41,12 @@ export class SimulatedUser {
     return new SimulatedUser(lab, card, mayForce);
   }
 
-  get offered(): readonly Remedy[] {
+  get offeredRemedies(): readonly Remedy[] {
     return listOfferedRepairs(this.lab.view, this.recipe);
   }
 
   /** Applies a remedy. @throws LabError of the command */
-  async follow(remedy: Remedy): Promise<void> {
+  async applyRemedy(remedy: Remedy): Promise<void> {
     this.hasForced ||= isNodeRemoval(remedy) && remedy.force === true;
     try {
       await this.#apply(remedy, { force: false });

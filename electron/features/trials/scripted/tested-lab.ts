@@ -112,7 +112,7 @@ export class TestedLab {
    * @throws LabError 'cancelled'
    */
   waitUntil(timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
-    return this.#changes.within(this, timeoutMs, isMet);
+    return this.#changes.waitAtMost(this, timeoutMs, isMet);
   }
 
   /** Runs a script in a node. @param timeoutMs is multiplied by {@link timeoutFactor} */

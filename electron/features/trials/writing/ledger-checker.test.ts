@@ -7,5 +7,7 @@ it.each([
   ['dead', ['node-1', 'node-3'], true],
   ['dead', ['node-1', 'node-2', 'node-3'], false],
 ] as const)('with a primary that is %s, a write on %j is at risk: %s', (primary, on, expected) => {
-  expect(isWriteAtRisk({ on: new Set(on) }, activeBackup([primary, 'backup', 'backup']).replicas, [])).toBe(expected);
+  expect(isWriteAtRisk({ replicaNodes: new Set(on) }, activeBackup([primary, 'backup', 'backup']).replicas, [])).toBe(
+    expected,
+  );
 });

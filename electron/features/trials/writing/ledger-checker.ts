@@ -37,7 +37,7 @@ const hasRow = (rows: RowsBySeries, { series, n }: TrackedWrite) => rows.get(ser
  * Returns the node whose replica a side reads: the client's own if its server responds, otherwise another on its side.
  */
 const getReaderNode = ({ node, placement }: SideClient) =>
-  placement.serving.includes(node) ? node : (placement.serving[0] ?? node);
+  placement.respondingNodes.includes(node) ? node : (placement.respondingNodes[0] ?? node);
 
 /**
  * Returns the sides whose rows are worth listing. In a consensus database, a side that can write has all writes, so
@@ -63,8 +63,8 @@ export class LedgerChecker {
    */
   readonly checkedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
   /**
-   * By node: the connection that polls its replica. A reader's `why` is null after a successful poll, and otherwise the
-   * error.
+   * By node: the connection that polls its replica. A reader's `lastError` is null after a successful poll, and
+   * otherwise the error.
    */
   #readers = new Map<string, ReplicaReader>();
   /** The rows that each side listed in the last round. */
@@ -74,10 +74,10 @@ export class LedgerChecker {
 
   /** Returns whether reads on a client's side are current, stale or failing. */
   getReadStatus(side: SideClient): Pick<WritingClient, 'reads' | 'staleSince' | 'readError'> {
-    const { why, staleSince = null } = this.#readers.get(getReaderNode(side)) ?? {};
-    const hasNotBeenPolled = why === undefined;
+    const { lastError, staleSince = null } = this.#readers.get(getReaderNode(side)) ?? {};
+    const hasNotBeenPolled = lastError === undefined;
     if (hasNotBeenPolled) return { reads: null, staleSince: null, readError: null };
-    if (why !== null) return { reads: 'failed', staleSince: null, readError: why };
+    if (lastError !== null) return { reads: 'failed', staleSince: null, readError: lastError };
     return { reads: staleSince === null ? 'current' : 'stale', staleSince, readError: null };
   }
 
@@ -85,7 +85,7 @@ export class LedgerChecker {
    * Runs one round, and updates the ledger.
    * 1. It lists the rows through the clients, and sets each write's `isListed`.
    * 2. It confirms that unlisted writes are really missing.
-   * 3. It polls each replica, which updates each write's `on`, the nodes that have the write.
+   * 3. It polls each replica, which updates each write's `replicaNodes`, the nodes that have the write.
    * 4. It decides which writes are lost, which are at risk, and which need no more tracking.
    */
   async check(round: CheckRound): Promise<void> {
@@ -112,11 +112,14 @@ export class LedgerChecker {
     const running = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
     await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...running], writesToPoll);
     if (readersAtStart !== this.#readers) return;
-    const wasRead = ({ node }: Replica) => this.#readers.get(node)?.why === null;
+    const wasRead = ({ node }: Replica) => this.#readers.get(node)?.lastError === null;
     const primaries = replicas.filter(mayAcceptWrites);
-    // A missing write is only lost if every possible primary was read, and none has it (`on` lists the nodes that do).
+    // A missing write is only lost if every possible primary was read, and none has it (`replicaNodes` lists the nodes
+    // that do).
     if (primaries.every(wasRead))
-      ledger.recordLost(missingWrites.filter(({ on }) => !primaries.some(({ node }) => on.has(node))));
+      ledger.recordLost(
+        missingWrites.filter(({ replicaNodes }) => !primaries.some(({ node }) => replicaNodes.has(node))),
+      );
     // In a consensus database, a server that accepts no writes can lag, and no other replica is queried. An unlisted
     // write that was not confirmed as missing therefore leaves the round inconclusive.
     const isInconclusive = hasVotes(database) && missingWrites.length === 0 && writes.some(({ isListed }) => !isListed);
@@ -224,22 +227,22 @@ export class LedgerChecker {
  * - No responding primary has it, and a responding replica lacks it.
  * - A whole side of a partition lacks it.
  * - A responding primary lacks it.
- * @param write its `on` has the nodes that are known to have it
+ * @param write its `replicaNodes` has the nodes that are known to have it
  * @param replicas empty for a consensus database, where no acknowledged write is at risk
  */
 export function isWriteAtRisk(
-  { on }: Pick<TrackedWrite, 'on'>,
+  { replicaNodes }: Pick<TrackedWrite, 'replicaNodes'>,
   replicas: readonly Replica[],
   groups: CheckRound['groups'],
 ): boolean {
-  const replicasWithout = replicas.filter(({ node }) => !on.has(node));
+  const replicasWithout = replicas.filter(({ node }) => !replicaNodes.has(node));
   if (replicasWithout.length === 0) return false;
   const hasAtMostOneCopy = replicas.length - replicasWithout.length <= 1;
   if (hasAtMostOneCopy) return replicas.length > 1;
   // If no responding primary has the write, the user can promote any replica.
-  const isOnPrimary = replicas.some(({ node, answers, leads }) => answers && leads === true && on.has(node));
+  const isOnPrimary = replicas.some(({ node, answers, leads }) => answers && leads === true && replicaNodes.has(node));
   if (!isOnPrimary && replicasWithout.some(({ answers }) => answers)) return true;
   const isMissingOnSide = (group: readonly string[]) =>
-    replicasWithout.some(({ node }) => group.includes(node)) && !group.some((node) => on.has(node));
+    replicasWithout.some(({ node }) => group.includes(node)) && !group.some((node) => replicaNodes.has(node));
   return groups.some(isMissingOnSide) || replicasWithout.some(({ answers, leads }) => answers && leads === true);
 }

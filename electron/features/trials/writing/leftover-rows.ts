@@ -58,10 +58,10 @@ export async function removeWritingRows(
  */
 export async function runBackgroundTrial(
   trial: Trial,
-  plan: Pick<TrialPlan, 'schedule' | 'hasRows'>,
+  plan: Pick<TrialPlan, 'schedule' | 'shouldRemoveRows'>,
 ): Promise<string | null> {
   const { deps, name, record } = trial;
-  const task = { ...neverCancelled, note: () => undefined, changed: () => undefined };
+  const task = { ...neverCancelled, note: () => undefined, notifyChange: () => undefined };
   // There is no run to show the steps in, so they are executed directly.
   const run = async (steps: readonly Step[]) => {
     for (const step of steps) if (step.kind === 'work') await step.run(task, () => undefined);
@@ -72,7 +72,7 @@ export async function runBackgroundTrial(
     undo: () => Promise.resolve(true),
     removeRows: async () => removeWritingRows(deps, await readTrialLab(deps, name), record.id),
   });
-  return trial.left.map(describeRollbackFailure).join(' ') || null;
+  return trial.cleanupFailures.map(describeRollbackFailure).join(' ') || null;
 }
 
 /** Whether Keep writing ended in a lab, or its process was killed, without removing its rows. */

@@ -17,7 +17,7 @@ export interface ClientPlacement {
   /** The nodes on which the client can run, best first. */
   readonly nodes: readonly string[];
   /** Those of `nodes` whose server responds. */
-  readonly serving: readonly string[];
+  readonly respondingNodes: readonly string[];
 }
 
 /**
@@ -44,7 +44,7 @@ export function planClientPlacements(view: LabView, database: DatabaseView): rea
         lane,
         side,
         nodes: nodes.toSorted((a, b) => rank(a) - rank(b)),
-        serving: nodes.filter(hasRespondingServer),
+        respondingNodes: nodes.filter(hasRespondingServer),
       };
     })
     .filter(({ nodes }) => nodes.length > 0)

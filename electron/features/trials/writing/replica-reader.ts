@@ -7,7 +7,7 @@ import type { TrackedWrite } from './write-ledger.ts';
 /** Finds out which of Keep writing's acknowledged writes the replica on one node has, with a few reads on that node. */
 export class ReplicaReader {
   /** Why the last poll failed. Null if it succeeded; undefined before the first. */
-  why: string | null | undefined;
+  lastError: string | null | undefined;
   /** When the oldest write that the replica is missing was acknowledged. Null if it has all. */
   staleSince: Millis | null = null;
   readonly #server: LocalServerConnection;
@@ -23,11 +23,11 @@ export class ReplicaReader {
   }
 
   /**
-   * Updates each write's `on`, the set of nodes that have it.
+   * Updates each write's `replicaNodes`, the set of nodes that have it.
    * @param probeSeries a series to read if there is nothing to check, to test that reads work
    */
   async poll(writes: readonly TrackedWrite[], probeSeries: string): Promise<void> {
-    this.why = await catchFailureMessage(this.#poll(writes, probeSeries));
+    this.lastError = await catchFailureMessage(this.#poll(writes, probeSeries));
   }
 
   close(): void {
@@ -41,7 +41,7 @@ export class ReplicaReader {
     const streams = new Map<string, TrackedWrite[]>();
     // Also recheck writes that were missing from the last listing, because a replica that had one may have been
     // overwritten since.
-    for (const write of writes.filter(({ on, isListed }) => !on.has(node) || isListed === false)) {
+    for (const write of writes.filter(({ replicaNodes, isListed }) => !replicaNodes.has(node) || isListed === false)) {
       const key = `${write.stream} ${write.isListed}`;
       const streamWrites = streams.get(key) ?? [];
       streamWrites.push(write);
@@ -52,11 +52,11 @@ export class ReplicaReader {
     for (const stream of streams.values()) {
       const count = await this.#countReplicated(stream);
       for (const [index, write] of stream.entries()) {
-        if (index < count) write.on.add(node);
-        else write.on.delete(node);
+        if (index < count) write.replicaNodes.add(node);
+        else write.replicaNodes.delete(node);
       }
     }
-    const oldestMissingAt = writes.find(({ on }) => !on.has(node))?.at;
+    const oldestMissingAt = writes.find(({ replicaNodes }) => !replicaNodes.has(node))?.at;
     this.staleSince =
       oldestMissingAt === undefined ? null : Math.min(oldestMissingAt, this.staleSince ?? oldestMissingAt);
   }

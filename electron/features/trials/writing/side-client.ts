@@ -57,10 +57,10 @@ export class SideClient {
       node,
       series,
       client: this.batches.wrapClient(client),
-      pace: clients.pace * (client.isCostly === true ? costlyIntervalFactor : 1),
+      writeIntervalMs: clients.writeIntervalMs * (client.isCostly === true ? costlyIntervalFactor : 1),
       onChange: () => undefined,
       onServer: () => undefined,
-      reads: false,
+      readsBack: false,
     });
   }
 
@@ -132,7 +132,7 @@ export class SideClient {
 
   /**
    * Adds an acknowledged write to the ledger. Its `stream` identifies the client and server, whose writes replicate in
-   * order, and `on` has the nodes known to have it.
+   * order, and `replicaNodes` has the nodes known to have it.
    */
   #recordAcknowledged(
     ledger: WriteLedger,
@@ -154,7 +154,7 @@ export class SideClient {
       lane: placement.lane,
       score,
       stream,
-      on: new Set(acceptingNode === null ? [] : [acceptingNode]),
+      replicaNodes: new Set(acceptingNode === null ? [] : [acceptingNode]),
     });
     this.last = { writes: 'acknowledged', error: null, server, took: Math.round(at - sentAt) };
     if (!isMain) return;

@@ -12,7 +12,7 @@ function hourWith(on: readonly string[]) {
   for (let n = 1; n <= 18_000; n++) {
     const at = n * 200;
     if (n % 10 === 0) ledger.recordFailed(score, 0, at);
-    else ledger.recordAcknowledged({ series: 's', n, at, lane: 0, score, stream: '', on: new Set(on) });
+    else ledger.recordAcknowledged({ series: 's', n, at, lane: 0, score, stream: '', replicaNodes: new Set(on) });
     if (n % 25 !== 0) continue;
     for (const write of ledger.tracked) write.isListed = true;
     ledger.settle(['a', 'b', 'c'], at);
@@ -40,7 +40,7 @@ it('counts writes that were never found as unchecked, not as lost', () => {
     lane: 0,
     score: createWriteScore(),
     stream: '',
-    on: new Set(),
+    replicaNodes: new Set(),
   });
   ledger.close();
   expect([ledger.unchecked, ledger.total.lost]).toEqual([1, 0]);
@@ -59,5 +59,5 @@ it('a history that forgets still gives each result to its write', () => {
   const ends = [1, 2, 3].map((n) => history.send(n, 0));
   history.forgetUpTo(2);
   for (const end of ends.toReversed()) end('acknowledged', 5);
-  expect([history.sent, history.writes]).toMatchObject([3, [{ n: 3, result: 'acknowledged' }]]);
+  expect([history.sentCount, history.writes]).toMatchObject([3, [{ n: 3, result: 'acknowledged' }]]);
 });

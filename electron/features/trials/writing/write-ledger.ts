@@ -34,7 +34,7 @@ export interface TrackedWrite {
    */
   readonly stream: string;
   /** The nodes whose replicas are known to have the write. */
-  readonly on: Set<string>;
+  readonly replicaNodes: Set<string>;
   /** Whether the last listing of rows contained the write. Null until it was checked. */
   isListed: boolean | null;
   isAtRisk: boolean;
@@ -67,8 +67,8 @@ export class WriteLedger {
   /** The writes at risk, grouped by the nodes that have them, largest group first. */
   get risks(): readonly WritesAtRisk[] {
     const groups = new Map<string, WritesAtRisk>();
-    for (const { on } of this.#tracked.filter(({ isAtRisk }) => isAtRisk)) {
-      const nodes = [...on].toSorted(compareNames);
+    for (const { replicaNodes } of this.#tracked.filter(({ isAtRisk }) => isAtRisk)) {
+      const nodes = [...replicaNodes].toSorted(compareNames);
       groups.set(nodes.join(), { nodes, count: (groups.get(nodes.join())?.count ?? 0) + 1 });
     }
     return [...groups.values()].toSorted((a, b) => b.count - a.count);
@@ -111,7 +111,9 @@ export class WriteLedger {
     );
     const surplus = this.#tracked.length - 0.9 * this.capacity;
     this.#forget(
-      oldSafeWrites.filter(({ on }, index) => index < surplus || replicaNodes.every((node) => on.has(node))),
+      oldSafeWrites.filter(
+        ({ replicaNodes: on }, index) => index < surplus || replicaNodes.every((node) => on.has(node)),
+      ),
     );
   }
 

@@ -50,7 +50,7 @@ export class WritingClientPool {
 
   /** Whether a write was sent that can still be acknowledged. */
   get hasPendingWrites(): boolean {
-    return this.#sides.some(({ writer }) => writer.history.waiting.length > 0);
+    return this.#sides.some(({ writer }) => writer.history.pendingWrites.length > 0);
   }
 
   /** The interval between two checks: five write intervals. */
@@ -212,6 +212,6 @@ export class WritingClientPool {
 }
 
 /** Whether a client may remain on its node: the node is usable, and has a responding server if the client needs one. */
-function canStay({ node, needsOwnServer }: SideClient, { nodes, serving }: ClientPlacement): boolean {
-  return nodes.includes(node) && (!needsOwnServer || serving.length === 0 || serving.includes(node));
+function canStay({ node, needsOwnServer }: SideClient, { nodes, respondingNodes }: ClientPlacement): boolean {
+  return nodes.includes(node) && (!needsOwnServer || respondingNodes.length === 0 || respondingNodes.includes(node));
 }

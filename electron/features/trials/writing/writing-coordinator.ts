@@ -44,7 +44,7 @@ export class WritingCoordinator {
     const isReady = async () =>
       (await this.notices.read(lab)) === undefined ||
       (await this.open.find(lab, async () => ({ nodes })))?.isRunning !== true;
-    await new ConditionWaiter(durationsMs.pollInterval).within(
+    await new ConditionWaiter(durationsMs.pollInterval).waitAtMost(
       neverCancelled,
       durationsMs[kind === 'destroy' ? kind : 'usual'],
       isReady,

@@ -159,7 +159,7 @@ export class WritingSession {
         if (!(await isChanging())) interruptingRun = await this.#write(trial);
       },
       // These two runs discard the lab's data, and the rows with it.
-      hasRows: () => interruptingRun !== 'destroy' && interruptingRun !== 'restore-snapshot',
+      shouldRemoveRows: () => interruptingRun !== 'destroy' && interruptingRun !== 'restore-snapshot',
     });
   }
 
@@ -259,7 +259,7 @@ export class WritingSession {
   async #settle(writers: WritingClientPool): Promise<void> {
     writers.setWriting(false);
     this.parts.onTick();
-    await this.#changes.within(neverCancelled, durationsMs.settle, () => !writers.hasPendingWrites);
+    await this.#changes.waitAtMost(neverCancelled, durationsMs.settle, () => !writers.hasPendingWrites);
     // The second call passes the results of those last writes to the ledger.
     writers.setWriting(false);
     const removesOldRows = false;
@@ -275,12 +275,12 @@ export class WritingSession {
       this.#changes.notify();
     };
     work.then(end, end);
-    if (await this.#changes.within(neverCancelled, durationsMs.settle, () => hasEnded)) await work;
+    if (await this.#changes.waitAtMost(neverCancelled, durationsMs.settle, () => hasEnded)) await work;
   }
 
   /** Lets the view be published, and waits for one tick or until the session is stopped. */
   async #tick(): Promise<void> {
     this.parts.onTick();
-    await this.#changes.within(neverCancelled, durationsMs.tick, () => this.#isStopped);
+    await this.#changes.waitAtMost(neverCancelled, durationsMs.tick, () => this.#isStopped);
   }
 }

@@ -211,7 +211,7 @@ function checkCondition(text: string, context: ParseContext, add: ReportProblem,
   if (condition.kind === 'command') {
     reportUnknownNodeOrRole(condition.node, context, add);
     for (const { why } of findUntypableText(condition.command)) add(...why);
-    const { bare: withoutComments, missing: missingEnd } = scanShell(condition.command);
+    const { maskedText: withoutComments, missingSyntax: missingEnd } = scanShell(condition.command);
     if (withoutComments.trim() === '') warn('This command is a comment, so the check is always done.');
     else if (missingEnd !== null) add(`This command lacks ${missingEnd}.`);
     else if (isSql(condition.command, '', context))

@@ -24,11 +24,11 @@ const summaryShape: YamlShape<string | null> = {
 
 /** The shape of the key `on`, which only accepts `vm`. */
 const engineTargetShape = refineShape(
-  { ...rawTextShape, what: '`vm`', schema: { const: 'vm' } },
+  { ...rawTextShape, description: '`vm`', schema: { const: 'vm' } },
   '',
-  (on, { path, found }) => {
-    if (on !== 'vm' && found.wasRead(path))
-      found.reportUnreadable(path, found.getValuePosition(path), [
+  (on, { path, findings }) => {
+    if (on !== 'vm' && findings.wasRead(path))
+      findings.reportUnreadable(path, findings.getValuePosition(path), [
         'A walkthrough cannot choose where its lab runs, except with `on: vm`.',
       ]);
     return on;
@@ -49,13 +49,13 @@ export const frontMatterShape = section(
   'the front matter of a walkthrough',
   {
     title: required(phraseShape(), 'Its name on Home.'),
-    minutes: required(amountShape({ unit: 'min', min: 0.01, max: 600, fractions: true }), 'How long it takes.'),
+    minutes: required(amountShape({ unit: 'min', min: 0.01, max: 600, allowsFractions: true }), 'How long it takes.'),
     ...labKeys,
     on: optional(engineTargetShape, null, 'The lab needs virtual machines.'),
     vm: optional(booleanShape, null, 'The same as `on: vm`.'),
     summary: optional(summaryShape, null, 'The text of its card on Home. Default: the first paragraph.'),
     node: optional(
-      { ...rawTextShape, what: 'node' },
+      { ...rawTextShape, description: 'node' },
       null,
       'Makes every fence of a shell a command on this node, unless it names another. Can also be written `defaultNode`.',
     ),
@@ -72,7 +72,7 @@ export const frontMatterShape = section(
     synonyms: { ...labSynonyms, Memory: 'memoryMiB', RAM: 'memoryMiB' },
     spellings: { node: defaultNodeKeyPattern },
     // An unknown key only counts as a misspelling of one of these if its value has the right form.
-    resembles: {
+    typoValueTests: {
       title: isText,
       minutes: isCount,
       recipe: isText,

@@ -14,7 +14,7 @@ import { frontMatterShape, defaultNodeKeyPattern } from './front-matter-keys.ts'
 import { listNumberedNodeNames, validateNodeName } from './node-names.ts';
 import type { ProblemCollector } from './problems.ts';
 
-type Values = typeof frontMatterShape.blank;
+type Values = typeof frontMatterShape.placeholder;
 type Recipes = RequestContext['recipes'];
 
 /** The validated front matter of a walkthrough. */
@@ -50,9 +50,9 @@ export function parseFrontMatter(
   const firstLine = yaml.position?.start.line ?? 1;
   const source = readYaml(yaml.value, firstLine + 1, problems);
   if (source === null) return null;
-  const { value: values, found: findings } = checkYaml(source, frontMatterShape);
+  const { value: values, findings } = checkYaml(source, frontMatterShape);
   const frontMatter = values && buildFrontMatter(values, findings, recipes, problems);
-  for (const { at, message, fix } of findings.mistakes) problems.add(at, message, fix);
+  for (const { at, message, fix } of findings.errors) problems.add(at, message, fix);
   for (const { at, message, fix } of findings.warnings) problems.warn(at, message, fix);
   return frontMatter;
 }
@@ -73,7 +73,7 @@ function buildFrontMatter(
   const input = { ...file.input, ...(on === 'vm' || vm === true ? { on: 'vm' } : {}) };
   const errors = new ErrorCollector();
   // Null if `readNeeds` throws; `errors` then has the reasons.
-  const validNeeds = errors.of(() => readNeeds(input, recipes), null);
+  const validNeeds = errors.attempt(() => readNeeds(input, recipes), null);
   for (const { at = findings.getPosition([]), message, fix, reason } of locateRequestErrors(file, errors.all))
     problems.add(at, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
   const recipe = findIntendedRecipe(input.recipe, recipes);
@@ -116,7 +116,7 @@ function readYaml(text: string, firstLine: number, problems: ProblemCollector): 
  */
 function findIntendedRecipe(name: string, recipes: Recipes): RecipeInfo | undefined {
   const similarName = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
-  const namedRecipe = new ErrorCollector().of(() => findRecipe(name, { recipes }), undefined);
+  const namedRecipe = new ErrorCollector().attempt(() => findRecipe(name, { recipes }), undefined);
   return (namedRecipe ?? recipes.get(similarName ?? ''))?.info;
 }
 
@@ -151,8 +151,8 @@ function readDefaultNode(
  * belong to another program.
  */
 function warnOfSkippedKeys(findings: ValidationFindings, recipe: RecipeInfo): void {
-  for (const key of findings.listKeys([]).filter((one) => !Object.hasOwn(frontMatterShape.blank, one))) {
-    const message = `"${key}" is not a key of ${frontMatterShape.what}. It has no effect here.`;
+  for (const key of findings.listKeys([]).filter((one) => !Object.hasOwn(frontMatterShape.placeholder, one))) {
+    const message = `"${key}" is not a key of ${frontMatterShape.description}. It has no effect here.`;
     if (recipe.parameters.some((parameter) => parameter.key === key))
       findings.warn([key], [message, 'To set it for the lab, move it below `settings`.']);
     else if (!findings.has(['summary']) && didYouMean(key, ['summary']) !== null)
@@ -166,7 +166,7 @@ function warnOfSkippedKeys(findings: ValidationFindings, recipe: RecipeInfo): vo
  * @throws LabError 'input/*' with all validation errors
  */
 function readNeeds(input: RequestInput, recipes: Recipes): LabNeeds {
-  const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes, taken: [] });
+  const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes, takenNames: [] });
   const version = isRecipePath(input.recipe) && recipeVersion !== undefined ? { recipeVersion } : {};
   const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? ''] as const);
   return {

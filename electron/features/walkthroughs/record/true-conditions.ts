@@ -20,7 +20,7 @@ export interface TrueCondition {
 export function listTrueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
   const conditions: TrueCondition[] = [];
   const add = (condition: string, description: string, negatedDescription: string | null = null) =>
-    conditions.push({ condition, description: description, negatedDescription: negatedDescription });
+    conditions.push({ condition, description, negatedDescription });
   for (const { name, state, cut } of view.nodes) {
     add(`nodes.${name}.state = ${state}`, `${name} is ${state}`);
     add(`nodes.${name}.cut = ${cut}`, `${name} is ${cut ? 'disconnected' : 'connected'}`);

@@ -26,7 +26,7 @@ export async function jumpToStep(
   const { steps } = session.walkthrough;
   if (steps[target] === undefined)
     throw new LabError('input/invalid', `There is no step ${target + 1}.`, { field: 'step' });
-  await session.work('jump', async (reportProgress) => {
+  await session.runOperation('jump', async (reportProgress) => {
     const { snapshots } = session;
     await snapshots.refresh();
     const snapshotStep = steps.findLastIndex((_, index) => index <= target && snapshots.has(index));

@@ -65,7 +65,7 @@ export class WalkthroughSession {
     const { progress, walkthrough, lab } = start;
     const { client } = deps;
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
-    const getPosition = () => ({ steps: this.walkthrough.steps, at: this.#stepIndex });
+    const getPosition = () => ({ steps: this.walkthrough.steps, stepIndex: this.#stepIndex });
     this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommand());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
@@ -85,7 +85,7 @@ export class WalkthroughSession {
     return this.start.lab;
   }
 
-  get at(): number {
+  get stepIndex(): number {
     return this.#stepIndex;
   }
 
@@ -185,7 +185,7 @@ export class WalkthroughSession {
    * Resolves when the current step's `find` variables, such as `$leader`, have been resolved to nodes.
    * @throws LabError 'step/timeout', 'cancelled'
    */
-  async ready(signal: AbortSignal): Promise<void> {
+  async waitUntilReady(signal: AbortSignal): Promise<void> {
     if (!this.nodes.hasUnresolvedVariables(this.#stepIndex)) return;
     await this.nodes.resolve(this.#stepIndex, signal);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
@@ -204,7 +204,7 @@ export class WalkthroughSession {
    * Runs a long operation on the lab, and shows its progress in the view.
    * @throws LabError 'lab/busy' if another one is running
    */
-  async work(kind: WalkthroughWork['kind'], operation: SessionOperation): Promise<void> {
+  async runOperation(kind: WalkthroughWork['kind'], operation: SessionOperation): Promise<void> {
     this.#nodeLookup?.abort();
     try {
       await this.#work.run(kind, operation);
@@ -224,10 +224,10 @@ export class WalkthroughSession {
    */
   replace(walkthrough: Walkthrough | null, problems: readonly ValidationProblem[]): void {
     this.#problems = problems;
-    // `written` is the walkthrough as in its file, before its variables are resolved.
-    if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.written)) {
+    // `unresolvedWalkthrough` is the walkthrough as in its file, before its variables are resolved.
+    if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.unresolvedWalkthrough)) {
       this.#stepIndex = findStepIndex(walkthrough, this.step.id, this.#stepIndex);
-      this.nodes.written = walkthrough;
+      this.nodes.unresolvedWalkthrough = walkthrough;
       this.#startChecks();
     }
     this.#notify();
@@ -273,7 +273,7 @@ export class WalkthroughSession {
     if (this.isWorking) return;
     this.#nodeLookup = new AbortController();
     const { signal } = this.#nodeLookup;
-    this.ready(signal).catch((thrown: unknown) => {
+    this.waitUntilReady(signal).catch((thrown: unknown) => {
       if (!signal.aborted) this.#work.fail(toWireError(thrown));
     });
   }
@@ -315,7 +315,7 @@ export class WalkthroughSession {
     const progress = {
       // A finished walkthrough is detached from its lab, so that the next start gets a new one.
       lab: this.#hasEnded ? null : this.start.lab,
-      found: this.nodes.found,
+      found: this.nodes.resolvedNodes,
       step: this.step.id,
       at: this.#stepIndex,
       ...(this.#lastJumpTarget === 0 ? {} : { reached: this.#lastJumpTarget }),

@@ -17,7 +17,7 @@ const lateChecksTimeoutMs = 15_000;
  * @throws LabError 'command/failed' or 'step/timeout' if a check stays open
  */
 export async function solveStep(session: WalkthroughSession, client: Pick<BackendClient, 'subscribe'>): Promise<void> {
-  await session.work('solve', async (reportProgress, signal) => {
+  await session.runOperation('solve', async (reportProgress, signal) => {
     const { commands, shell } = session;
     /** Runs one command. If a page shows the walkthrough, a command for a node is typed into an idle terminal there. */
     const run = async (command: CommandBlock) => {
@@ -37,7 +37,7 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
     };
     const player = { shell, client, signal, run };
     reportProgress('Looking at the checks');
-    await session.ready(signal);
+    await session.waitUntilReady(signal);
     for (const task of groupIntoTasks(session.step.blocks)) {
       const { checks } = task;
       const remainingCommands = listRemainingCommands(task, session);

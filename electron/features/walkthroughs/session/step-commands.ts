@@ -10,13 +10,13 @@ import { TerminalWatch } from './terminal-watch.ts';
 import { listShellVariables } from '../variables.ts';
 
 export type StepCommandsDeps = ConstructorParameters<typeof LabShell>[1] & {
-  readonly terminals: Pick<LabShells, 'watch' | 'share' | 'waitForIdleShell' | 'listBusyTerminalKeys'>;
+  readonly terminals: Pick<LabShells, 'watch' | 'shareVariables' | 'waitForIdleShell' | 'listBusyTerminalKeys'>;
 };
 
 /** The steps of the walkthrough, and the index of the one that is shown. */
 interface StepPosition {
   readonly steps: readonly WalkthroughStep[];
-  readonly at: number;
+  readonly stepIndex: number;
 }
 
 /**
@@ -44,14 +44,14 @@ export class StepCommands {
     this.#watch = new TerminalWatch(this.shell, this.states, () =>
       this.current.filter((command) => !this.#hasUnknownValues(command)),
     );
-    this.#unwatch = deps.terminals.watch(lab, (typed) => this.#watch.started(typed));
+    this.#unwatch = deps.terminals.watch(lab, (typed) => this.#watch.onCommandStarted(typed));
     void this.shareVariables();
   }
 
   /** The commands of the step that is shown. */
   get current(): readonly CommandBlock[] {
-    const { steps, at } = this.getPosition();
-    return listCommandBlocks(steps[at]?.blocks ?? []);
+    const { steps, stepIndex } = this.getPosition();
+    return listCommandBlocks(steps[stepIndex]?.blocks ?? []);
   }
 
   /** Returns the command with this ID in the step that is shown. @throws LabError 'input/unknown' */
@@ -63,7 +63,7 @@ export class StepCommands {
 
   /** Sets the saved values as variables in the lab's terminals. */
   shareVariables(): Promise<void> {
-    return this.deps.terminals.share(this.lab, this.shell.variables);
+    return this.deps.terminals.shareVariables(this.lab, this.shell.variables);
   }
 
   view(command: CommandBlock): WalkthroughCommandView {
@@ -141,11 +141,11 @@ export class StepCommands {
    * is the masked value, or null while it is unknown.
    */
   #listSavedValues({ text }: CommandBlock): readonly SavedValue[] {
-    const { steps, at } = this.getPosition();
+    const { steps, stepIndex } = this.getPosition();
     const { saved } = this.shell;
     return [...listShellVariables(text)].flatMap((name) => {
       const doesStepSave = steps.map(({ blocks }) => listCommandBlocks(blocks).some(({ save }) => save === name));
-      const step = doesStepSave.lastIndexOf(true, at);
+      const step = doesStepSave.lastIndexOf(true, stepIndex);
       const value = saved.get(name);
       return step === -1 ? [] : [{ name, step, shown: value === undefined ? null : this.shell.mask(value) }];
     });

@@ -27,11 +27,11 @@ export class StepNodes {
   }
 
   /** The walkthrough as in its file, with the variables unresolved. */
-  get written(): Walkthrough {
+  get unresolvedWalkthrough(): Walkthrough {
     return this.#written;
   }
 
-  set written(walkthrough: Walkthrough) {
+  set unresolvedWalkthrough(walkthrough: Walkthrough) {
     this.#written = walkthrough;
     this.#walkthrough = null;
   }
@@ -44,7 +44,7 @@ export class StepNodes {
     });
   }
 
-  get found(): Record<string, string> {
+  get resolvedNodes(): Record<string, string> {
     return Object.fromEntries(this.#found);
   }
 

@@ -47,7 +47,7 @@ export class TerminalWatch {
    * Handles a command that the learner has started. Returns the callback for its end, or null if it is not one of the
    * step's commands.
    */
-  started(typed: TypedCommand): ((end: CommandEnd) => void) | null {
+  onCommandStarted(typed: TypedCommand): ((end: CommandEnd) => void) | null {
     const matches = this.commands().flatMap((command) => this.#match(command, typed) ?? []);
     if (matches.length === 0) return null;
     const markStoppedCallbacks = matches.map(({ command }) => this.states.begin(command));

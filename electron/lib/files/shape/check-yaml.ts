@@ -8,7 +8,7 @@ export interface CheckedYaml<T> {
   /** The parsed value, with placeholders for invalid values. Null if the YAML is broken, or is not a map. */
   readonly value: T | null;
   /** The validation errors. Further checks add theirs. */
-  readonly found: ValidationFindings;
+  readonly findings: ValidationFindings;
 }
 
 /**
@@ -19,13 +19,14 @@ export function checkYaml<T>(yaml: YamlText, shape: YamlShape<T>): CheckedYaml<T
   const { tree, faults } = buildYamlTree(yaml);
   const found = new ValidationFindings(yaml, tree);
   for (const { at, message, fix } of [...yaml.faults, ...faults]) found.reportUnreadable([], at, [message, fix]);
-  if (found.mistakes.length > 0) return { value: null, found };
-  if (tree.kind === 'map') return { value: shape.read(tree, { path: [], at: tree.at, found }), found };
-  // The document is not a map. A key is required if it has no default (`otherwise`).
-  const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(([, { otherwise }]) => otherwise === undefined);
+  if (found.errors.length > 0) return { value: null, findings: found };
+  if (tree.kind === 'map')
+    return { value: shape.read(tree, { path: [], at: tree.at, findings: found }), findings: found };
+  // The document is not a map. A key is required if it has no default (`fallback`).
+  const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(([, { fallback }]) => fallback === undefined);
   found.reportUnreadable([], tree.at, [
-    `${shape.what.replace(/^./, (letter) => letter.toUpperCase())} consists of lines \`key: value\`.`,
+    `${shape.description.replace(/^./, (letter) => letter.toUpperCase())} consists of lines \`key: value\`.`,
     `It needs ${requiredKeys.map(([key]) => `\`${key}\``).join(', ')}.`,
   ]);
-  return { value: null, found };
+  return { value: null, findings: found };
 }

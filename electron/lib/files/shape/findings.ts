@@ -7,7 +7,7 @@ import { findNearestBranch, type YamlLeaf, type YamlPath, type YamlTree } from '
 export type FindingText = readonly [message: string, fix?: string | undefined];
 
 /**
- * Collects the validation errors (`mistakes`) and warnings of one YAML file, and finds the position for each from the
+ * Collects the validation errors (`errors`) and warnings of one YAML file, and finds the position for each from the
  * path of its value. A value that cannot be read is replaced by a placeholder, so that the rest can still be checked.
  * Later findings about a placeholder are suppressed.
  */
@@ -26,7 +26,7 @@ export class ValidationFindings {
     this.#tree = tree;
   }
 
-  get mistakes(): readonly ValidationError[] {
+  get errors(): readonly ValidationError[] {
     return [...this.#errors.values()];
   }
 

@@ -19,7 +19,7 @@ export const required = <T>(shape: YamlShape<T>, help: string): KeyDefinition<T>
 export const optional = <T, const D>(shape: YamlShape<T>, value: D, help: string): KeyDefinition<T | D> => ({
   shape,
   help,
-  otherwise: { value },
+  fallback: { value },
 });
 
 /** Whether a key is the author's own (`x-…`), e.g. to hold an anchor. Every section skips these. */
@@ -40,12 +40,12 @@ interface SectionOptions {
    * each known key. An unknown key only counts as a misspelling of a known key if its value passes that test: `nods: 5`
    * is a misspelling of `nodes`, but `notes: some text` is not.
    */
-  readonly resembles?: Readonly<Record<string, (value: YamlTree) => boolean>>;
+  readonly typoValueTests?: Readonly<Record<string, (value: YamlTree) => boolean>>;
 }
 
 /**
  * Defines the shape (parser and JSON Schema) of a section, i.e. a YAML map with fixed keys. A key is optional if it has
- * a default (`otherwise`). An optional key that is written without a value gets its default too. The shape's `blank` is
+ * a default (`fallback`). An optional key that is written without a value gets its default too. The shape's `blank` is
  * the placeholder that stands in for an invalid map.
  * @param name names the map in messages, after "a key of"
  */
@@ -55,22 +55,22 @@ export function section<K extends SectionDefinition['keys']>(
   options: SectionOptions = {},
 ): YamlShape<Values<K>> {
   const keyEntries = Object.entries(keys);
-  const requiredKeys = keyEntries.flatMap(([key, { otherwise }]) => (otherwise === undefined ? [key] : []));
+  const requiredKeys = keyEntries.flatMap(([key, { fallback }]) => (fallback === undefined ? [key] : []));
   const buildObjectFromKeys = (value: (key: string, definition: KeyDefinition<unknown>) => unknown) =>
     Object.fromEntries(keyEntries.map(([key, definition]) => [key, value(key, definition)])) as Values<K>;
-  const blank = buildObjectFromKeys((_key, { shape, otherwise }) =>
-    otherwise === undefined ? shape.blank : otherwise.value,
+  const blank = buildObjectFromKeys((_key, { shape, fallback }) =>
+    fallback === undefined ? shape.placeholder : fallback.value,
   );
   return {
-    what: name,
-    blank,
+    description: name,
+    placeholder: blank,
     section: { name, keys },
     schema: {
       type: 'object',
       properties: buildObjectFromKeys((_key, { shape, help }) => ({ description: help, ...shape.schema })),
       ...(requiredKeys.length === 0 ? {} : { required: requiredKeys }),
       patternProperties: { '^x-': {} },
-      additionalProperties: options.resembles !== undefined,
+      additionalProperties: options.typoValueTests !== undefined,
     },
     read(tree, location) {
       if (tree.kind !== 'map') {
@@ -81,9 +81,9 @@ export function section<K extends SectionDefinition['keys']>(
         return blank;
       }
       const writtenKeyByIntended = refuseUnknownKeys(tree, location, { name, keys }, options);
-      return buildObjectFromKeys((key, { shape, help, otherwise }) => {
+      return buildObjectFromKeys((key, { shape, help, fallback }) => {
         const entry = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
-        if (otherwise !== undefined && (entry === undefined || isEmptyValue(entry.value))) return otherwise.value;
+        if (fallback !== undefined && (entry === undefined || isEmptyValue(entry.value))) return fallback.value;
         if (entry !== undefined) return shape.read(entry.value, getChildLocation(location, key, entry.at));
         refuseValue(
           getChildLocation(location, key, location.at),
@@ -91,7 +91,7 @@ export function section<K extends SectionDefinition['keys']>(
           'is missing',
           `Add it (${summariseHelp(help)}).`,
         );
-        return shape.blank;
+        return shape.placeholder;
       });
     },
   };
@@ -100,10 +100,10 @@ export function section<K extends SectionDefinition['keys']>(
 /** Returns only the values of a map that the file has and that could be read, without defaults and placeholders. */
 export function pickWrittenValues<T extends object>(
   values: T,
-  { path, found }: Pick<ValueLocation, 'path' | 'found'>,
+  { path, findings }: Pick<ValueLocation, 'path' | 'findings'>,
 ): WrittenValues<T> {
   const isWritten = ([key, value]: readonly [string, unknown]) =>
-    value !== null && found.has([...path, key]) && found.wasRead([...path, key]);
+    value !== null && findings.has([...path, key]) && findings.wasRead([...path, key]);
   return Object.fromEntries(Object.entries(values).filter(isWritten)) as WrittenValues<T>;
 }
 
@@ -116,15 +116,15 @@ const summariseHelp = (help: string) =>
 
 /**
  * Reports the unknown keys of a map. A key is not reported if it is an accepted spelling, or if the map allows foreign
- * keys (`resembles`) and the key is no likely typo.
+ * keys (`typoValueTests`) and the key is no likely typo.
  * @returns for each key that was probably meant, the spelling that the file has. The caller reads that value anyway, so
  *   that one typo causes only one error
  */
 function refuseUnknownKeys(
   tree: YamlMapTree,
-  { path, found }: ValueLocation,
+  { path, findings }: ValueLocation,
   { name, keys }: SectionDefinition,
-  { synonyms = {}, spellings = {}, resembles }: SectionOptions,
+  { synonyms = {}, spellings = {}, typoValueTests }: SectionOptions,
 ): ReadonlyMap<string, string> {
   const knownKeys = Object.keys(keys);
   const absentKeys = knownKeys.filter((knownKey) => !tree.entries.has(knownKey));
@@ -137,9 +137,9 @@ function refuseUnknownKeys(
       continue;
     }
     const candidates =
-      resembles === undefined ? absentKeys : absentKeys.filter((knownKey) => resembles[knownKey]?.(value));
+      typoValueTests === undefined ? absentKeys : absentKeys.filter((knownKey) => typoValueTests[knownKey]?.(value));
     const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, candidates);
-    if (suggestion == null && resembles !== undefined) continue;
+    if (suggestion == null && typoValueTests !== undefined) continue;
     // In `{ title: a, b }`, YAML reads `b` as a key without a value.
     const isTextAfterComma = tree.inBraces && isEmptyValue(value);
     const keyFix = suggestion == null ? `Its keys: ${knownKeys.join(', ')}.` : `Did you mean "${suggestion}"?`;
@@ -147,7 +147,7 @@ function refuseUnknownKeys(
       ? 'Between braces, a comma ends a value. Put the text before it in quotes, together with this part.'
       : keyFix;
     if (suggestion != null && !isTextAfterComma) writtenKeyByIntended.set(suggestion, key);
-    found.reportUnreadable([...path, key], at, [`"${sanitiseInput(key)}" is not a key of ${name}.`, fix]);
+    findings.reportUnreadable([...path, key], at, [`"${sanitiseInput(key)}" is not a key of ${name}.`, fix]);
   }
   return writtenKeyByIntended;
 }

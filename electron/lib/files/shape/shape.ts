@@ -7,12 +7,12 @@ import type { YamlPath, YamlTree } from './tree.ts';
 /** A part of a JSON Schema. */
 export type JsonSchemaFragment = Readonly<Record<string, unknown>>;
 
-/** Where a value is in the file, and the collector (`found`) for its validation errors. */
+/** Where a value is in the file, and the collector (`findings`) for its validation errors. */
 export interface ValueLocation {
   readonly path: YamlPath;
   /** The position of the value's key. */
   readonly at: TextPosition;
-  readonly found: ValidationFindings;
+  readonly findings: ValidationFindings;
 }
 
 /**
@@ -21,10 +21,10 @@ export interface ValueLocation {
  */
 export interface YamlShape<T> {
   /** A description for the reference and for messages, e.g. `a number from 1 to 9`. */
-  readonly what: string;
+  readonly description: string;
   readonly schema: JsonSchemaFragment;
   /** The placeholder for a value that is invalid or missing, so that the rest of the file can still be checked. */
-  readonly blank: T;
+  readonly placeholder: T;
   /** The map with fixed keys that the value is or contains, if any. */
   readonly section?: SectionDefinition;
   read(tree: YamlTree, location: ValueLocation): T;
@@ -43,7 +43,7 @@ export interface KeyDefinition<T> {
   /** The help text for authors, in Markdown. */
   readonly help: string;
   /** The default value. Absent if the key is required. */
-  readonly otherwise?: { readonly value: T };
+  readonly fallback?: { readonly value: T };
 }
 
 /** Formats a value's path for messages, e.g. `` `join.2.run` ``. Items of lists are counted from 1. */
@@ -60,8 +60,8 @@ export function suggestKnownWord(word: string, known: readonly string[], listLab
 }
 
 /** Reports that a value cannot be read. @param why follows the value's name in the message, e.g. `is empty` */
-export function refuseValue({ path, found }: ValueLocation, at: TextPosition, why: string, fix?: string): void {
-  found.reportUnreadable(path, at, [`${formatValuePath(path)} ${why}.`, fix]);
+export function refuseValue({ path, findings }: ValueLocation, at: TextPosition, why: string, fix?: string): void {
+  findings.reportUnreadable(path, at, [`${formatValuePath(path)} ${why}.`, fix]);
 }
 
 /** Reports that a value has the wrong type, e.g. a list instead of a text. */
@@ -83,22 +83,22 @@ export const getChildLocation = (location: ValueLocation, key: string | number, 
 
 /** The limits for the number of entries of a list or map. `least: 1` forbids an empty one. */
 interface CountLimits {
-  readonly least?: 1;
-  readonly most?: number;
+  readonly min?: 1;
+  readonly max?: number;
 }
 
-function refuseCount(count: number, { least, most = Infinity }: CountLimits, location: ValueLocation): void {
-  if (count === 0 && least === 1) refuseValue(location, location.at, 'is empty', 'Add at least one entry.');
-  if (count > most) refuseValue(location, location.at, `has ${count} entries`, `Keep at most ${most}.`);
+function refuseCount(count: number, { min, max = Infinity }: CountLimits, location: ValueLocation): void {
+  if (count === 0 && min === 1) refuseValue(location, location.at, 'is empty', 'Add at least one entry.');
+  if (count > max) refuseValue(location, location.at, `has ${count} entries`, `Keep at most ${max}.`);
 }
 
 /** The shape of a list whose items all have one shape. */
 export function listShape<T>(item: YamlShape<T>, what: string, count: CountLimits = {}): YamlShape<readonly T[]> {
   return {
-    what,
-    blank: [],
+    description: what,
+    placeholder: [],
     ...(item.section && { section: item.section }),
-    schema: { type: 'array', items: item.schema, minItems: count.least, maxItems: count.most },
+    schema: { type: 'array', items: item.schema, minItems: count.min, maxItems: count.max },
     read(tree, location) {
       if (tree.kind !== 'list') {
         refuseForm(tree, location, what, 'Begin each entry with `- `, on a line of its own.');
@@ -118,15 +118,15 @@ export function mapShape<N extends string, T>(
   count: CountLimits = {},
 ): YamlShape<readonly (readonly [N, T])[]> {
   return {
-    what,
-    blank: [],
+    description: what,
+    placeholder: [],
     ...(item.section && { section: item.section }),
     schema: {
       type: 'object',
       propertyNames: name.schema,
       additionalProperties: item.schema,
-      minProperties: count.least,
-      maxProperties: count.most,
+      minProperties: count.min,
+      maxProperties: count.max,
     },
     read(tree, location) {
       if (tree.kind !== 'map') {
@@ -146,14 +146,18 @@ export function mapShape<N extends string, T>(
 
 /** Returns the same shape with a converted result, e.g. with defaults that depend on other keys. */
 export function transformShape<T, U>(shape: YamlShape<T>, convert: (value: T) => U): YamlShape<U> {
-  return { ...shape, blank: convert(shape.blank), read: (tree, location) => convert(shape.read(tree, location)) };
+  return {
+    ...shape,
+    placeholder: convert(shape.placeholder),
+    read: (tree, location) => convert(shape.read(tree, location)),
+  };
 }
 
 /** The shape of a value that is either a scalar (`short`), or a longer form with a list or map. */
 export function shortOrLong<S, L>(short: YamlShape<S>, long: YamlShape<L>): YamlShape<S | L> {
   return {
     ...long,
-    what: `${short.what}, or ${long.what}`,
+    description: `${short.description}, or ${long.description}`,
     schema: { anyOf: [short.schema, long.schema] },
     read: (tree, location) => (tree.kind === 'leaf' ? short : long).read(tree, location),
   };
@@ -165,5 +169,5 @@ export function refineShape<T, U>(
   blank: U,
   convert: (value: T, location: ValueLocation) => U,
 ): YamlShape<U> {
-  return { ...shape, blank, read: (tree, location) => convert(shape.read(tree, location), location) };
+  return { ...shape, placeholder: blank, read: (tree, location) => convert(shape.read(tree, location), location) };
 }

@@ -40,8 +40,8 @@ const getTextFix = (tree: YamlTree) =>
 
 /** The shape of any text, exactly as it is written. */
 export const rawTextShape: YamlShape<string> = {
-  what: 'text',
-  blank: '',
+  description: 'text',
+  placeholder: '',
   schema: { type: 'string' },
   read: (tree, location) => requireLeaf(tree, location, 'text', getTextFix(tree))?.text ?? '',
 };
@@ -86,8 +86,8 @@ export const phraseShape = (maxLength = Infinity): YamlShape<string> =>
 
 /** The shape of a non-empty script. `check-recipe-file.ts` checks its content. */
 export const scriptShape: YamlShape<string> = {
-  what: 'script',
-  blank: '',
+  description: 'script',
+  placeholder: '',
   schema: { type: ['string', 'boolean'], minLength: 1 },
   read(tree, location) {
     const fix = 'Write `|` after the colon, and the script in the indented lines below it.';
@@ -100,14 +100,14 @@ export const scriptShape: YamlShape<string> = {
 /** The shape of a word that matches a pattern. @param rule describes the pattern in messages, after "Use" */
 export function wordShape(what: string, pattern: RegExp, rule: string): YamlShape<string> {
   return {
-    what,
-    blank: '',
+    description: what,
+    placeholder: '',
     schema: { type: 'string', pattern: pattern.source },
     read(tree, location) {
       const leaf = requireLeaf(tree, location, `a ${what}`, `Use ${rule}.`);
       if (leaf === null) return '';
       if (!pattern.test(leaf.text))
-        location.found.reportUnreadable(location.path, leaf.at, [
+        location.findings.reportUnreadable(location.path, leaf.at, [
           `"${sanitiseInput(leaf.text)}" is not a valid ${what}.`,
           `Use ${rule}.`,
         ]);
@@ -120,8 +120,8 @@ export function wordShape(what: string, pattern: RegExp, rule: string): YamlShap
 export function enumShape<const W extends string>(...words: readonly [W, ...W[]]): YamlShape<W> {
   const what = words.map((word) => `\`${word}\``).join(', ');
   return {
-    what,
-    blank: words[0],
+    description: what,
+    placeholder: words[0],
     schema: { enum: words },
     read(tree, location) {
       const text = tree.kind === 'leaf' ? tree.text : '';
@@ -137,23 +137,23 @@ export function enumShape<const W extends string>(...words: readonly [W, ...W[]]
 export function amountShape(limitsAndUnit: AmountSpec): YamlShape<number> {
   const { unit, min, max, needsUnit } = limitsAndUnit;
   const measure = findMeasure(unit);
-  const numberType = limitsAndUnit.fractions ? 'number' : 'integer';
+  const numberType = limitsAndUnit.allowsFractions ? 'number' : 'integer';
   const limits = { minimum: min, maximum: max };
   // A number with a unit, such as `5s`. Some measures also allow sums, such as `1m 30s`.
   const pattern = `^(?:[0-9.]+ ?(?:${measure?.pattern}) ?)${measure?.hasSums ? '+' : ''}$`;
   const schemaWithUnit = needsUnit ? { type: 'string', pattern } : { type: [numberType, 'string'], ...limits, pattern };
   return {
-    what: needsUnit
+    description: needsUnit
       ? `${formatAmount(min, unit)} to ${formatAmount(max, unit)}, with a unit`
       : `${min} to ${max} ${unit}`.trim(),
-    blank: min,
+    placeholder: min,
     schema: measure === null ? { type: numberType, ...limits } : schemaWithUnit,
     read(tree, location) {
-      const leaf = requireLeaf(tree, location, measure?.what ?? 'a number', 'Write one after the colon.');
+      const leaf = requireLeaf(tree, location, measure?.description ?? 'a number', 'Write one after the colon.');
       if (leaf === null) return min;
       const parsed = parseAmount(leaf.text, limitsAndUnit);
       if ('value' in parsed) return parsed.value;
-      refuseValue(location, leaf.at, parsed.why, parsed.fix);
+      refuseValue(location, leaf.at, parsed.reason, parsed.fix);
       return min;
     },
   };
@@ -165,8 +165,8 @@ export const integer = (min: number, max: number, unit = ''): YamlShape<number> 
 /** The shape of a number, or of a word that does not begin with a digit. */
 export function numberOr<W extends string>(number: YamlShape<number>, other: YamlShape<W>): YamlShape<number | W> {
   return {
-    what: `number, or ${other.what}`,
-    blank: number.blank,
+    description: `number, or ${other.description}`,
+    placeholder: number.placeholder,
     schema: { anyOf: [number.schema, other.schema] },
     read: (tree, location) => (tree.kind === 'leaf' && /^-?\d/.test(tree.text) ? number : other).read(tree, location),
   };
@@ -174,8 +174,8 @@ export function numberOr<W extends string>(number: YamlShape<number>, other: Yam
 
 /** The shape of a boolean. It also accepts `yes`, `no`, `on`, `off`, 1 and 0. */
 export const booleanShape: YamlShape<boolean> = {
-  what: '`true`, `false`',
-  blank: false,
+  description: '`true`, `false`',
+  placeholder: false,
   schema: { type: 'boolean' },
   read(tree, location) {
     const value = tree.kind === 'leaf' ? parseBooleanWord(tree.text) : undefined;
@@ -186,8 +186,8 @@ export const booleanShape: YamlShape<boolean> = {
 
 /** The shape of a setting's value, which preserves its spelling, since only the setting knows its type. */
 export const settingValue: YamlShape<Setting> = {
-  what: 'value',
-  blank: '',
+  description: 'value',
+  placeholder: '',
   schema: { type: ['string', 'number', 'boolean'] },
   read(tree, location) {
     const leaf = requireLeaf(tree, location, 'one value', 'Write a text, a number, `true` or `false`.');

@@ -71,8 +71,11 @@ describe('settings', () => {
     const [set] = planLxdAction(id, { set: { value: 'x' } }) as readonly StepOf<'commands'>[];
     const command = { node: 'node-1', words: [] };
     const allowed = getLxdAction(id).info.parameters[0]?.help;
-    expect(set?.explain?.(`Error: ${rejection}\n`, command, false)).toEqual({ message: rejection, fix: allowed });
-    expect(set?.explain?.('Error: Failed to begin transaction: EOF\n', command, false)).toBeNull();
+    expect(set?.explainFailure?.(`Error: ${rejection}\n`, command, false)).toEqual({
+      message: rejection,
+      fix: allowed,
+    });
+    expect(set?.explainFailure?.('Error: Failed to begin transaction: EOF\n', command, false)).toBeNull();
   });
 
   it('are set on a node that responds', () => {
@@ -109,9 +112,11 @@ describe('roles', () => {
     expect(wait.unmet(buildLxdView(four))).toBe('node-4 has no vote yet');
     const moved = buildLxdView(['leader', 'dead', 'voter', 'voter']);
     expect(wait.unmet(moved)).toBeNull();
-    expect(wait.tells?.(moved)).toBe('node-4 took over the vote of node-2, in the same failure domain (rack-2)');
+    expect(wait.describeResult?.(moved)).toBe(
+      'node-4 took over the vote of node-2, in the same failure domain (rack-2)',
+    );
     const other = getFirstWaitStep(planLxdAction('move-role', { node: 'node-3', roles: four }));
-    expect(other.tells?.(buildLxdView(['leader', 'voter', 'dead', 'voter']))).toBe(
+    expect(other.describeResult?.(buildLxdView(['leader', 'voter', 'dead', 'voter']))).toBe(
       'node-4 took over the vote of node-3, in another failure domain (rack-2 instead of default)',
     );
   });
@@ -121,7 +126,9 @@ describe('roles', () => {
     expect(wait.unmet(buildLxdView(healthyLxdRoles))).toBe('no other member leads yet');
     const after = buildLxdView(['dead', 'leader', 'voter']);
     expect(wait.unmet(after)).toBeNull();
-    expect(wait.tells?.(after)).toBe('No member could take over the vote of node-1: node-2 and node-3 already had one');
+    expect(wait.describeResult?.(after)).toBe(
+      'No member could take over the vote of node-1: node-2 and node-3 already had one',
+    );
   });
 
   it('cannot move if the node has no vote, or if there would be no majority', () => {

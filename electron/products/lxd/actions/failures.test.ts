@@ -52,7 +52,7 @@ describe('the leader', () => {
     expect(listLedgerLines(steps)[1]).toMatch(/^node-2: bash -c .*lxc query \/1.0\/cluster\/members/);
     const wait = getFirstWaitStep(steps);
     expect(wait.unmet(buildLxdView(healthyLxdRoles))).toBe('node-1 still leads');
-    expect(wait.tells?.(buildLxdView(['dead', 'voter', 'leader']))).toBe('node-3 is the new leader');
+    expect(wait.describeResult?.(buildLxdView(['dead', 'voter', 'leader']))).toBe('node-3 is the new leader');
   });
 
   it.each<[string, readonly SampleLxdRole[], string]>([
@@ -162,7 +162,7 @@ describe('a leftover in Raft', () => {
     expect(led.at(-1)).toBe("node-2: lxd sql local 'SELECT * FROM raft_nodes'");
     const deletion = planLxdAction('leave-raft-node', { node: 'node-3' }).find(({ id }) => id === 'delete');
     const refused = 'Error: Failed to exec query: database is locked';
-    expect(deletion?.kind === 'commands' && deletion.busy?.(refused)).toBe(true);
+    expect(deletion?.kind === 'commands' && deletion.isTemporaryRefusal?.(refused)).toBe(true);
     const wait = getFirstWaitStep(planLxdAction('leave-raft-node', { node: 'node-3' }));
     expect([wait.unmet(buildLxdView(healthyLxdRoles)), wait.unmet(buildLxdView(['leader', 'voter']))]).toEqual([
       'node-3 is still in the list',
@@ -180,7 +180,7 @@ describe('a leftover in Raft', () => {
     const steps = planLxdAction('remove-raft-node', { view: left });
     expect(listLedgerLines(steps)[1]).toBe(`node-2: lxd cluster remove-raft-node -q ${lxdRaftAddress(3)}`);
     const removal = steps.find(({ id }) => id === 'remove');
-    const busy = removal?.kind === 'commands' ? removal.busy : undefined;
+    const busy = removal?.kind === 'commands' ? removal.isTemporaryRefusal : undefined;
     expect(busy?.('Error: a configuration change is already in progress (5)')).toBe(true);
     expect(busy?.('Error: not leader')).toBe(false);
     expect(getFirstWaitStep(steps).unmet(left)).toBe(`node-2 still lists ${lxdRaftAddress(3)}`);

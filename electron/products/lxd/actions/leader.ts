@@ -118,7 +118,7 @@ function newLeaderStep(dialect: LxdDialect, oldLeader: string, peer: string): St
       if (leader === null) return 'no leader yet';
       return leader === oldLeader ? `${leader} still leads` : null;
     },
-    tells: (view) => `${findDqliteQuorum(view)?.leader} is the new leader`,
+    describeResult: (view) => `${findDqliteQuorum(view)?.leader} is the new leader`,
     script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   };
 }

@@ -100,7 +100,7 @@ function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): read
       `Delete the row of ${node}`,
       [[lxdSqlCommand(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${member}'`)]],
       {
-        busy: isDatabaseLocked,
+        isTemporaryRefusal: isDatabaseLocked,
         // The deletion cannot be rolled back. If the member can still be shown, the row was not deleted.
         noWayBack: { hadNoEffect: lxdClientCommand(dialect, peer, 'cluster', 'show', member) },
       },
@@ -135,7 +135,7 @@ function planLeftoverRemoval(dialect: LxdDialect, lab: ActionRequest): readonly 
       'remove',
       `Remove ${address} from Raft on the leader`,
       [[confirmedClusterCommand(dialect, leader, 'remove-raft-node', address)]],
-      { busy: (output) => output.includes(changeInProgressError) },
+      { isTemporaryRefusal: (output) => output.includes(changeInProgressError) },
     ),
     {
       kind: 'wait',

@@ -44,16 +44,16 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
     const comparison = await compareReplicas(operator, dialect, lab);
     // A node that has writes which the survivor lacks, and that is not lost.
     const betterSurvivor =
-      typeof comparison === 'string' ? undefined : comparison.ahead.find((name) => !lost.includes(name));
+      typeof comparison === 'string' ? undefined : comparison.nodesAhead.find((name) => !lost.includes(name));
     const advice =
       betterSurvivor === undefined
         ? 'To keep everything, bring back enough members for a majority.'
         : `${betterSurvivor} has these writes: ${quoteRemedy(lab.request.name, actionRemedy('recover-quorum', betterSurvivor))}.`;
     const acceptedLosses = await runGuard(operator, {
       changes,
-      copies: createComparer(comparison, lab),
+      comparer: createComparer(comparison, lab),
       consent,
-      instead: advice,
+      advice,
     });
     return acceptedLosses ?? `No other node has an acknowledged write that ${node} lacks`;
   });
@@ -67,15 +67,15 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
  */
 function createComparer(comparison: DqliteComparison | string, lab: NodeActionRequest): ReplicaComparer {
   if (typeof comparison === 'string') return { findMissingWrites: () => Promise.resolve(comparison) };
-  // `ahead` lists the nodes with writes that the survivor lacks, and `missingWrites` describes those writes.
-  // `uncertain` lists the unreadable nodes that may have such writes. `tables` is the content of the database.
-  const { ahead, missingWrites, uncertain, tables } = comparison;
+  // `nodesAhead` lists the nodes with writes that the survivor lacks, and `missingWrites` describes those writes.
+  // `uncertainNodes` lists the unreadable nodes that may have such writes. `tables` is the content of the database.
+  const { nodesAhead, missingWrites, uncertainNodes, tables } = comparison;
   return {
     findMissingWrites: async (_operator, { source, survivor }) => {
-      if (uncertain.includes(source))
-        return `The database of ${formatList(uncertain)} cannot be read, and can have writes that ${survivor} lacks`;
+      if (uncertainNodes.includes(source))
+        return `The database of ${formatList(uncertainNodes)} cannot be read, and can have writes that ${survivor} lacks`;
       if (missingWrites === null) return null;
-      return `${formatList(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${survivor} lacks: ${missingWrites}`;
+      return `${formatList(nodesAhead)} ${plural(nodesAhead.length, 'has', 'have')} acknowledged writes that ${survivor} lacks: ${missingWrites}`;
     },
     findNodeLocalData: async (_operator, node) => {
       const localDataDescription = describeMemberLocalData(
@@ -84,7 +84,7 @@ function createComparer(comparison: DqliteComparison | string, lab: NodeActionRe
       );
       return localDataDescription === null
         ? null
-        : { what: `${node} has the only copy of ${localDataDescription}`, instead: `Bring ${node} back.` };
+        : { description: `${node} has the only copy of ${localDataDescription}`, advice: `Bring ${node} back.` };
     },
   };
 }

@@ -117,7 +117,7 @@ describe('volumes with the same name', () => {
       'node-1: lxc storage volume show default web --target node-1',
       'node-1: lxc storage volume show default web --target node-2',
     ]);
-    expect(steps.flatMap(({ chains }) => chains.flat().map(({ refused }) => refused === true))).toEqual([
+    expect(steps.flatMap(({ chains }) => chains.flat().map(({ expectsFailure }) => expectsFailure === true))).toEqual([
       ...[false, false, false, true, false, false],
     ]);
   });

@@ -236,7 +236,7 @@ function planCreation(
     commandsStep('pending', `Show that ${name} is pending`, [[clientCommand('list'), clientCommand('show', name)]]),
     ...membersDefinedLate.flatMap((member) => [
       commandsStep('refused', `Try to create ${name} without a definition on ${member}`, [
-        [{ ...finalCommand, refused: true as const }],
+        [{ ...finalCommand, expectsFailure: true as const }],
       ]),
       commandsStep('define-last', `Define ${name} on ${member}, too`, [[buildDefineCommand(member)]]),
     ]),

@@ -179,7 +179,7 @@ function voteTakeoverStep(
       return `${nonVoters.join(', ')} ${nonVoters.length === 1 ? 'has' : 'have'} no vote yet`;
     },
     // The result that the step reports once the wait is over.
-    tells: (currentView) => {
+    describeResult: (currentView) => {
       const newVoters = listNewVoters(currentView);
       if (newVoters.length === 0)
         return `No member could take over the vote of ${node}: ${formatList(otherRunningNodes)} already had one`;

@@ -62,7 +62,7 @@ export function clusterSettingActions(dialect: LxdDialect): readonly RecipeActio
             `Set ${key} to ${value}`,
             [[lxdClientCommand(dialect, peer, 'config', 'set', `${key}=${value}`)]],
             {
-              explain: (output) => explainRejectedValue(output, allowed),
+              explainFailure: (output) => explainRejectedValue(output, allowed),
             },
           ),
           commandsStep('show', 'Show the new value and the members', [

@@ -37,10 +37,10 @@ it('refuses a node with data in its container, and an upgraded one, except for a
   );
   const kept = { node: 'node-1', labels: { 'io.quorate.volumes': '["a-node-1-data"]' } } as unknown as FoundNode;
   const now = { found: { ...found, nodes: [kept] }, view: null };
-  expect(() => upgradeAction(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'] })).toThrow(
+  expect(() => upgradeAction(lxdDialect).plan({ ...lab, ...now, upgradedNodes: ['node-1'] })).toThrow(
     'node-1 already has LXD 5.0.2+git.',
   );
-  const again = upgradeAction(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'], again: true });
+  const again = upgradeAction(lxdDialect).plan({ ...lab, ...now, upgradedNodes: ['node-1'], isRetry: true });
   expect(again.map(({ id }) => id)).toEqual(['nodes:node-1', 'begun', 'serving']);
 });
 

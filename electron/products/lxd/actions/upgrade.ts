@@ -34,9 +34,10 @@ export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
     product: dialect.title,
     ...(dialect.kind === 'incus' ? { previous: '6.0', current: '7.0' } : { previous: '5.0.2', current: '5.0.2+git' }),
     // Labs start with the previous version. The second image has the current one.
-    other: { is: 'current', image: `${dialect.kind}-next` },
+    secondImage: { version: 'current', image: `${dialect.kind}-next` },
     help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${blockedStatusNote}.`,
-    older: ({ found, upgraded = [] }) => found.nodes.map(({ node }) => node).filter((node) => !upgraded.includes(node)),
+    listOutdatedNodes: ({ found, upgradedNodes = [] }) =>
+      found.nodes.map(({ node }) => node).filter((node) => !upgradedNodes.includes(node)),
     steps: (lab, outdatedNodes) => {
       const isLastOutdated = outdatedNodes.every((node) => node === lab.node);
       return [...planUpgrade(dialect, lab), ...(isLastOutdated ? [allServingStep(lab)] : [])];
@@ -78,8 +79,8 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
   const { request, nextImage, found, view, subnets } = lab;
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
   assertHasDataVolume(lab, node);
-  const isUpgraded = lab.upgraded?.includes(node) === true;
-  const isRetry = lab.again === true;
+  const isUpgraded = lab.upgradedNodes?.includes(node) === true;
+  const isRetry = lab.isRetry === true;
   if (!isRetry && lab.settings.force !== true) assertOthersRespond(lab, node);
   // The new container takes over the data volume of the old one.
   const nodeKind = { ...lxdNode(request, nextImage), takesOver: true };
@@ -135,7 +136,7 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
       nodes: [node],
       keepVolumes: true,
       // A rollback creates the container again, with the old image.
-      again: [nodeSpec(request, addresses, lxdNode(request, lab.image))],
+      recreateOnUndo: [nodeSpec(request, addresses, lxdNode(request, lab.image))],
     },
     ...startNextVersionSteps,
   ];
@@ -146,11 +147,11 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
  * are already upgraded and waiting do not count.
  * @throws LabError 'input/invalid' with field `settings.force`
  */
-function assertOthersRespond({ found, view, upgraded = [] }: ActionRequest, node: string): void {
+function assertOthersRespond({ found, view, upgradedNodes = [] }: ActionRequest, node: string): void {
   if (view === null) return;
   const unresponsive = found.nodes
     .map((foundNode) => foundNode.node)
-    .filter((name) => name !== node && !upgraded.includes(name) && !listNodesServingApi(view).includes(name));
+    .filter((name) => name !== node && !upgradedNodes.includes(name) && !listNodesServingApi(view).includes(name));
   if (unresponsive.length === 0) return;
   const names = formatList(unresponsive);
   throw new LabError(

@@ -54,7 +54,7 @@ export function volumeActions(dialect: LxdDialect): readonly RecipeAction[] {
           }),
           commandsStep('list', 'List the volumes', [[volumeCommand(peer, 'list', pool)]]),
           commandsStep('refused', `Try to show ${name} without a target`, [
-            [{ ...volumeCommand(peer, 'show', pool, name), refused: true as const }],
+            [{ ...volumeCommand(peer, 'show', pool, name), expectsFailure: true as const }],
           ]),
           commandsStep('show', 'Show each volume', [commandPerMember('show')]),
         ];

@@ -25,7 +25,7 @@ function server(
   const labels = { 'io.quorate.addresses': JSON.stringify({ mgmt: `172.28.31.1${n}` }) };
   const attached = [{ network: 'mgmt' }];
   const node = { node: `node-${n}`, state: 'running', labels, attached } as unknown as FoundNode;
-  const dqlite = { leader: raft[0]?.address ?? null, steady: true, servers: raft };
+  const dqlite = { leader: raft[0]?.address ?? null, hasStableLeader: true, servers: raft };
   const address = addressOf(n);
   const self = raft.find((one) => one.address === (more.address ?? address)) ?? null;
   const daemon = {
@@ -48,7 +48,7 @@ function assessed(servers: readonly LxdServer[], more: Partial<AssessmentFacts> 
     lab: 'a',
     config: clusterDefaults,
     product: 'LXD',
-    about,
+    databaseInfo: about,
     servers,
     rows: rowsOf(three),
     members: null,
@@ -57,7 +57,12 @@ function assessed(servers: readonly LxdServer[], more: Partial<AssessmentFacts> 
     now: 0,
   };
   const unreachable = new Set<string>();
-  const { reported, database } = assessCluster({ ...facts, unreachable, debouncer: new ProblemDebouncer(), ...more });
+  const { reported, database } = assessCluster({
+    ...facts,
+    unreachableAddresses: unreachable,
+    debouncer: new ProblemDebouncer(),
+    ...more,
+  });
   const { state, voters, answering, canLose, impaired } = getQuorum(database);
   const follows = reported.replicas.map(({ leader }) => leader);
   const kinds = reported.replicas.map(({ kind, role }) => `${kind} ${role ?? ''}`);
@@ -137,7 +142,7 @@ test('a disconnected node responds, although its dqlite server cannot be asked',
 
 test('a voter that the leader cannot reach does not count', () => {
   const servers = [server(1, three), server(2, three), server(3, three)];
-  expect(assessed(servers, { unreachable: new Set([addressOf(3)]) })).toMatchObject({
+  expect(assessed(servers, { unreachableAddresses: new Set([addressOf(3)]) })).toMatchObject({
     state: 'quorum',
     voters: 3,
     answering: 2,
@@ -145,7 +150,7 @@ test('a voter that the leader cannot reach does not count', () => {
     impaired: ['node-3 does not respond to the leader, node-1'],
   });
   // If the leader reaches nobody, the others are about to elect another one.
-  expect(assessed(servers, { unreachable: new Set([addressOf(2), addressOf(3)]) }).canLose).toBe(0);
+  expect(assessed(servers, { unreachableAddresses: new Set([addressOf(2), addressOf(3)]) }).canLose).toBe(0);
 });
 
 test.each([1, 3])('node-%i in a cluster of its own is left out, and the others stay the cluster', (alone) => {

@@ -24,14 +24,14 @@ export interface AssessmentFacts {
   /** The product's name, e.g. `LXD`. */
   readonly product: string;
   /** The fixed description of the database, such as its id and title. */
-  readonly about: Omit<DatabaseView, 'replicas'>;
+  readonly databaseInfo: Omit<DatabaseView, 'replicas'>;
   readonly servers: readonly LxdServer[];
   /** The rows of the table `nodes`, or null while they are unknown. */
   readonly rows: readonly SqlResultRow[] | null;
   /** The product's own member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
-  readonly unreachable: ReadonlySet<string>;
+  readonly unreachableAddresses: ReadonlySet<string>;
   /** The certificates, logs and other details of the members that can explain a fault. */
   readonly evidence: ClusterEvidence;
   /** The path of dqlite's data directory. */
@@ -71,8 +71,8 @@ export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
  * @param hasPersisted the debouncer's test of whether a problem has existed long enough to be reported
  */
 function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): ClusterAssessment {
-  const { lab, config, product, about, servers, rows, members, unreachable, evidence, folder } = facts;
-  const reported = buildDqliteDatabaseView({ servers, rows, lasts: hasPersisted, about });
+  const { lab, config, product, databaseInfo, servers, rows, members, unreachableAddresses, evidence, folder } = facts;
+  const reported = buildDqliteDatabaseView({ servers, rows, hasPersisted, databaseInfo });
   const findNode = (address: string) => findLxdNodeByAddress(servers, address);
   const upgrade = detectRollingUpgrade({
     notServing: servers
@@ -88,7 +88,7 @@ function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): Cluster
     nodeAt: findNode,
     product,
     members,
-    unreachable,
+    unreachableAddresses,
     // Daemons that respond, but know no Raft server.
     unclustered: servers
       .filter(({ daemon }) => daemon?.answers === true && daemon.raft?.length === 0)
@@ -96,7 +96,7 @@ function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): Cluster
     upgrade,
     evidence,
     folder,
-    lasts: hasPersisted,
+    hasPersisted,
   });
   // `self` is null for a daemon that is not a Raft server, so its API does not serve the cluster.
   const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);

@@ -4,7 +4,7 @@ import { buildLxdMemberView, readClusterMembers } from './cluster-members.ts';
 import { getDqliteRoleName } from './raft-node.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
-const own = { waiting: [], nodeAt: () => null };
+const own = { waitingNodes: [], nodeAt: () => null };
 const members = readClusterMembers(readRecordedLxdResponse('members-7nodes.txt'));
 const raft = [0, 0, 0, 1, 0, 0, 1].map((role, i) => ({
   id: String(i + 1),
@@ -77,7 +77,7 @@ test('shows the node of a member with another name, and that an upgraded one wai
   const [first] = members;
   if (first === undefined) throw new Error('members are recorded');
   const view = (node: string | null, waiting: readonly string[] = []) =>
-    buildLxdMemberView(first, { observed, raft, rows: [], waiting, nodeAt: () => node });
+    buildLxdMemberView(first, { observed, raft, rows: [], waitingNodes: waiting, nodeAt: () => node });
   expect(view('node-1')).toMatchObject({ name: 'node1', node: 'node-1' });
   expect(view('node1')).not.toHaveProperty('node');
   expect(view('node-1', ['node-1']).message).toBe('Waits for the upgrade of the others');

@@ -61,9 +61,9 @@ export interface MemberSources {
   /** The rows of the table `nodes`. */
   readonly rows: readonly SqlResultRow[];
   /** The nodes that wait for the upgrade of others. The list reports them as Online, but they serve no requests. */
-  readonly waiting: readonly string[];
+  readonly waitingNodes: readonly string[];
   /** The nodes that respond and are able to vote. If the list reports one as Offline, that status is out of date. */
-  readonly healthy?: readonly string[];
+  readonly healthyNodes?: readonly string[];
   /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
@@ -73,12 +73,12 @@ export interface MemberSources {
  * `lxd cluster show`, because the member list has no role name for a spare.
  */
 export function buildLxdMemberView(member: ClusterMember, sources: MemberSources): MemberView {
-  const { observed, raft, rows, waiting, healthy = [], nodeAt } = sources;
+  const { observed, raft, rows, waitingNodes, healthyNodes = [], nodeAt } = sources;
   const node = nodeAt(member.address);
   const server = raft.find(({ address }) => address === member.address);
   const row = rows.find((candidateRow) => getCellText(candidateRow, 'name') === member.name);
-  const isWaitingForUpgrade = node !== null && waiting.includes(node);
-  const isStatusOutdated = member.status === 'Offline' && healthy.includes(node ?? '');
+  const isWaitingForUpgrade = node !== null && waitingNodes.includes(node);
+  const isStatusOutdated = member.status === 'Offline' && healthyNodes.includes(node ?? '');
   const facts: EntityFact[] = [
     { label: 'Roles', value: member.roles.join(', ') },
     { label: 'Raft ID', value: server?.id ?? '' },

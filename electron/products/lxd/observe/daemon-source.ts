@@ -144,7 +144,7 @@ export class DaemonSource extends PolledSource {
    * Incus 6.0).
    */
   get hasGlobalDatabase(): boolean {
-    return this.dqlite?.steady === true && (this.serves || this.#waitsForUpgrade);
+    return this.dqlite?.hasStableLeader === true && (this.serves || this.#waitsForUpgrade);
   }
 
   /** When the daemon last served API requests, or null if it never did. */
@@ -174,8 +174,8 @@ export class DaemonSource extends PolledSource {
   }
 
   /** The fingerprints of the member certificates that the daemon trusts, or null while unknown. */
-  get trusts(): readonly string[] | null {
-    return this.answers ? (this.#localDatabase?.trusts ?? null) : null;
+  get trustedFingerprints(): readonly string[] | null {
+    return this.answers ? (this.#localDatabase?.trustedFingerprints ?? null) : null;
   }
 
   /**
@@ -265,7 +265,7 @@ export class DaemonSource extends PolledSource {
 
   protected getPollIntervalMs(): number {
     if (this.self === null) return timingMs.standaloneInterval;
-    return this.serves && this.dqlite?.steady === true ? timingMs.steadyInterval : timingMs.interval;
+    return this.serves && this.dqlite?.hasStableLeader === true ? timingMs.steadyInterval : timingMs.interval;
   }
 
   #markResponsive(): void {

@@ -38,8 +38,8 @@ export interface DqliteDatabaseFacts {
   /** The rows of the table `nodes`, or null while they are unknown. */
   readonly rows: readonly SqlResultRow[] | null;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
-  readonly lasts: HasPersisted;
-  readonly about: Omit<DatabaseView, 'replicas'>;
+  readonly hasPersisted: HasPersisted;
+  readonly databaseInfo: Omit<DatabaseView, 'replicas'>;
 }
 
 /**
@@ -109,8 +109,8 @@ export function findLeaderServerList(servers: readonly LxdServer[]): readonly Ra
 export function buildDqliteDatabaseView({
   servers,
   rows,
-  lasts: hasPersisted,
-  about,
+  hasPersisted,
+  databaseInfo,
 }: DqliteDatabaseFacts): DatabaseView {
   const leaderServerList = findLeaderServerList(servers);
   const hasMemberRow = (address: string) => rows?.some((row) => getCellText(row, 'address') === address) === true;
@@ -130,7 +130,7 @@ export function buildDqliteDatabaseView({
     getCellText(row, 'name') === name || findLxdNodeByAddress(servers, getCellText(row, 'address')) === name;
   const foreignNodes = listForeignLxdNodes(servers);
   const view: DatabaseView = {
-    ...about,
+    ...databaseInfo,
     replicas: servers.map(({ node, api, daemon }) => {
       const ownEntry = daemon?.self ?? null;
       // Prefer the leader's entry, because a server that was demoted while it was down may not know it yet.

@@ -33,7 +33,7 @@ export interface DqliteStatus {
   /** The Raft address of the leader that it follows, or its own if it leads. Null if it knows no leader. */
   readonly leader: string | null;
   /** Whether it reported the same leader twice in a row, which shows that the daemon has finished starting. */
-  readonly steady: boolean;
+  readonly hasStableLeader: boolean;
   /** The server's own Raft configuration, or null until it has been received. */
   readonly servers: readonly RaftNode[] | null;
 }
@@ -218,7 +218,7 @@ export class DqliteSource {
         const steady = response.leader !== null && response.leader === this.#status?.leader;
         this.#report({
           leader: response.leader,
-          steady,
+          hasStableLeader: steady,
           servers: this.#heldBackServers ?? this.#status?.servers ?? null,
         });
         this.#heldBackServers = null;

@@ -15,7 +15,7 @@ export interface MemberEvidence extends MemberFileFacts {
   /** Whether the member's API responds. */
   readonly serves: boolean;
   /** The fingerprints of the member certificates that it trusts, or null while unknown. */
-  readonly trusts: readonly string[] | null;
+  readonly trustedFingerprints: readonly string[] | null;
 }
 
 /** An unresolved entry of `lxc warning list` about a failed heartbeat or clock skew. */
@@ -23,7 +23,7 @@ export interface ProductWarning {
   /** The node that recorded the warning. */
   readonly node: string;
   /** The node whose heartbeat failed, or null for clock skew. */
-  readonly about: string | null;
+  readonly failedNode: string | null;
   readonly text: string;
 }
 
@@ -43,7 +43,9 @@ export interface ClusterEvidence {
  */
 export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): readonly string[] {
   // A member that is still starting has an outdated copy, which only counts if the trust store cannot be read.
-  const localTrustLists = members.filter(({ serves }) => serves || trustStore === null).map(({ trusts }) => trusts);
+  const localTrustLists = members
+    .filter(({ serves }) => serves || trustStore === null)
+    .map(({ trustedFingerprints }) => trustedFingerprints);
   const lists = [trustStore, ...localTrustLists].filter((list) => list !== null);
   return members
     .filter(({ certificate }) => certificate !== null && lists.some((list) => !list.includes(certificate.fingerprint)))
@@ -120,7 +122,7 @@ export function findLoggedError(
  * member, a line about the member in the leader's log, and the newest error in the member's own log.
  */
 export function findErrorAboutMember(evidence: ClusterEvidence, node: string, leader: string | null): Quote | null {
-  const heartbeatReport = evidence.reports.find((report) => report.about === node && report.node === leader);
+  const heartbeatReport = evidence.reports.find((report) => report.failedNode === node && report.node === leader);
   if (heartbeatReport !== undefined) return { node: heartbeatReport.node, text: heartbeatReport.text };
 
   const address = evidence.members.find((member) => member.node === node)?.address;

@@ -38,9 +38,9 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
     upgrade: null,
     evidence: buildLxdEvidence(),
     folder: '/db',
-    lasts: () => true,
+    hasPersisted: () => true,
     nodeAt,
-    unreachable: new Set<string>(),
+    unreachableAddresses: new Set<string>(),
   };
   const impairments = findMemberImpairments({ ...facts, database, ...more });
   const assessed = applyMemberFaults(database, impairments, serves);
@@ -71,7 +71,7 @@ describe('a member whose daemon knows no cluster', () => {
 
   test('may be joining, if it is not listed yet or has only just been listed', () => {
     expect(look({ members: members(online), unclustered }).canLose).toBe(1);
-    expect(look({ members: members(online, online, online), unclustered, lasts: () => false }).canLose).toBe(1);
+    expect(look({ members: members(online, online, online), unclustered, hasPersisted: () => false }).canLose).toBe(1);
   });
 });
 
@@ -108,7 +108,7 @@ test('a voter that knows no leader, although there is one, does not count; right
   expect(look({ database })).toMatchObject({ canLose: 0, detail: 'node-3 receives nothing from the leader, node-1' });
   const lasting = new ProblemDebouncer();
   const round = (now: number, has: typeof database) =>
-    lasting.round(now, (lasts) => look({ database: has, lasts }).canLose);
+    lasting.round(now, (lasts) => look({ database: has, hasPersisted: lasts }).canLose);
   expect([round(0, { ...rest, replicas: [...replicas] }), round(100, database), round(2100, database)]).toEqual([
     1, 1, 0,
   ]);
@@ -149,14 +149,14 @@ describe('a disk', () => {
 
 describe('a cause', () => {
   const offline = members(online, lost(24), online);
-  const heartbeat = (text: string) => ({ reports: [{ node: 'node-1', about: 'node-2', text }] });
+  const heartbeat = (text: string) => ({ reports: [{ node: 'node-1', failedNode: 'node-2', text }] });
   const remediesOf = (more: Partial<ImpairmentFacts>, node: string) => look(more).impairments.get(node)?.remedies;
   const trust = [{ do: 'action', action: 'trust-members' }];
 
   test('is a certificate that the store or any one member lacks, before anything fails', () => {
     for (const evidence of [
       buildLxdEvidence({}, { trustStore: ['f1', 'f2'] }),
-      buildLxdEvidence({ 2: { trusts: ['f1', 'f2'] } }),
+      buildLxdEvidence({ 2: { trustedFingerprints: ['f1', 'f2'] } }),
     ]) {
       expect(look({ evidence })).toMatchObject({
         canLose: 0,
@@ -174,9 +174,10 @@ describe('a cause', () => {
   });
 
   test('is not the old copy of the store on a member that is starting', () => {
-    expect(look({ evidence: buildLxdEvidence({ 2: { serves: false, trusts: ['f1', 'f2'] } }) }).impairments.size).toBe(
-      0,
-    );
+    expect(
+      look({ evidence: buildLxdEvidence({ 2: { serves: false, trustedFingerprints: ['f1', 'f2'] } }) }).impairments
+        .size,
+    ).toBe(0);
   });
 
   test('of a refused heartbeat is only the trust store if that lacks a member', () => {

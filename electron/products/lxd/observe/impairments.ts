@@ -22,7 +22,7 @@ export interface ImpairmentFacts {
   /** The product's own member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
-  readonly unreachable: ReadonlySet<string>;
+  readonly unreachableAddresses: ReadonlySet<string>;
   /** The nodes whose daemon reports that it is not clustered. */
   readonly unclustered: readonly string[];
   readonly upgrade: RollingUpgrade | null;
@@ -30,7 +30,7 @@ export interface ImpairmentFacts {
   /** The path of dqlite's data directory. */
   readonly folder: string;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
-  readonly lasts: HasPersisted;
+  readonly hasPersisted: HasPersisted;
   /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
@@ -82,7 +82,7 @@ export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<strin
     // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade,
     // not to the network.
     const isBehindWithSymptom =
-      (symptom !== null || isOutdatedDaemon) && facts.upgrade?.behind.includes(replica.node) === true;
+      (symptom !== null || isOutdatedDaemon) && facts.upgrade?.outdatedNodes.includes(replica.node) === true;
     const impairment = detectUpgradeWait(facts, replica.node, isBehindWithSymptom) ?? symptom;
     if (impairment === null) return [];
     // A member that is only blocked by an upgrade, and still follows the leader, keeps its vote. If the member is
@@ -106,11 +106,12 @@ function detectLostData(
   { node, kind, role }: Replica,
   member?: ClusterMember,
 ): MemberFault | null {
-  const { lab, product, members, unclustered, lasts } = facts;
+  const { lab, product, members, unclustered, hasPersisted } = facts;
   // A leftover is a Raft server that is no member any more, so it is not expected in the member list.
   const isNotListedYet = members !== null && member === undefined && role !== 'leftover';
   const isJoining = kind === 'joining' || isNotListedYet;
-  if (isJoining || !unclustered.includes(node) || !lasts(`${node} knows no cluster`, newMemberGraceMs)) return null;
+  if (isJoining || !unclustered.includes(node) || !hasPersisted(`${node} knows no cluster`, newMemberGraceMs))
+    return null;
   return {
     cause: 'damaged',
     effect: 'now',
@@ -126,13 +127,13 @@ function detectLostData(
  *   Blocked
  */
 function detectUpgradeWait({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: boolean): Impairment | null {
-  if (upgrade === null || !(isBehind || upgrade.waiting.includes(node))) return null;
-  const [nextToUpgrade] = upgrade.behind;
+  if (upgrade === null || !(isBehind || upgrade.waitingNodes.includes(node))) return null;
+  const [nextToUpgrade] = upgrade.outdatedNodes;
   return {
     cause: 'blocked',
     message: upgrade.sentence,
     ...advise(lab, '', actionRemedy('upgrade', nextToUpgrade)),
-    waitsFor: `the upgrade of ${formatList(upgrade.behind)}`,
+    waitsFor: `the upgrade of ${formatList(upgrade.outdatedNodes)}`,
   };
 }
 
@@ -166,7 +167,13 @@ function detectUnreachableVoter(
   { node, address, votes }: Replica,
   leader: string | null,
 ): Impairment | null {
-  if (leader === null || leader === node || votes !== true || address === null || !facts.unreachable.has(address))
+  if (
+    leader === null ||
+    leader === node ||
+    votes !== true ||
+    address === null ||
+    !facts.unreachableAddresses.has(address)
+  )
     return null;
   const quote = findErrorAboutMember(facts.evidence, node, leader);
   return {
@@ -184,7 +191,7 @@ function detectLeaderlessVoter(
   leader: string | null,
 ): Impairment | null {
   if (leader === null || votes !== true || leads !== false || knownLeader !== null) return null;
-  if (!facts.lasts(`${node} knows no leader`, newLeaderGraceMs)) return null;
+  if (!facts.hasPersisted(`${node} knows no leader`, newLeaderGraceMs)) return null;
   return {
     cause: 'unreachable',
     message: `${node} receives nothing from the leader, ${leader}`,

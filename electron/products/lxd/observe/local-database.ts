@@ -10,7 +10,7 @@ export interface LocalDatabaseFacts {
   /** The setting `core.https_address`, e.g. `[::]:8443`. Missing if it is not set, or the daemon is not running. */
   readonly clientAddress?: string;
   /** The fingerprints of the member certificates that the node trusts. Missing if the daemon is not running. */
-  readonly trusts?: readonly string[];
+  readonly trustedFingerprints?: readonly string[];
 }
 
 /** Builds two statements: one for the Raft servers, and one that selects `columns` in the row of the node's address. */
@@ -36,7 +36,7 @@ export function readLocalFacts(metadata: unknown): LocalDatabaseFacts {
     raft: readRaftNodes(servers),
     address: configRow === undefined ? null : getCellText(configRow, 'value'),
     ...(typeof clients === 'string' ? { clientAddress: clients } : {}),
-    ...(typeof trusts === 'string' ? { trusts: trusts.split(',').filter((one) => one !== '') } : {}),
+    ...(typeof trusts === 'string' ? { trustedFingerprints: trusts.split(',').filter((one) => one !== '') } : {}),
   };
 }
 

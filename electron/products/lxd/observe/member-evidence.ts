@@ -26,28 +26,28 @@ export class EvidenceSource implements ObserverPart {
     sources: LxdSources,
     private readonly daemons: NodeSources<DaemonSource>,
   ) {
-    this.#files = lab.sources(
+    this.#files = lab.openSources(
       (options) =>
-        new MemberFiles({ ...options, sources, address: () => daemons.of(options.node)?.self?.address ?? null }),
+        new MemberFiles({ ...options, sources, address: () => daemons.get(options.node)?.self?.address ?? null }),
     );
   }
 
   get settled(): boolean {
-    return this.lab.nodes.running.every((node) => this.#files.of(node)?.isReading !== true);
+    return this.lab.nodes.running.every((node) => this.#files.get(node)?.isReading !== true);
   }
 
   /** Called by the observer after each change. Reads the files of the nodes that have just become serving members. */
   react(): void {
     const members = this.lab.nodes.running.filter(
-      (node) => this.daemons.of(node)?.serves === true && this.#isMember(node),
+      (node) => this.daemons.get(node)?.serves === true && this.#isMember(node),
     );
-    for (const node of members) if (!this.#servingMembers.includes(node)) this.#files.of(node)?.refresh();
+    for (const node of members) if (!this.#servingMembers.includes(node)) this.#files.get(node)?.refresh();
     this.#servingMembers = members;
   }
 
   /** Sets whether the lab has a problem. The logs are only read while it has one. */
   setTroubled(isTroubled: boolean): void {
-    for (const node of this.lab.nodes.running) this.#files.of(node)?.setTroubled(isTroubled && this.#isMember(node));
+    for (const node of this.lab.nodes.running) this.#files.get(node)?.setTroubled(isTroubled && this.#isMember(node));
   }
 
   /**
@@ -70,7 +70,7 @@ export class EvidenceSource implements ObserverPart {
         const isClockSkew = text.startsWith('leaderTime:');
         const about = isClockSkew ? null : nodeAt(getCellText(row, 'subject'));
         const isSubjectUnknown = about === null && !isClockSkew;
-        return node === null || isSubjectUnknown ? [] : [{ node, about, text }];
+        return node === null || isSubjectUnknown ? [] : [{ node, failedNode: about, text }];
       }),
       now: this.lab.now(),
     };
@@ -86,7 +86,7 @@ export class EvidenceSource implements ObserverPart {
    * addresses.
    */
   #findRaftAddress(node: string): string | null {
-    const daemon = this.daemons.of(node);
+    const daemon = this.daemons.get(node);
     const nodeAddresses = this.lab.nodes.listAddresses(node);
     const ownServer =
       daemon?.self ?? daemon?.raft?.find(({ address }) => nodeAddresses.includes(parseRaftHost(address)));
@@ -95,8 +95,8 @@ export class EvidenceSource implements ObserverPart {
 
   /** Returns the evidence about one node, or null if it is not a member or its files have not been read. */
   #buildMemberEvidence(node: string): MemberEvidence | null {
-    const daemon = this.daemons.of(node);
-    const facts = this.#files.of(node)?.facts ?? null;
+    const daemon = this.daemons.get(node);
+    const facts = this.#files.get(node)?.facts ?? null;
     const foundNode = this.lab.nodes.findByName(node);
     const address = this.#findRaftAddress(node);
     if (daemon === undefined || address === null || facts === null || foundNode === undefined) return null;
@@ -110,7 +110,7 @@ export class EvidenceSource implements ObserverPart {
       // A daemon that does not find itself (`self`) among the Raft servers has an edited address setting.
       otherSetting: daemon.self === null ? daemon.address : null,
       serves: daemon.serves,
-      trusts: daemon.trusts,
+      trustedFingerprints: daemon.trustedFingerprints,
     };
   }
 }

@@ -41,7 +41,7 @@ export interface MemberFaultFacts extends LxdCauseFacts {
   /** The path of dqlite's data directory. */
   readonly folder: string;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
-  readonly lasts: HasPersisted;
+  readonly hasPersisted: HasPersisted;
 }
 
 /** The time within which all members learn of a certificate that was properly added or replaced. */
@@ -116,7 +116,7 @@ function detectChangedAddress(
  * that of the other members, and a server certificate that the cluster does not trust.
  */
 function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
-  const { lab, evidence, leader, lasts } = facts;
+  const { lab, evidence, leader, hasPersisted } = facts;
   const buildFault = (message: string, logPattern: RegExp) => {
     const quote = findLoggedError(evidence, (text) => logPattern.test(text));
     return { cause: 'blocked', effect: 'later', message, ...(quote === null ? {} : { quote }) } as const;
@@ -133,14 +133,14 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
   }
   if (
     listNodesWithOtherCertificate(evidence, leader).includes(node) &&
-    lasts(`${node} has another certificate`, certificatePropagationMs)
+    hasPersisted(`${node} has another certificate`, certificatePropagationMs)
   )
     return {
       ...buildFault(`${node} has another cluster certificate than the other members`, /x509: |bad certificate/),
       ...clusterCertificateAdvice(lab, node),
     };
   const untrustedNodes = listUntrustedNodes(evidence).filter((one) =>
-    lasts(`${one} is not trusted`, certificatePropagationMs),
+    hasPersisted(`${one} is not trusted`, certificatePropagationMs),
   );
   if (!untrustedNodes.includes(node)) return null;
   const message = `The cluster does not trust the ${plural(untrustedNodes.length, 'certificate', 'certificates')} of ${formatList(untrustedNodes)}`;

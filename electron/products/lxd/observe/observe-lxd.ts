@@ -75,7 +75,7 @@ class LxdWatch implements ProductWatch {
     private readonly lab: ObservedLab,
     private readonly sources: LxdSources,
   ) {
-    const { engine, now, changed: onChange } = lab;
+    const { engine, now, reportChange: onChange } = lab;
     this.#cluster = lab.add(
       new ClusterSource({
         sources,
@@ -95,7 +95,7 @@ class LxdWatch implements ProductWatch {
       votes: lab.add(new ProblemDebouncer(onChange)),
       leftovers: lab.add(new ProblemDebouncer(onChange)),
     };
-    this.#daemons = lab.sources(
+    this.#daemons = lab.openSources(
       (options, { id, name, since }) =>
         new DaemonSource({
           ...options,
@@ -115,7 +115,9 @@ class LxdWatch implements ProductWatch {
     return (
       // A member that has only just reported a leader is about to be queried for the global database, so wait until it
       // is steady.
-      this.#listResponsiveMembers().every(({ dqlite }) => dqlite === null || dqlite.leader === null || dqlite.steady) &&
+      this.#listResponsiveMembers().every(
+        ({ dqlite }) => dqlite === null || dqlite.leader === null || dqlite.hasStableLeader,
+      ) &&
       this.#cluster.members.settled &&
       this.#cluster.contents.settled
     );
@@ -137,9 +139,9 @@ class LxdWatch implements ProductWatch {
     const { leader } = getQuorum(reported);
     this.#evidence.setTroubled(impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reported));
     this.#leaderless.record(leader !== null, this.lab.now());
-    this.#unreachable.watch(leader === null ? null : (this.#daemons.of(leader)?.sockets ?? null));
+    this.#unreachable.watch(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
     const steadyMembers = this.#listResponsiveMembers().filter(
-      ({ serves, dqlite }) => serves && dqlite?.steady === true,
+      ({ serves, dqlite }) => serves && dqlite?.hasStableLeader === true,
     );
     // While a node hangs, test whether the API of the other members is stuck too.
     this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? steadyMembers : []);
@@ -176,8 +178,8 @@ class LxdWatch implements ProductWatch {
       observed: members.observed,
       raft: leaderServerList ?? this.#listResponsiveMembers()[0]?.raft ?? [],
       rows: rows?.nodes ?? [],
-      waiting: upgrade?.waiting ?? [],
-      healthy: reported.replicas
+      waitingNodes: upgrade?.waitingNodes ?? [],
+      healthyNodes: reported.replicas
         .filter(({ node, cut }) => servingNodes.includes(node) && cut !== true && !impairments.has(node))
         .map(({ node }) => node),
       nodeAt: findNode,
@@ -226,7 +228,7 @@ class LxdWatch implements ProductWatch {
       entities,
       services: new Map(servingNodes.map((node) => [node, [this.sources.service]])),
       versions: new Map(
-        servingNodes.map((node) => [node, { [this.sources.service]: this.#daemons.of(node)?.version }]),
+        servingNodes.map((node) => [node, { [this.sources.service]: this.#daemons.get(node)?.version }]),
       ),
       answers: apiStatusByNode,
       warnings: [...warnings, ...probed.warnings.filter(({ node }) => !hasApiWarning(node))],
@@ -256,7 +258,7 @@ class LxdWatch implements ProductWatch {
    */
   #listHangingNodes(): readonly string[] {
     const hangs = ({ node, state }: FoundNode) => {
-      const daemon = this.#daemons.of(node);
+      const daemon = this.#daemons.get(node);
       return (
         state === 'paused' || (state === 'running' && daemon?.answers === false && !daemon.absent && !daemon.asking)
       );
@@ -266,13 +268,13 @@ class LxdWatch implements ProductWatch {
 
   /** Returns the daemon of a node, or null if it does not respond. */
   #findResponsiveDaemon(node: FoundNode): DaemonSource | null {
-    const daemon = this.#daemons.of(node.node);
+    const daemon = this.#daemons.get(node.node);
     return node.state === 'running' && daemon?.answers === true ? daemon : null;
   }
 
   /** Returns whether the API of a node responds, which requires that its daemon serves requests and does not hang. */
   #getApiStatus(node: FoundNode): Observed {
-    const daemon = this.#daemons.of(node.node);
+    const daemon = this.#daemons.get(node.node);
     // The dqlite server is polled more often than the API, so it reveals a hang first. It cannot be polled on a
     // disconnected node.
     const hangs = daemon?.databaseAnswers === false && listDetachedAddresses(node).length === 0;
@@ -285,7 +287,7 @@ class LxdWatch implements ProductWatch {
 
   #listServers(): readonly LxdServer[] {
     return this.lab.nodes.all.map((node) => {
-      const daemon = this.#daemons.of(node.node) ?? null;
+      const daemon = this.#daemons.get(node.node) ?? null;
       return { node, api: this.#getApiStatus(node), daemon };
     });
   }
@@ -313,7 +315,7 @@ class LxdWatch implements ProductWatch {
   #hasSymptoms(reported: DatabaseView): boolean {
     const { state, asking } = getQuorum(reported);
     const isDown = (node: string) => {
-      const daemon = this.#daemons.of(node);
+      const daemon = this.#daemons.get(node);
       return daemon !== undefined && !daemon.asking && !(daemon.serves && daemon.databaseAnswers);
     };
     // A warning of the product without a subject is one about clock skew.
@@ -342,7 +344,7 @@ class LxdWatch implements ProductWatch {
       lab: this.lab.request.name,
       config: readClusterConfig(this.#cluster.contents.value?.rows.config ?? []),
       product: this.sources.product,
-      about: {
+      databaseInfo: {
         ...this.sources.database,
         ...dqliteReplication,
         ports: lxdPorts,
@@ -352,7 +354,7 @@ class LxdWatch implements ProductWatch {
       servers,
       rows: this.#getMemberRows(),
       members: members.observed.answers ? members.value : null,
-      unreachable: this.#unreachable.peers,
+      unreachableAddresses: this.#unreachable.peers,
       evidence: this.#collectEvidence(servers),
       folder: this.sources.globalDatabase,
       debouncer: this.#debouncers.votes,

@@ -32,10 +32,10 @@ export function createMemberProbe(
   // The returned function updates these two with each observation, and the probes read them in the background.
   let nodesWithAcceptedCertificates: readonly string[] = [];
   let listCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
-  const serves = (node: string) => daemons.of(node)?.serves === true;
+  const serves = (node: string) => daemons.get(node)?.serves === true;
   const addClientResults = probeClients(lab, {
     getAddress: ({ node, address }) =>
-      serves(node) && address !== null ? getClientUrl(daemons.of(node)?.clientAddress ?? null, address) : null,
+      serves(node) && address !== null ? getClientUrl(daemons.get(node)?.clientAddress ?? null, address) : null,
     attempt: (attempt) => tryLxdWrite(attempt, sources),
     explain: ({ node, quote, error }) => explainError(quote, listCauses(node), error.reason),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),

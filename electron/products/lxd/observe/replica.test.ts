@@ -15,7 +15,7 @@ const facts = (n: number, more: Partial<DqliteReplicaFacts> = {}): DqliteReplica
   lastAnswerAt: 7,
   raft,
   self: raft[n - 1] ?? null,
-  dqlite: { leader: '172.28.31.11:8443', steady: true, servers: raft },
+  dqlite: { leader: '172.28.31.11:8443', hasStableLeader: true, servers: raft },
   metadata: { term: 3, vote: '1' },
   pending: false,
   nodeAt: (address) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`,
@@ -51,7 +51,7 @@ test('a dqlite server that does not respond or knows no leader reports none', ()
     leads: null,
     leader: null,
   });
-  const none = { leader: null, steady: false, servers: raft };
+  const none = { leader: null, hasStableLeader: false, servers: raft };
   expect(buildDqliteReplica(facts(1, { dqlite: none }))).toMatchObject({ kind: 'voter', leads: false, leader: null });
 });
 

@@ -21,7 +21,7 @@ test('finds out from the versions of the members which ones wait for which other
   expect(sentence(['node-1', 'node-2'], 1, 2)).toBe('node-1 and node-2 wait for the upgrade of node-3');
   // API extensions alone differ between the versions of LXD.
   const rows = rowsOf(1, 2, 3).map((row, i) => (i === 0 ? { ...row, api_extensions: 318 } : row));
-  expect(detectRollingUpgrade({ notServing: ['node-2'], rows, nodeAt })?.behind).toEqual(['node-1']);
+  expect(detectRollingUpgrade({ notServing: ['node-2'], rows, nodeAt })?.outdatedNodes).toEqual(['node-1']);
 });
 
 test('a daemon that serves no requests for another reason does not wait for an upgrade', () => {

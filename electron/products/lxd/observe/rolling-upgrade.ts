@@ -4,9 +4,9 @@ import { getCellText, type SqlResultRow } from './sql-results.ts';
 /** A rolling upgrade in progress. The upgraded members serve no requests until all others are upgraded too. */
 export interface RollingUpgrade {
   /** The nodes that are upgraded and waiting; at least one. */
-  readonly waiting: readonly string[];
+  readonly waitingNodes: readonly string[];
   /** Nodes that still have the older version; at least one. */
-  readonly behind: readonly string[];
+  readonly outdatedNodes: readonly string[];
   /** A summary for users, e.g. `node-3 waits for the upgrade of node-1 and node-2`. */
   readonly sentence: string;
 }
@@ -38,5 +38,5 @@ export function detectRollingUpgrade({ notServing, rows, nodeAt }: RollingUpgrad
   const waiting = notServing.filter((node) => !behind.includes(node) && members.some((member) => member.node === node));
   if (waiting.length === 0 || behind.length === 0) return null;
   const sentence = `${formatList(waiting)} ${plural(waiting.length, 'waits', 'wait')} for the upgrade of ${formatList(behind)}`;
-  return { waiting, behind, sentence };
+  return { waitingNodes: waiting, outdatedNodes: behind, sentence };
 }

@@ -104,7 +104,7 @@ describe('the warnings of LXD', () => {
 
   test('quote what a member reports about its clock', () => {
     const text = 'leaderTime: 2026-12-26 10:00:00 +0000 UTC, localTime: 2026-12-26 10:07:00 +0000 UTC';
-    const evidence = buildLxdEvidence({}, { reports: [{ node: 'node-2', about: null, text }] });
+    const evidence = buildLxdEvidence({}, { reports: [{ node: 'node-2', failedNode: null, text }] });
     expect(make()(0, { evidence })).toMatchObject([{ code: 'member/clock', node: 'node-2', quote: { text } }]);
   });
 

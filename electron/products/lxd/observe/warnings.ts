@@ -122,7 +122,7 @@ function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarni
 function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning[] {
   // A report that is not `about` another node is one of clock skew.
   return evidence.reports
-    .filter(({ node, about }) => about === null && evidence.members.some((member) => member.node === node))
+    .filter(({ node, failedNode }) => failedNode === null && evidence.members.some((member) => member.node === node))
     .map(({ node, text }) => ({
       code: 'member/clock',
       message: `The clock of ${node} differs from the leader's. ${sources.product} can then report working members as Offline.`,

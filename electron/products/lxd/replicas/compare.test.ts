@@ -30,13 +30,13 @@ const [a, b] = [indexOf('a'), indexOf('b')];
 
 /** Compares the copy of node-3 with those of node-1 and node-2. */
 function compare(survivor: RaftLog, ...others: readonly (RaftLog | 'gone' | 'unreadable')[]) {
-  const { ahead, missingWrites, uncertain } = compareDqliteReplicas({
+  const { nodesAhead, missingWrites, uncertainNodes } = compareDqliteReplicas({
     survivor: { node: 'node-3', log: survivor },
     others: others.flatMap((log, at) => (typeof log === 'string' ? [] : [{ node: `node-${at + 1}`, log }])),
     unreadable: others.flatMap((log, at) => (log === 'unreadable' ? [`node-${at + 1}`] : [])),
     findNode: (address) => `node-${address.at(-6)}`,
   });
-  return { ahead, lacks: missingWrites, uncertain };
+  return { ahead: nodesAhead, lacks: missingWrites, uncertain: uncertainNodes };
 }
 const nothing = { ahead: [], lacks: null, uncertain: [] };
 

@@ -23,14 +23,14 @@ export interface DqliteReplicaSet {
 /** What a quorum recovery on the survivor would lose. */
 export interface DqliteComparison {
   /** The nodes that have acknowledged writes that the survivor lacks. */
-  readonly ahead: readonly string[];
+  readonly nodesAhead: readonly string[];
   /** A description of the missing writes, e.g. `2 rows of profiles (a, b)`, or null if there are none. */
   readonly missingWrites: string | null;
   /**
    * The unreadable voters that may have acknowledged writes which no other node has. That is only possible if the
    * voters that were not read form a majority; otherwise the list is empty.
    */
-  readonly uncertain: readonly string[];
+  readonly uncertainNodes: readonly string[];
   /** The contents of the database after the last acknowledged write. */
   readonly tables: SqliteTables;
 }
@@ -65,12 +65,12 @@ export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteCompa
   const unreadVoterAddresses = voters.filter((address) => !isRead(address));
   const areUnreadVotersMajority = unreadVoterAddresses.length * 2 > voters.length;
   return {
-    ahead:
+    nodesAhead:
       missingWrites === null
         ? []
         : others.filter((one) => haveSameLogPrefix(one.log, referenceLog, acknowledgedIndex)).map(({ node }) => node),
     missingWrites,
-    uncertain: areUnreadVotersMajority
+    uncertainNodes: areUnreadVotersMajority
       ? unreadable.filter((node) => unreadVoterAddresses.map(findNode).includes(node))
       : [],
     tables,

@@ -13,7 +13,7 @@ import { buildLxdFaultScripts } from './fault-scripts.ts';
  * Returns the troubles that test the headline of an LXD or Incus cluster in states where a running member may or may
  * not still vote. Nodes are called by their roles before the fault: `leader`, `follower` and `other` (the second
  * follower). `stage` causes the fault, and `margin` says which nodes the cluster can then still lose. `warning` is the
- * expected warning, and `also` lists others that are allowed.
+ * expected warning, and `allowedWarnings` lists others that are allowed.
  */
 export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
@@ -61,7 +61,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
       stage: (['follower', 'other', 'leader'] as const).map((on) => ({ on, run: scripts.fullDisk })),
       margin: expectsOutage,
       warning: 'replica/cannot-write',
-      also: ['replica/damaged'],
+      allowedWarnings: ['replica/damaged'],
     }),
     marginTrouble({
       name: 'follower-untrusted',

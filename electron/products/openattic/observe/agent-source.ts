@@ -48,7 +48,7 @@ export type AgentStatus = v.InferOutput<typeof statusSchema>;
 
 /** Polls the management agent of an openATTIC host for its status. */
 export const agentPoll: NodePoll<AgentStatus> = {
-  every: timingMs.interval,
+  intervalMs: timingMs.interval,
   probe: async ({ node, sockets }) => {
     const text = await querySocket(sockets, { node, socket, line: 'status', timeout: timingMs.timeout });
     const result = v.safeParse(v.pipe(v.string(), v.parseJson(), statusSchema), text);

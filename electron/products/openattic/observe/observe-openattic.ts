@@ -15,7 +15,7 @@ import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
  */
 export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): ProductWatch {
   const getAgents = pollNodes(lab, agentPoll);
-  const observePostgres = lab.nest((inner) =>
+  const observePostgres = lab.nestWatch((inner) =>
     watchPostgres(inner, subject, {
       name: openatticDatabaseName,
       passwordFile: databaseIni,

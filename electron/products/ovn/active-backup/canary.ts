@@ -59,10 +59,10 @@ export const activeBackupCanary: CanarySpec = {
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
   startServer: startWithSavedOptions,
   byHand: {
-    promote: 'promote',
+    promoteActionId: 'promote',
     // A node that is still active (`leads`) has split the database. `mend` repairs that, and the survivor's rows win. A
     // backup only has to change its source.
-    follow: (node, survivor, leads) =>
+    chooseFollowAction: (node, survivor, leads) =>
       leads ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replaceCopies: ['mend', 'demote'],
     digest: readDigest,

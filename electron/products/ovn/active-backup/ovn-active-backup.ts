@@ -92,7 +92,7 @@ const sources: OvnSources = {
   ],
   chassis: null,
   sync: {},
-  clients: { getTls: () => null, listens: 'by option' },
+  clients: { getTls: () => null, listenerSource: 'by option' },
   northd: { run: runFolder, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
 };
 
@@ -114,7 +114,7 @@ export const ovnActiveBackup = defineRecipe({
   troubles: activeBackupTroubles,
   canary: activeBackupCanary,
   data: northboundData({ idleMiB: 20 }),
-  copies: () => activeBackupReplicaComparer,
+  createComparer: () => activeBackupReplicaComparer,
   disk: ovsdbDisk('/var/lib/ovn'),
   observe: observeWith((lab) => watchOvn(lab, sources)),
 });

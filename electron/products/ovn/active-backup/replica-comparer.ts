@@ -11,7 +11,7 @@ import { databaseFile, ovnCentralOptionsFile } from './commands.ts';
  */
 export const activeBackupReplicaComparer: ReplicaComparer = {
   ...ovsdbReplicaComparer,
-  compares: 'servers',
+  scope: 'servers',
   hasNoUniqueWrites: async (operator, database, replica, primary) => {
     const { node, answers, leads } = replica;
     const isRoleKnown = answers && leads !== null;

@@ -79,7 +79,7 @@ function planWriteLossGuard(lab: Removal, view: LabView): readonly Step[] {
   const changes = view.databases.map((database) => ({ does: 'erase', database, node }) as const);
   return guardSteps('compare', {
     changes,
-    copies: activeBackupReplicaComparer,
+    comparer: activeBackupReplicaComparer,
     consent: getRemovalConsent(lab),
   });
 }

@@ -36,7 +36,7 @@ export function listActiveNodes(view: LabView | null, database: OvnDatabase): re
 /** Returns the names of the active-backup roles of a database, for use in shared error messages. */
 export const getActiveBackupRoleNames = ({ short }: { readonly short: string }): ManualRoleNames => ({
   active: `active server of ${short}`,
-  several: `active for ${short}`,
+  activePlural: `active for ${short}`,
   follower: 'backup',
   endSplit: 'Repair the split first.',
 });

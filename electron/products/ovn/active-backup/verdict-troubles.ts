@@ -38,7 +38,7 @@ export const activeBackupVerdictTroubles: readonly Trouble[] = [
       margin: resumesAfterPromotion(promoteScript, 1, 'lost'),
       // The server of a cut node still responds to the observer, and reports after a few seconds that it has lost its
       // source.
-      also: act === 'cut' ? ['replica/not-in-sync'] : [],
+      allowedWarnings: act === 'cut' ? ['replica/not-in-sync'] : [],
     }),
   ),
   exactTrouble({

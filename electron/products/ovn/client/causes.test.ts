@@ -3,12 +3,16 @@ import { explainError } from '../../../core/recipes/causes.ts';
 import { southbound } from '../info.ts';
 import { listCertificateCauses, suggestListenerRepair, type FailedServer, type OvsdbClients } from './causes.ts';
 
-const serverOf = (listens: NonNullable<OvsdbClients['listens']>): FailedServer => ({
+const serverOf = (listens: NonNullable<OvsdbClients['listenerSource']>): FailedServer => ({
   lab: 'a',
   node: 'node-1',
   address: 'ssl:172.28.31.11:6642',
   database: { ...southbound, name: 'OVN_Southbound', socket: '/sb.sock', ctl: '/sb.ctl' },
-  clients: { getTls: () => null, listens, renew: (node, owner) => ({ do: 'type', node, command: `renew ${owner}` }) },
+  clients: {
+    getTls: () => null,
+    listenerSource: listens,
+    getRenewalRemedy: (node, owner) => ({ do: 'type', node, command: `renew ${owner}` }),
+  },
 });
 const table = 'db:OVN_Southbound,SB_Global,connections';
 const row = (target: string, readOnly = false) => ({ uuid: 'u', target, readOnly });

@@ -25,9 +25,9 @@ export interface OvsdbClients {
    * Whether the servers get their listen address from a command-line option or from the table `Connection`. Omitted if
    * a cluster manager decides it.
    */
-  readonly listens?: 'by option' | 'by table';
+  readonly listenerSource?: 'by option' | 'by table';
   /** Returns the remedy that gives a node a new certificate, for the server of a database or for its clients. */
-  renew?(node: string, owner: ObservedOvnDatabase['id'] | 'client'): Remedy;
+  getRenewalRemedy?(node: string, owner: ObservedOvnDatabase['id'] | 'client'): Remedy;
 }
 
 /** A server that a client could not use. */
@@ -58,17 +58,17 @@ export function listCertificateCauses(
     buildRenewalCause(
       /CERT_HAS_EXPIRED/,
       `The certificate of ${node} has expired.`,
-      clients.renew?.(node, database.id),
+      clients.getRenewalRemedy?.(node, database.id),
     ),
     buildRenewalCause(
       /DEPTH_ZERO_SELF_SIGNED_CERT/,
       `The certificate of ${node} is not signed by the cluster's authority.`,
-      clients.renew?.(node, database.id),
+      clients.getRenewalRemedy?.(node, database.id),
     ),
     buildRenewalCause(
       /alert.certificate.expired/i,
       `The certificate of the client on ${from} has expired.`,
-      clients.renew?.(from, 'client'),
+      clients.getRenewalRemedy?.(from, 'client'),
     ),
   ];
 }
@@ -117,11 +117,11 @@ export function suggestListenerRepair(
     );
   }
   const hasRemoteOnPort = remotes.some(isOnPort) || (usesTable && connectionOnPort !== undefined);
-  if (clients.listens === undefined || hasRemoteOnPort) return null;
+  if (clients.listenerSource === undefined || hasRemoteOnPort) return null;
   const introduction = `The server has no remote on port ${port}. Add it`;
   const adviseAddRemote = (remote: string) =>
     adviseCommand(introduction, `${formatAppctlPrefix(database)} ovsdb-server/add-remote ${remote}`);
-  if (clients.listens === 'by option') return adviseAddRemote(`p${protocol}:${port}:0.0.0.0`);
+  if (clients.listenerSource === 'by option') return adviseAddRemote(`p${protocol}:${port}:0.0.0.0`);
   if (!usesTable) return adviseAddRemote(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
   // `set-connection` replaces all rows, so the existing targets are repeated.
   const targets = [...connections.map(({ target }) => target), `p${protocol}:${port}`];

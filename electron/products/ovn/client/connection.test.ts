@@ -32,7 +32,7 @@ test('accepts the news of a new leader at any moment while the connection is set
       onClose: () => {},
       close: () => {},
     },
-    { serves: (role) => roles.push(role), arrived: () => {}, ended: () => {} },
+    { onRole: (role) => roles.push(role), onArrival: () => {}, onEnded: () => {} },
   );
   await expect.poll(() => roles).toContain('leader');
   expect(thrown).toEqual([]);

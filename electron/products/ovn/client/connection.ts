@@ -29,8 +29,8 @@ export function connectOvsdb(
   events: ConnectionEvents,
   timeouts: ClientTimeouts = clientTimeoutsMs,
 ): TestConnection {
-  const session = new JsonRpcSession(address, withArrivalTimes(stream, events.arrived), nodeTimers);
-  session.onClose(events.ended);
+  const session = new JsonRpcSession(address, withArrivalTimes(stream, events.onArrival), nodeTimers);
+  session.onClose(events.onEnded);
   void monitorRole(session, events, timeouts.greeting);
   const transact = async (...operations: readonly Json[]) =>
     rows.parseTransactResults(await session.call('transact', [northboundSchemaName, ...operations], timeouts.request));
@@ -69,9 +69,9 @@ async function monitorRole(
 ): Promise<void> {
   const reportRole = (tables: OvsdbTables) => {
     const row = readServerRow(tables);
-    if (row === null) events.serves(null);
-    else if (row.model !== 'clustered') events.serves('standalone');
-    else events.serves(row.leads ? 'leader' : 'follower');
+    if (row === null) events.onRole(null);
+    else if (row.model !== 'clustered') events.onRole('standalone');
+    else events.onRole(row.leads ? 'leader' : 'follower');
   };
   try {
     await session.call('set_db_change_aware', [true], greetingTimeoutMs);

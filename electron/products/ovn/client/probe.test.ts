@@ -54,7 +54,7 @@ async function serve(result: unknown, certificate?: string) {
 
 function attempt(address: string, more: Partial<OvsdbAttempt> = {}) {
   const tls = { certificate: path('ours'), key: path('ours.key'), authority: path('ours') };
-  const target = { node: 'node-1', from: 'node-2', writes: true, address, sockets, timeout: 4000 };
+  const target = { node: 'node-1', from: 'node-2', acceptsWrites: true, address, sockets, timeout: 4000 };
   return attemptOvsdb(target, { database: 'nb', tls, isBackup: false, ...more });
 }
 

@@ -111,7 +111,7 @@ export function formatAllRemotes(
  * Creates the probe with which `probeClients` checks that clients can use the servers of the Northbound or the
  * Southbound. `attempt` tries a write that is aborted, and `explain` turns a failure into advice. It uses OVN's default
  * port on the management network; override `getAddress` if clients use another address.
- * In an attempt, `node` has the server and `from` the client. `writes` is true if the server accepts writes.
+ * In an attempt, `node` has the server and `from` the client. `acceptsWrites` is true if the server accepts writes.
  * `configuredOn` lists the nodes that have configured this address, if it is not the default one. `loginOf` is the node
  * whose client certificate is tested, if the attempt is not about the server.
  * @param getRemotes returns a node's list of server addresses (see {@link remoteKeys}), if the node's clients use it
@@ -132,11 +132,11 @@ export function createOvsdbProbe(
    * listeners and certificate. The last two are not read for the server that accepts writes, because that server is
    * probed often anyway.
    */
-  const readFingerprint = async ({ node, address, writes }: ClientTarget) => {
+  const readFingerprint = async ({ node, address, acceptsWrites }: ClientTarget) => {
     const { id: nodeId = '', since } = lab.nodes.findByName(node) ?? {};
     const sockets = lab.sockets(nodeId);
     const certificate = clients.serverCertificate?.(id) ?? clients.getTls(node)?.certificate ?? '';
-    const settings = writes
+    const settings = acceptsWrites
       ? null
       : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificate)]);
     return JSON.stringify([address, nodeId, since, settings]);
@@ -144,13 +144,13 @@ export function createOvsdbProbe(
   const getAddress = (node: string) => getOvsdbClientAddress(lab, clients, id, node);
   return {
     getAddress: ({ node }) => getAddress(node),
-    configured: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
+    getConfiguredAddress: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
     hasOwnLogin: clients.serverCertificate !== undefined,
     sharesLogins: id === 'sb',
     attempt: async (attempt) => {
-      const { node, address, from, writes, loginOf, sockets } = attempt;
+      const { node, address, from, acceptsWrites, loginOf, sockets } = attempt;
       try {
-        const isBackup = !writes && !hasVotes(database);
+        const isBackup = !acceptsWrites && !hasVotes(database);
         const runAttempt = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
         // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured. The
         // other attempts are throttled for each client certificate, or for each server.
@@ -162,7 +162,7 @@ export function createOvsdbProbe(
           await throttle.run(
             `${node} from ${from}`,
             await readFingerprint(attempt),
-            writes ? successValidityMs[id] : successValidityMs.follower,
+            acceptsWrites ? successValidityMs[id] : successValidityMs.follower,
             runAttempt,
           );
       } catch (error) {

@@ -16,13 +16,26 @@ test('pings between ports on two surviving nodes, if possible from the node that
   const view = (...ports: readonly object[]) => ({ ...buildDrillView([]), logical: { ports } }) as unknown as LabView;
   const all = view(port('vm1', 'node-1'), port('vm2', 'node-2'), port('vm3', 'node-3'));
   const to = { port: 'vm2', address: '10.0.0.2' };
-  expect(ovnDrillWorkloads.ping(all, 'node-1', 'node-3')).toEqual({ from: { port: 'vm3', node: 'node-3' }, to });
-  expect(ovnDrillWorkloads.ping(view(port('vm1', 'node-1'), port('vm2', 'node-2')), 'node-1', 'node-2')).toBeNull();
+  expect(ovnDrillWorkloads.choosePingEndpoints(all, 'node-1', 'node-3')).toEqual({
+    from: { port: 'vm3', node: 'node-3' },
+    to,
+  });
   expect(
-    ovnDrillWorkloads.ping(view(port('vm2', 'node-2'), port('vm3', 'node-3', { up: false })), 'node-1', 'node-2'),
+    ovnDrillWorkloads.choosePingEndpoints(view(port('vm1', 'node-1'), port('vm2', 'node-2')), 'node-1', 'node-2'),
   ).toBeNull();
   expect(
-    ovnDrillWorkloads.ping(view(port('vm2', 'node-2'), port('vm3', 'node-3', { parent: 'ls1' })), 'node-1', 'node-2'),
+    ovnDrillWorkloads.choosePingEndpoints(
+      view(port('vm2', 'node-2'), port('vm3', 'node-3', { up: false })),
+      'node-1',
+      'node-2',
+    ),
+  ).toBeNull();
+  expect(
+    ovnDrillWorkloads.choosePingEndpoints(
+      view(port('vm2', 'node-2'), port('vm3', 'node-3', { parent: 'ls1' })),
+      'node-1',
+      'node-2',
+    ),
   ).toBeNull();
 });
 
@@ -34,6 +47,6 @@ test('a gateway has to leave the broken node only if another chassis can take it
     ['lr0-public', null, 'node-2'],
   ]);
   expect(ovnDrillWorkloads.listFailovers(view('node-1'), 'node-1')).toEqual([]);
-  expect(() => ovnDrillWorkloads.targets['gateway']?.(view('node-1', 'node-2'), 'kill')).not.toThrow();
-  expect(() => ovnDrillWorkloads.targets['gateway']?.(view('node-1'), 'kill')).toThrow('No other chassis');
+  expect(() => ovnDrillWorkloads.targetValidators['gateway']?.(view('node-1', 'node-2'), 'kill')).not.toThrow();
+  expect(() => ovnDrillWorkloads.targetValidators['gateway']?.(view('node-1'), 'kill')).toThrow('No other chassis');
 });

@@ -9,8 +9,8 @@ import type { PingEndpoints, DrillWorkloads } from '../../../core/recipes/worklo
  * until the Southbound names another chassis for each gateway of the broken node.
  */
 export const ovnDrillWorkloads: DrillWorkloads = {
-  targets: { gateway: assertGatewayCanMove },
-  ping: choosePingEndpoints,
+  targetValidators: { gateway: assertGatewayCanMove },
+  choosePingEndpoints,
   listFailovers: (view, broken) =>
     listMovableGateways(view, broken).map(({ port }) => ({
       kind: 'gateway',
@@ -46,8 +46,8 @@ function choosePingEndpoints(view: LabView, brokenNode: string, preferredNode: s
     .filter(
       (port) => port.type === '' && port.up === true && isUsableNode(port.node) && findIpv4Address(port) !== undefined,
     )
-    // `ping` needs an interface with the name of the port, so the name must be a valid interface name of at most 15
-    // characters.
+    // `choosePingEndpoints` needs an interface with the name of the port, so the name must be a valid interface name of
+    // at most 15 characters.
     .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
     .toSorted((a, b) => Number(b.node === preferredNode) - Number(a.node === preferredNode));
   const findRouter = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;

@@ -93,7 +93,11 @@ export function northboundData({
       'sync',
       'Wait until ovn-northd has updated the Southbound',
       [[on(node, `${prefix}ovn-nbctl`, `--db=unix:${socket}`, '--no-leader-only', '--wait=sb', 'sync')]],
-      { timeout: timeoutSeconds * 1000, busy: hasNoLeader, explain: () => northdTimeoutExplanation },
+      {
+        timeout: timeoutSeconds * 1000,
+        isTemporaryRefusal: hasNoLeader,
+        explainFailure: () => northdTimeoutExplanation,
+      },
     );
 
   /**

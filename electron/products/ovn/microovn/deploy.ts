@@ -108,7 +108,7 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
   return [
     commandsStep(`reset:${node}`, title, [[...kicks, reset, waitReady(node)]], {
       timeout: 120_000,
-      explain: explainMicroovnError,
+      explainFailure: explainMicroovnError,
     }),
   ];
 }
@@ -120,7 +120,7 @@ export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'nod
   return commandsStep(`ready${idSuffix}`, 'Wait for the daemons', chains, {
     timeout: 65_000,
     asNodesStart: true,
-    explain: explainMicroovnError,
+    explainFailure: explainMicroovnError,
   });
 }
 
@@ -132,8 +132,8 @@ function bootstrapStep(node: string): Step {
   const chain = [waitReady(node), on(node, 'microovn', 'cluster', 'bootstrap')];
   return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], {
     timeout: 180_000,
-    beside: true,
-    explain: explainMicroovnError,
+    runsWithPrevious: true,
+    explainFailure: explainMicroovnError,
   });
 }
 
@@ -147,14 +147,14 @@ export function microovnTokenStep(peer: string, node: string, mayHaveOldToken: b
   const chain = [...(mayHaveOldToken ? [buildRevokeTokenCommand(peer, node)] : []), buildAddMemberCommand(peer, node)];
   return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], {
     timeout: 120_000,
-    explain: explainMicroovnError,
+    explainFailure: explainMicroovnError,
   });
 }
 
 export function microovnJoinStep(node: string, undo?: readonly NodeCommand[]): CommandsStep {
   return commandsStep(`join:${node}`, `Join ${node}`, [[buildJoinCommand(node)]], {
     timeout: 120_000,
-    explain: explainMicroovnError,
+    explainFailure: explainMicroovnError,
     ...(undo === undefined ? {} : { undo }),
   });
 }
@@ -166,7 +166,7 @@ export function microovnSwitchSteps(
   labNodes: readonly OvnNodeAddresses[],
 ): readonly CommandsStep[] {
   if (!readMicroovnSettings(request).demo) return [];
-  const options = { timeout: 90_000, busy: hasNoLeader, explain: explainMicroovnError };
+  const options = { timeout: 90_000, isTemporaryRefusal: hasNoLeader, explainFailure: explainMicroovnError };
   return [commandsStep('switch', 'Create the logical ports', [[buildMicroovnSwitchCommand(peer, labNodes)]], options)];
 }
 
@@ -179,7 +179,7 @@ export function microovnWorkloadStep(request: LabRequest, labNodes: readonly Ovn
     ...(demo ? [on(labNode.node, 'workload-ports')] : []),
   ]);
   const [id, title] = demo ? ['demo', 'Connect the workload ports'] : ['mtu', 'Set the MTU for workloads'];
-  return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explain: explainMicroovnError });
+  return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explainFailure: explainMicroovnError });
 }
 
 /**

@@ -161,8 +161,8 @@ const sources: OvnSources = {
   clients: {
     getTls: () => clientFiles,
     serverCertificate: (id) => `${microovnCommonFolder}/data/pki/ovn${id}-cert.pem`,
-    listens: 'by table',
-    renew: (node, owner) => ({
+    listenerSource: 'by table',
+    getRenewalRemedy: (node, owner) => ({
       do: 'type',
       node,
       command: `microovn certificates reissue ${owner === 'client' ? owner : `ovn${owner}`}`,
@@ -197,7 +197,7 @@ const canary: CanarySpec = {
 export const microovn = defineRecipe({
   info,
   image: 'microovn',
-  programs: /^micro(?:ovn|cloud)/,
+  programPattern: /^micro(?:ovn|cloud)/,
   logs,
   ports: () => [
     ...ovnRaftPorts,

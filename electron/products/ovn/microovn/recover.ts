@@ -26,7 +26,7 @@ const serverServices = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-
 export const microovnRecoverAction = recoverQuorumAction({
   comparedByFiles: [],
   disposableDatabases: ['cluster'],
-  copies: () => createOvsdbFileComparer(getDatabaseFile),
+  createComparer: () => createOvsdbFileComparer(getDatabaseFile),
   steps: ({ node, view, found, request, gaveUp }, lostNodes) => {
     const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);
     // `gaveUp` is set if an earlier attempt has already given up the lost nodes, and this run continues it.
@@ -98,7 +98,7 @@ export const microovnRecoverAction = recoverQuorumAction({
             ...(readMicroovnSettings(request).demo ? [ctlCommand('nbctl', 'lsp-del', getDemoPortName(one))] : []),
           ]),
         ],
-        { timeout: 90_000, busy: hasNoLeader },
+        { timeout: 90_000, isTemporaryRefusal: hasNoLeader },
       ),
     ];
   },

@@ -87,8 +87,8 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
       : [
           commandsStep(`${id}:${node}`, title, [chain], {
             timeout: 90_000,
-            busy: hasNoLeader,
-            explain: explainMicroovnError,
+            isTemporaryRefusal: hasNoLeader,
+            explainFailure: explainMicroovnError,
           }),
         ];
   const others = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);

@@ -48,13 +48,13 @@ export class OvnDatabases implements ObserverPart {
     baseSurroundings: Omit<RaftWatchContext, 'isDiskFull'>,
   ) {
     const files = databases.flatMap((one) => one.disk ?? one.file ?? []);
-    const disks = lab.sources(
+    const disks = lab.openSources(
       (source) => new DiskSource(source, files),
       ({ node }) => isClient?.(node) !== true,
     );
     const isDiskFull = (node: string, { disk, file }: ObservedOvnDatabase) =>
-      disks.of(node)?.isFull(disk ?? file ?? '') === true;
-    const options = { sockets: lab.sockets, now: lab.now, onChange: lab.changed, onConfirm: lab.confirmed };
+      disks.get(node)?.isFull(disk ?? file ?? '') === true;
+    const options = { sockets: lab.sockets, now: lab.now, onChange: lab.reportChange, onConfirm: lab.reportUnchanged };
     const surroundings = { ...baseSurroundings, isDiskFull, linkDelay: () => lab.links.slowestMs };
     const nodeAt = (address: string) => lab.nodes.findByAddress(address);
     this.#raftWatches =
@@ -71,7 +71,7 @@ export class OvnDatabases implements ObserverPart {
     tables: TableRequests,
   ): { readonly watch: TablesWatch; readonly socket: string } {
     const replicationWatch = this.#watches.find(({ database }) => database.id === id);
-    const watch = new TablesWatch(replicationWatch?.database.name ?? '', tables, this.lab.changed);
+    const watch = new TablesWatch(replicationWatch?.database.name ?? '', tables, this.lab.reportChange);
     if (replicationWatch !== undefined) this.#contents.push({ watch, replicationWatch });
     return { watch, socket: replicationWatch?.database.socket ?? '' };
   }
@@ -108,7 +108,7 @@ export class OvnDatabases implements ObserverPart {
       ...this.#raftWatches.flatMap((raft) => [
         ...raft.warnings(),
         ...listStoppedServerWarnings(
-          { lab, database: raft.view(), server: raft.database, serviceStates: this.#serviceStates, find: findQuote },
+          { lab, database: raft.view(), server: raft.database, serviceStates: this.#serviceStates, findQuote },
           hasPersisted,
         ),
       ]),

@@ -65,7 +65,7 @@ class OvnWatch implements ProductWatch {
     private readonly sources: OvnSources,
   ) {
     const { nodes } = lab;
-    this.#debouncer = lab.add(new ProblemDebouncer(lab.changed));
+    this.#debouncer = lab.add(new ProblemDebouncer(lab.reportChange));
     this.#delays = lab.add(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
       nodeAt: (address) => nodes.findByAddress(address),
@@ -215,7 +215,7 @@ class OvnWatch implements ProductWatch {
   /** Returns the setting with the addresses of a database that the clients on a node use, if there is one. */
   #getRemotesSetting(node: string, id: 'nb' | 'sb'): string | undefined {
     if (id === 'nb' && this.sources.clients?.usesOvnNb !== true) return undefined;
-    return this.#chassis?.switches.of(node)?.settings?.get(remoteKeys[id]);
+    return this.#chassis?.switches.get(node)?.settings?.get(remoteKeys[id]);
   }
 
   /** Returns a warning for each node whose clients know too few of the servers of a Raft database. */
@@ -260,7 +260,7 @@ class OvnWatch implements ProductWatch {
   /** Reports whether a database server or the Open vSwitch of a node responds, and when one last did. */
   #observeServers(node: string): Observed {
     const servers = this.#databases.listServers(node);
-    const ovs = this.#chassis?.switches.of(node);
+    const ovs = this.#chassis?.switches.get(node);
     const lastResponseAt = Math.max(ovs?.lastAnswerAt ?? 0, ...servers.map(({ lastAnswerAt }) => lastAnswerAt ?? 0));
     const responds = ovs?.answers === true || servers.some(({ nodeResponds }) => nodeResponds);
     return toObserved('ovsdb-server', {
@@ -283,7 +283,7 @@ class OvnWatch implements ProductWatch {
       // cluster manager.
       this.sources.northd.startedBy === 'user' && this.#northd.isRunning(node) && 'northd',
       nodesWithChassis.has(node) && 'chassis',
-      this.#chassis?.switches.of(node)?.answers === true && 'switch',
+      this.#chassis?.switches.get(node)?.answers === true && 'switch',
     ];
     return services.filter((service) => service !== false);
   }

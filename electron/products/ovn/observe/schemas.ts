@@ -93,6 +93,6 @@ export class SchemaCheck implements ObserverPart {
     const isOld = served !== undefined && installed !== undefined && isOlderVersion(served, installed);
     this.#outdatedSchema = isOld ? { served, installed } : null;
     this.#isReading = false;
-    lab.changed();
+    lab.reportChange();
   }
 }

@@ -19,12 +19,12 @@ export interface StoppedServerFacts {
   readonly database: DatabaseView;
   readonly server: ObservedOvnDatabase;
   readonly serviceStates: ServicePoller;
-  readonly find: FindQuote;
+  readonly findQuote: FindQuote;
 }
 
 /** Returns the warnings about servers of a Raft database whose runit service is stopped or keeps crashing. */
 export function listStoppedServerWarnings(
-  { lab, database, server, serviceStates, find }: StoppedServerFacts,
+  { lab, database, server, serviceStates, findQuote }: StoppedServerFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
@@ -36,7 +36,7 @@ export function listStoppedServerWarnings(
     if (!hasPersisted(`${id} stopped ${node}`, debounceMs) || state === undefined) return [];
     const about = { node, database: id };
     if (state.isCrashing) {
-      const advice = explainError(find(node, log, exitLogPatterns), crashCauses(lab, node));
+      const advice = explainError(findQuote(node, log, exitLogPatterns), crashCauses(lab, node));
       return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...about }];
     }
     // runit is about to start the server.

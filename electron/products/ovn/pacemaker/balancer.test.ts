@@ -131,7 +131,8 @@ describe('the balancer', () => {
 
 describe('its documents', () => {
   it('are its configuration; a lab without a balancer has none', () => {
-    const documents = (request: LabRequest) => ovnPacemaker.documents?.({ request, subnets, found: present().found });
+    const documents = (request: LabRequest) =>
+      ovnPacemaker.listDocuments?.({ request, subnets, found: present().found });
     const [text, ...more] = documents(requestFor()) ?? [];
     expect(more).toEqual([]);
     expect(text).toMatchObject({ name: 'haproxy.cfg', node: 'balancer' });
@@ -279,16 +280,16 @@ describe('the actions for the balancer', () => {
   };
 
   it('show the result of each check', () => {
-    const { unmet, tells } = waitOf('plain-check');
+    const { unmet, describeResult } = waitOf('plain-check');
     const away = 'node-1: not known; node-2: DOWN since 12:00:00, L7TOUT';
     expect(unmet(viewWith({ 'node-2': 'DOWN since 12:00:00, L7TOUT' }, []))).toBe(away);
     expect(unmet(viewWith({ 'node-1': 'UP, L4OK', 'node-2': 'UP 1/2, L4CON' }, members))).toBe('node-2: UP 1/2, L4CON');
     const one = viewWith({ 'node-1': 'UP since 12:00:00, L4OK, 3 sessions', 'node-2': 'DOWN, L4CON' }, ['node-1']);
-    expect([unmet(one), tells?.(one)]).toEqual([null, 'only node-1 is UP: node-1 L4OK, node-2 L4CON']);
+    expect([unmet(one), describeResult?.(one)]).toEqual([null, 'only node-1 is UP: node-1 L4OK, node-2 L4CON']);
     const none = viewWith({ 'node-1': 'DOWN, L4CON', 'node-2': 'DOWN, L4TOUT' }, []);
-    expect([unmet(none), tells?.(none)]).toEqual([null, 'none is UP: node-1 L4CON, node-2 L4TOUT']);
+    expect([unmet(none), describeResult?.(none)]).toEqual([null, 'none is UP: node-1 L4CON, node-2 L4TOUT']);
     const both = viewWith({ 'node-1': 'UP, L4OK', 'node-2': 'UP, L4OK' }, members);
-    expect(tells?.(both)).toBe('node-1 and node-2 are UP, and node-1 is promoted: node-1 L4OK, node-2 L4OK');
+    expect(describeResult?.(both)).toBe('node-1 and node-2 are UP, and node-1 is promoted: node-1 L4OK, node-2 L4OK');
   });
 
   it('restore the check also while a member is down, because only the promoted one must respond', () => {

@@ -213,14 +213,14 @@ describe('the plan that finishes an incomplete lab', () => {
     const configured = pacemakerNodeNames.map((_, index) => ({ id: `${index + 1}`, name: `node-${index + 1}` }));
     const stopped = {
       addresses: [],
-      unstarted: [],
-      configured,
+      unstartedServices: [],
+      configuredNodes: configured,
       corosync: null,
       links: null,
       pacemaker: null,
-      stopped: ['corosync', 'pacemaker'] as const,
-      silent: [],
-      stored: null,
+      stoppedDaemons: ['corosync', 'pacemaker'] as const,
+      unresponsiveDaemons: [],
+      storedCib: null,
     };
     const facts = {
       state: 'running',

@@ -77,7 +77,7 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   return [
     ...(isNewCluster ? [] : staleTakeoverGuardSteps(lab.view, names, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
-    ...(settings.balanced ? [balancerImageStep(lab)] : []),
+    ...(settings.hasLoadBalancer ? [balancerImageStep(lab)] : []),
     allNodesStep(lab, settings, labNodes),
     ...pacemakerTlsSteps(settings, unconfiguredNodes, isNewCluster),
     ...(unconfiguredNodes.length === 0 || isNewCluster ? [] : pcsAuthSteps(executingNode.node, unconfiguredNodes)),
@@ -98,7 +98,7 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
           ...unconfiguredNodes.map((labNode) => pacemakerJoinStep(executingNode.node, labNode)),
           ...resourceSteps({ isClusterRunning: true }),
         ]),
-    ...(settings.balanced
+    ...(settings.hasLoadBalancer
       ? [
           configureHaproxyStep('Configure the servers in HAProxy', names, subnets, settings, {
             reload: hasBalancerStarted,
@@ -130,13 +130,13 @@ function balancerImageStep(lab: OvnLab): Step {
 /** A step that starts all nodes at once. A lab with a node that was never started has therefore never been set up. */
 function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readonly OvnNodeAddresses[]): Step {
   const nodes = labNodes.map((labNode) => nodeSpec(lab.request, labNode, pacemakerNode(lab.request, lab.image)));
-  const balancerSuffix = settings.balanced ? ` and the ${balancerNode}` : '';
+  const balancerSuffix = settings.hasLoadBalancer ? ` and the ${balancerNode}` : '';
   return {
     kind: 'nodes',
     id: 'nodes',
     title: `Start ${labNodes.length} nodes${balancerSuffix}`,
     timeout: 120_000,
-    nodes: settings.balanced ? [...nodes, balancerSpec(lab, settings)] : nodes,
+    nodes: settings.hasLoadBalancer ? [...nodes, balancerSpec(lab, settings)] : nodes,
   };
 }
 

@@ -41,7 +41,7 @@ export function waitForPromotionStep(
     // The timeout allows a busy machine to start and then promote a server.
     timeout: 180_000,
     unmet: (view) => describeMissingPacemakerHealth(view, nodes),
-    tells: (view) => `${listPromotedNodes(view).join(', ')} is promoted`,
+    describeResult: (view) => `${listPromotedNodes(view).join(', ')} is promoted`,
     script: [
       on(executingNode, 'crm_resource', '--wait', '--timeout=180'),
       waitForListener(nb, 'OVN_Northbound'),
@@ -73,7 +73,7 @@ export function pacemakerHealthStep(nodes: readonly string[], demo: boolean): St
  * northd copies to the Southbound. Returns no step without a balancer.
  */
 export function balancerWriteSteps(executingNode: string, ip: string, settings: PacemakerSettings): readonly Step[] {
-  if (!settings.balanced) return [];
+  if (!settings.hasLoadBalancer) return [];
   const { nb } = formatMasterRemotes(ip, settings);
   return [
     commandsStep(

@@ -108,7 +108,7 @@ const canary: CanarySpec = {
 const watchCluster: OpenWatch = (lab) =>
   watchPacemaker(lab, {
     resource: ovndbResource,
-    managed: (inner) =>
+    openDatabaseWatch: (inner) =>
       watchOvn(inner, {
         ...ovnSources,
         databases: ovnSources.databases.map((one) => ({
@@ -125,7 +125,12 @@ const watchCluster: OpenWatch = (lab) =>
 
 /** Observes the load balancer and the cluster behind it. */
 const watchBalanced: OpenWatch = (lab) =>
-  watchBalancer(lab, { node: balancerNode, backends: haproxyBackends, resource: ovndbResource, behind: watchCluster });
+  watchBalancer(lab, {
+    node: balancerNode,
+    backends: haproxyBackends,
+    resource: ovndbResource,
+    openClusterWatch: watchCluster,
+  });
 
 /**
  * The recipe `ovn-pacemaker`: OVN's databases in active-backup mode, with Pacemaker as the failover manager and OVN's
@@ -134,7 +139,7 @@ const watchBalanced: OpenWatch = (lab) =>
 export const ovnPacemaker = defineRecipe({
   info,
   image: 'pacemaker',
-  programs: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,
+  programPattern: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,
   otherImages: [balancerImage],
   logs: pacemakerLabLogs,
   ports: (request) => [
@@ -154,8 +159,8 @@ export const ovnPacemaker = defineRecipe({
   troubles: pacemakerTroubles,
   canary,
   data: northboundData({ idleMiB: 190 }),
-  copies: ({ request }) => createPacemakerComparer(request.name),
-  documents: ({ request, subnets, found }) =>
+  createComparer: ({ request }) => createPacemakerComparer(request.name),
+  listDocuments: ({ request, subnets, found }) =>
     balancerDocuments(request, getPacemakerSettings(request), { mgmt: '', underlay: '', ...subnets }, found),
   observe: observeWith((lab) => watchPacemakerClients(lab, hasBalancer(lab.request) ? watchBalanced : watchCluster)),
 });

@@ -70,7 +70,7 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
             ],
           },
         ]),
-    ...(settings.balanced
+    ...(settings.hasLoadBalancer
       ? [
           configureHaproxyStep(`Add ${node} to HAProxy`, names, subnets, settings, {
             reload: true,
@@ -156,7 +156,7 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
       ]),
       { note: 'The request of pcs can get lost. Then the node would come back.' },
     ),
-    ...(settings.balanced
+    ...(settings.hasLoadBalancer
       ? [configureHaproxyStep(`Remove ${node} from HAProxy`, others.toSorted(), subnets, settings, { reload: true })]
       : []),
     {

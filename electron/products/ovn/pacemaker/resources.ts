@@ -94,9 +94,9 @@ export function prepareResourcesSteps(
             `op monitor role=Promoted interval=${monitor.promoted}s`,
             `promotable ${ovndbClone} notify=true`,
           ].join(' '),
-          `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.balanced ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${operationsNote}`,
+          `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.hasLoadBalancer ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${operationsNote}`,
         )),
-    ...(settings.balanced ? [] : addressSteps()),
+    ...(settings.hasLoadBalancer ? [] : addressSteps()),
   ];
 }
 
@@ -141,7 +141,7 @@ function agentParameters(ip: string, settings: PacemakerSettings): readonly stri
   const { ovnCtl, nbPort, sbPort, nbProtocol, sbProtocol, manageNorthd, probeInterval } = settings;
   return [
     `master_ip=${ip}`,
-    ...(settings.balanced ? ['listen_on_master_ip_only=no'] : []),
+    ...(settings.hasLoadBalancer ? ['listen_on_master_ip_only=no'] : []),
     `ovn_ctl=${ovnCtl}`,
     // The agent's defaults are the ports 6641 and 6642, TCP, and a probe interval of 5000 ms.
     ...(nbPort === 6641 ? [] : [`nb_master_port=${nbPort}`]),

@@ -11,7 +11,7 @@ export interface PacemakerSettings {
   /** The last number of the virtual IP address, or of the balancer's address. */
   readonly masterIp: number;
   /** Whether the address belongs to a load balancer on its own node. If not, it moves with the promoted server. */
-  readonly balanced: boolean;
+  readonly hasLoadBalancer: boolean;
   readonly ovnCtl: string;
   readonly nbPort: number;
   readonly sbPort: number;
@@ -240,7 +240,7 @@ export function parsePacemakerSettings(request: LabRequest): PacemakerSettings {
   const balanced = settings['address'] === 'haproxy';
   if (balanced) checkBalancerSettings(request, nbPort, sbPort);
   return {
-    balanced,
+    hasLoadBalancer: balanced,
     token: Number(settings['token']),
     masterIp: Number(settings['master_ip']),
     ovnCtl,

@@ -44,20 +44,20 @@ export function pacemakerSwitchoverGuardSteps(
   // The advice that the guard gives when it refuses.
   const instead = 'Repair its replication, or put that node in standby so that it is not promoted.';
   const title = 'Check that the next active server has every write';
-  const guardInput = { changes, copies: ovsdbReplicaComparer, consent, instead };
+  const guardInput = { changes, comparer: ovsdbReplicaComparer, consent, advice: instead };
   const activeNodeNames = formatList([...new Set(movedDatabases.map(({ active }) => active))]);
   const holdCommands = movedDatabases.map(({ active, database }) => holdWrites(active, database.id));
   const releaseCommands = movedDatabases.map(({ active, database }) => releaseWrites(active, database.id));
   // Compares the rows during the hold, and returns the step's result text.
   const compareHeld = async (operator: Operator, retriesLeft = maxRetries): Promise<string> => {
     try {
-      return (await runGuard(operator, { ...guardInput, copies: comparerDuringHold })) ?? 'No write is at risk.';
+      return (await runGuard(operator, { ...guardInput, comparer: comparerDuringHold })) ?? 'No write is at risk.';
     } catch (error) {
       if (retriesLeft === 0 || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
     }
     // The guard has refused, because a backup lacks writes. Release the hold so that it can catch up, and try again.
     for (const command of releaseCommands) await operator.run(command);
-    await runGuard(operator, { ...guardInput, copies: comparerAfterRelease });
+    await runGuard(operator, { ...guardInput, comparer: comparerAfterRelease });
     for (const command of holdCommands) await operator.run(command);
     return compareHeld(operator, retriesLeft - 1);
   };

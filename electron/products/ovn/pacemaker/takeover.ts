@@ -35,7 +35,7 @@ export function findPromotingConstraints(text: string, node: string, active: str
   );
   // A constraint's gain is the score that it gives `node`, minus the score that it gives `active`.
   const gains = relevantConstraints.map((constraint) => {
-    const { score = 0, on: appliesTo } = constraint.location ?? {};
+    const { score = 0, appliesTo } = constraint.location ?? {};
     // A rule that is not understood may hold for either node.
     if (appliesTo === undefined) return { constraint, gain: Math.abs(score) };
     const scoreFor = (name: string) => (appliesTo(name) ? score : 0);
@@ -64,8 +64,8 @@ export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
     if (text === null) return null;
     if (text === undefined)
       return {
-        what: `The constraints cannot be read on ${source}, so ${survivor} may be promoted before it has any new write`,
-        instead: 'Try again.',
+        description: `The constraints cannot be read on ${source}, so ${survivor} may be promoted before it has any new write`,
+        advice: 'Try again.',
       };
     const constraints = findPromotingConstraints(text, survivor, source);
     if (constraints.length === 0) return null;
@@ -74,8 +74,8 @@ export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
       ? quoteRemedy(lab, actionRemedy('clear'))
       : quoteRemedy(lab, { do: 'type', node: source, command: `pcs constraint delete ${ids.join(' ')}` });
     return {
-      what: `Because of the ${plural(ids.length, 'constraint', 'constraints')} ${formatList(ids)}, Pacemaker would promote ${survivor} at once, and erase all that ${source} has acknowledged without it`,
-      instead: `Remove ${plural(ids.length, 'it', 'them')} first: ${removal}.`,
+      description: `Because of the ${plural(ids.length, 'constraint', 'constraints')} ${formatList(ids)}, Pacemaker would promote ${survivor} at once, and erase all that ${source} has acknowledged without it`,
+      advice: `Remove ${plural(ids.length, 'it', 'them')} first: ${removal}.`,
     };
   },
 });
@@ -98,5 +98,5 @@ export function staleTakeoverGuardSteps(
         .map((node) => ({ does: 'start', database, node }) as const),
     );
   const title = 'Check that no constraint promotes an old copy';
-  return guardSteps('constraints', { changes, copies: createPacemakerComparer(view.name), consent }, title);
+  return guardSteps('constraints', { changes, comparer: createPacemakerComparer(view.name), consent }, title);
 }

@@ -89,9 +89,9 @@ const info: Omit<RecipeInfo, 'actions'> = {
 
 const describeClients = (request: LabRequest): OvsdbClients => ({
   getTls: (node) => (readOvnRaftSettings(request).transport === 'tcp' ? null : getRaftTlsFiles(node)),
-  listens: 'by option',
+  listenerSource: 'by option',
   usesOvnNb: true,
-  renew: (node) => actionRemedy(renewOvnCertificateAction.info.id, node),
+  getRenewalRemedy: (node) => actionRemedy(renewOvnCertificateAction.info.id, node),
 });
 
 /**
@@ -113,7 +113,7 @@ const canary: CanarySpec = {
 export const ovnRaft = defineRecipe({
   info,
   image: 'ovn',
-  programs: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
+  programPattern: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
   logs: ovnLogs,
   ports: () => ovnRaftPorts,
   networks: () => ovnNetworks,

@@ -16,7 +16,7 @@ import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts
 export const ovnRaftRecoverAction = recoverQuorumAction({
   comparedByFiles: [],
   disposableDatabases: [],
-  copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
+  createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, found, request, subnets }, lostNodes) => {
     const { transport, demo } = readOvnRaftSettings(request);
     const getAddresses = (name: string) => getNodeAddresses(name, subnets as OvnSubnets);
@@ -49,7 +49,7 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
         'Remove the lost chassis',
         [lostNodes.flatMap((one) => buildChassisCleanupCommands(node, one, demo))],
         {
-          busy: hasNoLeader,
+          isTemporaryRefusal: hasNoLeader,
         },
       ),
     ];

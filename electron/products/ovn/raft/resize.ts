@@ -83,7 +83,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
             `demo:${node}`,
             `Connect the workload port of ${node}`,
             [[on(peer, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs([labNode]))]],
-            { timeout: 30_000, busy: hasNoLeader },
+            { timeout: 30_000, isTemporaryRefusal: hasNoLeader },
           ),
         ]
       : []),
@@ -133,7 +133,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
         `Delete the chassis of ${node}`,
         [[...stop, ...buildChassisCleanupCommands(peer, node, demo)]],
         {
-          busy: hasNoLeader,
+          isTemporaryRefusal: hasNoLeader,
         },
       ),
       removeStep,
@@ -155,7 +155,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
           ...buildChassisCleanupCommands(peer, node, demo),
         ],
       ],
-      { timeout: 30_000, busy: hasNoLeader },
+      { timeout: 30_000, isTemporaryRefusal: hasNoLeader },
     ),
     removeStep,
     removedStep(filterServerNodes(request, others), node),

@@ -4,7 +4,7 @@ import { emptyLab } from '../../../core/runs/read-lab.ts';
 import { recipes } from '../../index.ts';
 import { ovnRaft } from './ovn-raft.ts';
 
-const read = (recipe: string, nodes: number) => readRequest({ recipe, nodes }, { recipes, taken: [] });
+const read = (recipe: string, nodes: number) => readRequest({ recipe, nodes }, { recipes, takenNames: [] });
 
 /** The nodes on which a deploy runs a command with this word. */
 function nodesWith(word: string, nodes: number): readonly string[] {

@@ -165,14 +165,17 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
         ]),
     ...(convertsSchemas
       ? [
-          commandsStep('convert', 'Convert the schemas', conversionChains, { timeout: 150_000, busy: hasNoLeader }),
+          commandsStep('convert', 'Convert the schemas', conversionChains, {
+            timeout: 150_000,
+            isTemporaryRefusal: hasNoLeader,
+          }),
           commandsStep(
             'sync',
             'Wait until ovn-northd works with them',
             [[on(node, 'ovn-nbctl', '--timeout=60', '--wait=sb', 'sync')]],
             {
               timeout: 90_000,
-              busy: hasNoLeader,
+              isTemporaryRefusal: hasNoLeader,
             },
           ),
         ]
@@ -203,11 +206,11 @@ export const ovnRaftVersions: ProductVersions = {
   previous: '23.03',
   current: currentVersion,
   // The recipe's usual image has the current version. This second image has the previous one.
-  other: { is: 'previous', image: 'ovn-previous' },
+  secondImage: { version: 'previous', image: 'ovn-previous' },
   help: "Installs Debian's newer packages, and restarts OVN's daemons. With the last server, it converts the schemas.",
   parameters,
   // Lists the nodes that still need an upgrade of either part.
-  older: (actionRequest) => [
+  listOutdatedNodes: (actionRequest) => [
     ...new Set([...listOutdatedNodes(actionRequest, 'central'), ...listOutdatedNodes(actionRequest, 'chassis')]),
   ],
   isUnfinished: (actionRequest) => hasOldSchema(actionRequest.view) && planUpgradeWork(actionRequest).convertsSchemas,

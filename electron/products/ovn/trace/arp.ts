@@ -24,7 +24,7 @@ export async function explainBlockedArp(
   probe: TraceProbe,
   ovnTrace: OvnTrace,
 ): Promise<string | null> {
-  const { from, next: nextHop, source, sourceMac, destination } = probe;
+  const { from, nextHop, source, sourceMac, destination } = probe;
   const suspectAcls = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));
   // Only a workload (a port without a peer) that sends unicast IPv4 uses ARP.
   const needsArp = from.port.peer === null && !isIpv6(source) && getMulticastMac(from.owner, destination) === null;

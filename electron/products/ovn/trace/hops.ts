@@ -53,7 +53,7 @@ export function buildTraceHops(
     );
   let drafts = [buildSenderHop(ports, probe, onlyRules)];
   // The sender finds no MAC address for its next hop, so the packet stops at the sender's switch.
-  if ('missing' in probe.next) {
+  if ('missing' in probe.nextHop) {
     const { owner, port } = probe.from;
     drafts.push({
       ...emptyHopFields,
@@ -61,7 +61,7 @@ export function buildTraceHops(
       id: owner.id,
       name: getRowTitle(owner),
       inPort: port.name,
-      text: probe.next.missing,
+      text: probe.nextHop.missing,
       stops: true,
     });
   }
@@ -77,8 +77,8 @@ export function buildTraceHops(
     const reentryPort = nextPassage === undefined ? null : (passage.egress.at(-1) ?? null);
     const outPort = destinationOutput ?? passage.outputs.at(-1) ?? reentryPort;
     const disabledName =
-      outPort === null && 'mac' in probe.next
-        ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
+      outPort === null && 'mac' in probe.nextHop
+        ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.nextHop.mac, ip: probe.destination })
         : null;
     const unparsedRules = listUnparsedRules(network, ingress, unparsed);
     const currentNode = onlyRules ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
@@ -117,7 +117,7 @@ export function buildTraceHops(
     drafts[drafts.length - 1] = { ...lastDraft, text, stops: true };
   }
   // No port has the destination address, so the trace has assumed a host that OVN does not know.
-  const isReceiverGuessed = 'mac' in probe.next && probe.next.isGuessed === true && !probe.isAnswer;
+  const isReceiverGuessed = 'mac' in probe.nextHop && probe.nextHop.isGuessed === true && !probe.isAnswer;
   if (isReceiverGuessed && !onlyRules && lastDraft?.stops === false) {
     const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
     drafts[drafts.length - 1] = { ...lastDraft, text, stops: 'maybe' };

@@ -191,10 +191,10 @@ export class Networks {
     if (type === 'localnet') return { why: 'the packet comes from outside the lab' };
     const from = labState.running.find(({ node }) => node === boundTo?.node);
     if (from === undefined) return { why: `${name} is not on a running node` };
-    if ('missing' in probe.next) return { why: `${name} would not find the MAC address of the next hop` };
-    if (probe.next.isGuessed) return { why: `the MAC address of ${probe.destination} is not known` };
+    if ('missing' in probe.nextHop) return { why: `${name} would not find the MAC address of the next hop` };
+    if (probe.nextHop.isGuessed) return { why: `the MAC address of ${probe.destination} is not known` };
     const capturePoints = listCapturePoints(labState.network, probe, hops, labState.running);
-    return sendPacket(this.dependencies.engine, { probe, nextMac: probe.next.mac, from }, capturePoints, signal);
+    return sendPacket(this.dependencies.engine, { probe, nextMac: probe.nextHop.mac, from }, capturePoints, signal);
   }
 
   /**

@@ -37,7 +37,7 @@ export interface TraceProbe extends PacketHeaders {
    * The MAC address of the next hop, or why a workload would not find one. `isGuessed` means that no port has the
    * destination, but a host that OVN does not know may have it.
    */
-  readonly next: { readonly mac: string; readonly isGuessed?: true } | { readonly missing: string };
+  readonly nextHop: { readonly mac: string; readonly isGuessed?: true } | { readonly missing: string };
 }
 
 /** Locally administered MAC addresses for hosts that OVN does not know. */
@@ -96,7 +96,7 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
     sourcePort: isDhcp ? dhcp.client : randomInt(32_768, 61_000),
     destination,
     port,
-    next: resolveNextHop(network, ports, from, { source, destination }),
+    nextHop: resolveNextHop(network, ports, from, { source, destination }),
   };
 }
 
@@ -152,7 +152,7 @@ export function resolveNextHop(
   ports: PortsByName,
   { owner: logicalSwitch, port: sendingPort }: SendingPort,
   { source, destination }: Pick<PacketHeaders, 'source' | 'destination'>,
-): TraceProbe['next'] {
+): TraceProbe['nextHop'] {
   const isDestination = (address: string) => isInSubnet(address, destination);
   const directMac =
     getMulticastMac(logicalSwitch, destination) ??

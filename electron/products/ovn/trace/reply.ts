@@ -69,7 +69,7 @@ function buildReplyFrom(
     protocol: probe.protocol,
     // The MAC address of the replying router, or else of the port, or else the one to which the packet was sent.
     sourceMac:
-      ports.get(from.port.peer ?? '')?.port.mac ?? from.port.mac ?? ('mac' in probe.next ? probe.next.mac : ''),
+      ports.get(from.port.peer ?? '')?.port.mac ?? from.port.mac ?? ('mac' in probe.nextHop ? probe.nextHop.mac : ''),
     source: arrived.destination,
     sourcePort: arrived.port ?? 0,
     destination: arrived.source,
@@ -80,7 +80,7 @@ function buildReplyFrom(
   const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
   const mac = isNeighbour ? probe.sourceMac : nextMac;
   const next = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
-  return { ...reply, from, to: { kind: 'switch', ...probe.from }, next };
+  return { ...reply, from, to: { kind: 'switch', ...probe.from }, nextHop: next };
 }
 
 /**

@@ -46,9 +46,9 @@ const buildTraceOptions = ({ isAnswer }: PacketHeaders) => [
 
 /** Returns the arguments of ovn-trace for a packet at its sender, or null if a workload would not send it. */
 export const buildInitialTraceArgs = (probe: TraceProbe): readonly string[] | null =>
-  'missing' in probe.next
+  'missing' in probe.nextHop
     ? null
-    : [...buildTraceOptions(probe), formatMicroflow(probe, probe.from.port.name, probe.next.mac)];
+    : [...buildTraceOptions(probe), formatMicroflow(probe, probe.from.port.name, probe.nextHop.mac)];
 
 /** The maximum number of runs of ovn-trace for one packet. It ends a loop between translating routers. */
 const maxRuns = 5;

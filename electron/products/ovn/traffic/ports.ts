@@ -48,7 +48,7 @@ const jsonRpcPort = (
   transport: 'TCP',
   port,
   name,
-  messages: () => new JsonRpcReader(describe),
+  createMessageReader: () => new JsonRpcReader(describe),
 });
 
 /**

@@ -61,7 +61,7 @@ export const addWorkloadAction = (prefix: OvnProgramPrefix): RecipeAction => ({
  * existing port for this node, and then plug in its interface. `again` is true if the action is being retried.
  */
 function planAddWorkload(
-  { request, view, node, settings, again }: ActionRequest,
+  { request, view, node, settings, isRetry }: ActionRequest,
   prefix: OvnProgramPrefix,
 ): readonly Step[] {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
@@ -77,7 +77,7 @@ function planAddWorkload(
   const workload = chooseWorkload(
     view.logical,
     { node, onSwitch: readSetting('switch'), name: readSetting('name'), address: readSetting('address') },
-    again === true,
+    isRetry === true,
   );
   const { name, address, gateway, onSwitch, known: existingPort } = workload;
   const nbctl = (...args: readonly string[]) => on(node, `${prefix}ovn-nbctl`, '--timeout=20', ...args);
@@ -93,7 +93,7 @@ function planAddWorkload(
             `Create the port ${name} on ${onSwitch}`,
             [[nbctl(...buildLogicalPortArgs(onSwitch, workload))]],
             {
-              busy: hasNoLeader,
+              isTemporaryRefusal: hasNoLeader,
               undo: [nbctl('--if-exists', 'lsp-del', name)],
             },
           ),
@@ -130,14 +130,14 @@ function planPortRelease(
   if (asksFor !== undefined && asksFor !== node)
     steps.push(
       commandsStep('chassis', `Let ${alias} ask for ${node} instead of ${asksFor}`, [[requestChassis(node)]], {
-        busy: hasNoLeader,
+        isTemporaryRefusal: hasNoLeader,
         undo: [requestChassis(asksFor)],
       }),
     );
   if (childOf !== undefined)
     steps.push(
       commandsStep('trunk', `Take ${alias} out of its trunk`, [[setPortColumn('parent_name=[]')]], {
-        busy: hasNoLeader,
+        isTemporaryRefusal: hasNoLeader,
         undo: [setPortColumn(`parent_name=${JSON.stringify(childOf)}`)],
       }),
     );
@@ -183,7 +183,7 @@ function routesStep(node: string): Step {
     `Check that ${node} can route workloads`,
     [[on(node, 'grep', '-q', 'quorate-gateway', '/usr/local/sbin/workload-ports')]],
     {
-      explain: () => ({
+      explainFailure: () => ({
         message: `${node} has the image of an earlier Quorate, which cannot give a workload a router.`,
         fix: 'Deploy a new lab, or choose a switch without a router.',
       }),

@@ -102,7 +102,10 @@ export function exampleNetworkSteps(
     on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
   );
   return [
-    commandsStep('example', 'Create the example network', [networkCommands], { timeout: 90_000, busy: hasNoLeader }),
+    commandsStep('example', 'Create the example network', [networkCommands], {
+      timeout: 90_000,
+      isTemporaryRefusal: hasNoLeader,
+    }),
     commandsStep('example-workloads', 'Connect its workloads', plugChains, { timeout: 90_000 }),
     // Only a new lab is tested. In one that has been in use, the user may have added ACLs, and a failure would roll
     // back the run.

@@ -29,9 +29,9 @@ export interface PromotionParticipants {
   /** The other standbys that respond. */
   readonly standbys: readonly string[];
   /** The old primaries and standbys that can reach the new primary, and will follow it. */
-  readonly following: readonly string[];
+  readonly futureFollowers: readonly string[];
   /** The nodes on the other side of a partition. They are not changed. */
-  readonly partitioned: readonly string[];
+  readonly partitionedNodes: readonly string[];
   /**
    * The partitioned nodes with a standby that has also lost its primary. They are only compared, because one of them
    * may be the better candidate.
@@ -40,11 +40,11 @@ export interface PromotionParticipants {
   /** The running nodes with data whose server does not respond. */
   readonly unresponsive: readonly string[];
   /** The unresponsive nodes on which a primary runs. It could resume, so it is killed. */
-  readonly hung: readonly string[];
+  readonly hungPrimaries: readonly string[];
   /** The paused nodes with a primary. The whole node is killed, because no command can run in it. */
-  readonly paused: readonly string[];
+  readonly pausedPrimaries: readonly string[];
   /** The primaries that lose their role, including those that are down. */
-  readonly demoted: readonly string[];
+  readonly demotedPrimaries: readonly string[];
 }
 
 /**
@@ -61,15 +61,15 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
     node,
     oldPrimaries,
     standbys,
-    following,
+    futureFollowers,
     unresponsive,
     partitionedStandbys,
-    demoted,
+    demotedPrimaries,
   } = promotion;
   const sources = [...oldPrimaries, ...standbys, ...partitionedStandbys, ...unresponsive];
   const changes = [
     ...sources.map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
-    ...demoted.map((one): GuardedChange => ({ does: 'demote', database, node: one })),
+    ...demotedPrimaries.map((one): GuardedChange => ({ does: 'demote', database, node: one })),
   ];
   const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, node)?.sync?.connected === true;
   return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
@@ -90,10 +90,10 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
     };
     const acceptedLosses = await runGuard(operator, {
       changes,
-      copies: { ...postgresReplicaComparer, findMissingWrites },
+      comparer: { ...postgresReplicaComparer, findMissingWrites },
       consent: getActionConsent('promote', actionRequest),
       // The advice for a refusal, given the changes that would lose data.
-      instead: (losingChanges) =>
+      advice: (losingChanges) =>
         describeAlternative(
           promotion,
           losingChanges.flatMap((one) => (one.does === 'replace' ? (statesByNode.get(one.source) ?? []) : [])),
@@ -101,7 +101,7 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
     });
     // `acceptedLosses` describes what `force` has agreed to lose, and is null if nothing is lost.
     if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, node);
-    for (const oldPrimary of oldPrimaries.filter((one) => following.includes(one)))
+    for (const oldPrimary of oldPrimaries.filter((one) => futureFollowers.includes(one)))
       await checkReplicationLogin(operator, oldPrimary, node, getPostgresHost(actionRequest, node));
     const compared = sources.filter((other) => !skippedSources.includes(other));
     const { end } = await queryWalState(operator, node);
@@ -136,7 +136,7 @@ const isLeftBehind = (replicaState: WalState | null, candidateState: WalState): 
 
 /** Describes how to keep the writes of the replicas that are ahead of the candidate, or returns null if none is. */
 function describeAlternative(
-  { actionRequest, database, node, hung }: PromotionParticipants,
+  { actionRequest, database, node, hungPrimaries }: PromotionParticipants,
   ahead: readonly WalState[],
 ): string | null {
   const quoteAction = (action: string, on: string) =>
@@ -147,7 +147,7 @@ function describeAlternative(
     (a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getEnd(b) - getEnd(a)),
   );
   if (bestReplica === undefined) return null;
-  if (hung.includes(bestReplica.node))
+  if (hungPrimaries.includes(bestReplica.node))
     return `Bring back the server of ${bestReplica.node}: ${quoteRemedy(actionRequest.request.name, { do: 'restart', nodes: [bestReplica.node] })}.`;
   if (!respondsWithRole(database, bestReplica.node))
     return `Bring back the server of ${bestReplica.node}: ${quoteAction('start-server', bestReplica.node)}`;
@@ -165,26 +165,26 @@ export function recheckCandidateStep({
   database,
   node,
   oldPrimaries,
-  hung,
+  hungPrimaries,
 }: PromotionParticipants): Step {
-  const stoppedPrimaries = [...oldPrimaries, ...hung];
+  const stoppedPrimaries = [...oldPrimaries, ...hungPrimaries];
   const findMissingWrites: ReplicaComparer['findMissingWrites'] = async (operator, { source }) => {
     const replicaState = await readStoppedWalState(operator, source);
     const candidateState = await awaitWalCatchUp(operator, node, replicaState);
-    return hung.includes(source) && isLeftBehind(replicaState, candidateState)
+    return hungPrimaries.includes(source) && isLeftBehind(replicaState, candidateState)
       ? null
       : describeCommitLoss(operator, source, replicaState, candidateState);
   };
   return procedureStep('compare-again', `Check that ${node} has the last writes`, async (operator) => {
     const acceptedLosses = await runGuard(operator, {
       changes: stoppedPrimaries.map((source) => ({ does: 'replace', database, source, survivor: node })),
-      copies: { findMissingWrites },
+      comparer: { findMissingWrites },
       consent: getActionConsent('promote', actionRequest),
-      instead: `Let ${node} replicate from ${formatList(stoppedPrimaries)} first.`,
+      advice: `Let ${node} replicate from ${formatList(stoppedPrimaries)} first.`,
     });
     return (
       acceptedLosses ??
-      `${node} has everything until the ${hung.length === 0 ? 'shutdown' : 'end'} of ${formatList(stoppedPrimaries)}.`
+      `${node} has everything until the ${hungPrimaries.length === 0 ? 'shutdown' : 'end'} of ${formatList(stoppedPrimaries)}.`
     );
   });
 }
@@ -199,11 +199,11 @@ export function unblockFollowersStep({
   database,
   node,
   standbys,
-  following,
+  futureFollowers,
 }: PromotionParticipants): Step {
-  return procedureStep('unblock', `Check that ${formatList(following)} can follow`, async (operator) => {
+  return procedureStep('unblock', `Check that ${formatList(futureFollowers)} can follow`, async (operator) => {
     const results: string[] = [];
-    for (const follower of following) {
+    for (const follower of futureFollowers) {
       const slot = await ensureReplicationSlot(operator, follower, node);
       if (slot !== null) results.push(`${follower} has its slot ${slot}.`);
       if (!standbys.includes(follower)) continue;
@@ -214,9 +214,9 @@ export function unblockFollowersStep({
       if (fork !== null && endsBeforeFork(replicaState, fork)) continue;
       await runGuard(operator, {
         changes: [{ does: 'replace', database, source: follower, survivor: node }],
-        copies: { findMissingWrites: () => describeCommitLoss(operator, follower, replicaState, candidateState) },
+        comparer: { findMissingWrites: () => describeCommitLoss(operator, follower, replicaState, candidateState) },
         consent: getActionConsent('rejoin', { ...actionRequest, node: follower }),
-        instead: `${node} is the primary now. Save them first.`,
+        advice: `${node} is the primary now. Save them first.`,
       });
       for (const command of [
         stopServer(follower),

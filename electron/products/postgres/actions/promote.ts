@@ -68,26 +68,36 @@ export const promoteAction = nodeAction({
 /**
  * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate (`node`), and lets the
  * other servers follow it. The other nodes fall into these groups:
- * - `oldPrimaries` and `standbys` respond. Those that can reach the candidate are also `following`.
+ * - `oldPrimaries` and `standbys` respond. Those that can reach the candidate are also `futureFollowers`.
  * - `unresponsive` nodes run, but their server does not respond.
  * - `partitioned` nodes are beyond a partition, and are not changed.
- * - `demoted` nodes are the primaries that lose their role.
+ * - `demotedPrimaries` nodes are the primaries that lose their role.
  */
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
-  const { node, oldPrimaries, standbys, following, unresponsive, partitioned, partitionedStandbys, demoted, database } =
-    promotion;
+  const {
+    node,
+    oldPrimaries,
+    standbys,
+    futureFollowers,
+    unresponsive,
+    partitionedNodes,
+    partitionedStandbys,
+    demotedPrimaries,
+    database,
+  } = promotion;
   const host = getPostgresHost(actionRequest, node);
-  const primariesToRewind = oldPrimaries.filter((one) => following.includes(one));
+  const primariesToRewind = oldPrimaries.filter((one) => futureFollowers.includes(one));
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
-  const replayPaused = following.filter((one) => findReplica(database, one)?.sync?.paused === true);
-  const awaitedFollowers = following.filter((one) => !replayPaused.includes(one));
-  const hasNothingToCompare = demoted.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0;
+  const replayPaused = futureFollowers.filter((one) => findReplica(database, one)?.sync?.paused === true);
+  const awaitedFollowers = futureFollowers.filter((one) => !replayPaused.includes(one));
+  const hasNothingToCompare =
+    demotedPrimaries.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0;
   return [
     ...unreachableNodesSteps(
       node,
-      partitioned,
-      getQuorum(database).leaders.filter((one) => partitioned.includes(one)),
+      partitionedNodes,
+      getQuorum(database).leaders.filter((one) => partitionedNodes.includes(one)),
     ),
     ...(hasNothingToCompare ? [] : [checkCandidateStep(promotion)]),
     ...fenceSteps(promotion),
@@ -109,7 +119,7 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
         ...primariesToRewind.map((one) => [rewindCommand(one, host), startServer(one)]),
       ]),
     ),
-    ...(following.length === 0 ? [] : [unblockFollowersStep(promotion)]),
+    ...(futureFollowers.length === 0 ? [] : [unblockFollowersStep(promotion)]),
     {
       kind: 'wait',
       id: 'settled',
@@ -118,9 +128,9 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
       node,
       timeout: 60_000,
       unmet: (view) => findUnmetCondition(view, node, awaitedFollowers),
-      tells: (view) =>
+      describeResult: (view) =>
         [
-          describeResult(view, node, partitioned),
+          describeResult(view, node, partitionedNodes),
           ...replayPaused.map((one) => `${one} follows when its replay is resumed.`),
         ].join(' '),
       script: [replicationStatusCommand(node)],
@@ -133,13 +143,13 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
  * responding primary is stopped, a `hung` server is killed, and the whole node of a `paused` one is killed.
  */
 function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
-  const { oldPrimaries, hung, paused } = promotion;
+  const { oldPrimaries, hungPrimaries, pausedPrimaries } = promotion;
   const killHungServersStep = commandsStep(
     'fence',
-    `Kill the primary on ${formatList(hung)}, which does not respond`,
-    hung.map((one) => [killServer(one)]),
+    `Kill the primary on ${formatList(hungPrimaries)}, which does not respond`,
+    hungPrimaries.map((one) => [killServer(one)]),
     {
-      undo: hung.map(restartServer),
+      undo: hungPrimaries.map(restartServer),
       undoAtOnce: true,
       nothingToUndo: () => false,
     },
@@ -147,9 +157,9 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
   const killPausedNodesStep: Step = {
     kind: 'power-cut',
     id: 'power-cut',
-    title: `Kill ${formatList(paused)}, the paused primary`,
+    title: `Kill ${formatList(pausedPrimaries)}, the paused primary`,
     timeout: 30_000,
-    nodes: paused,
+    nodes: pausedPrimaries,
   };
   return [
     ...withoutEmptySteps(
@@ -158,8 +168,8 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
       ),
       killHungServersStep,
     ),
-    ...(oldPrimaries.length + hung.length === 0 ? [] : [recheckCandidateStep(promotion)]),
-    ...(paused.length === 0 ? [] : [killPausedNodesStep]),
+    ...(oldPrimaries.length + hungPrimaries.length === 0 ? [] : [recheckCandidateStep(promotion)]),
+    ...(pausedPrimaries.length === 0 ? [] : [killPausedNodesStep]),
   ];
 }
 
@@ -210,8 +220,8 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     node,
     oldPrimaries,
     standbys: toNodeNames(responding.filter(({ leads }) => leads === false)),
-    following: toNodeNames(connected.filter((one) => !isCutFrom(one, node))),
-    partitioned: toNodeNames(partitioned),
+    futureFollowers: toNodeNames(connected.filter((one) => !isCutFrom(one, node))),
+    partitionedNodes: toNodeNames(partitioned),
     // The standbys beyond the partition that have lost their primary too.
     partitionedStandbys: toNodeNames(
       partitioned.filter(
@@ -219,9 +229,9 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
       ),
     ),
     unresponsive: toNodeNames(unresponsive),
-    hung: toNodeNames(unresponsive.filter((one) => one.kind === 'unknown' && isPrimary(one))),
-    paused: toNodeNames(sameSide.filter((one) => one.kind === 'frozen' && isPrimary(one))),
-    demoted: toNodeNames(
+    hungPrimaries: toNodeNames(unresponsive.filter((one) => one.kind === 'unknown' && isPrimary(one))),
+    pausedPrimaries: toNodeNames(sameSide.filter((one) => one.kind === 'frozen' && isPrimary(one))),
+    demotedPrimaries: toNodeNames(
       sameSide.filter((one) => {
         if (responding.includes(one)) return one.leads === true;
         // If a newer primary responds, a stopped primary is not demoted here: it keeps its tables until `rejoin`

@@ -153,7 +153,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
         // A demotion empties the unlogged tables, so the guard looks for those too.
         ...(isBeforeStop && mayStillBePrimary ? [demotion] : []),
       ],
-      copies: {
+      comparer: {
         ...postgresReplicaComparer,
         findMissingWrites: () => Promise.resolve(extraCommits === harmlessCommits ? null : extraCommits),
       },
@@ -163,7 +163,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
         usesBaseBackup || rewindObstacle !== null ? { how: 'copy' } : {},
       ),
       // The advice for a refusal. There is none for unlogged tables on a server that `pg_dump` cannot reach.
-      instead: (losingChanges) =>
+      advice: (losingChanges) =>
         isUnresponsive && losingChanges.includes(demotion)
           ? null
           : `${readOnlyNote}Save them first, e.g. with \`pg_dump\` on ${node}.`,
@@ -191,7 +191,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
           'unlogged',
           {
             changes: [demotion],
-            copies: postgresReplicaComparer,
+            comparer: postgresReplicaComparer,
             consent: getActionConsent('rejoin', actionRequest, usesBaseBackup ? { how: 'copy' } : {}),
           },
           `Check that ${node} has no unlogged tables`,
@@ -281,7 +281,10 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
       if (isolation.startsServers)
         await runGuard(operator, {
           changes: [{ does: 'demote', database, node }],
-          copies: { ...postgresReplicaComparer, findUnreplicatedData: () => findUnloggedLossOnPrimary(operator, node) },
+          comparer: {
+            ...postgresReplicaComparer,
+            findUnreplicatedData: () => findUnloggedLossOnPrimary(operator, node),
+          },
           consent: getActionConsent('rejoin', actionRequest),
         });
       await operator.run(asPostgres(node, 'touch', standbySignal));

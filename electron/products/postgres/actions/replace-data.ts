@@ -83,7 +83,7 @@ export function planRewindReplacement(
     return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: copyCommand };
   };
   const dryRunStep = commandsStep('try', 'Try pg_rewind without changes', [[rewindCommand(node, host, '--dry-run')]], {
-    explain,
+    explainFailure: explain,
   });
   return {
     prepare: [],
@@ -94,7 +94,7 @@ export function planRewindReplacement(
       // This step cannot be rolled back or cancelled, because a server must not start on partly rewound data.
       commandsStep('rejoin', `Rewind and start ${node}`, [[rewindCommand(node, host), startServer(node)]], {
         timeout: timeoutMs,
-        explain,
+        explainFailure: explain,
         noWayBack: { mustFinish: true },
       }),
     ],

@@ -32,7 +32,7 @@ export const startServerAction = nodeAction({
         timeout: 20_000,
         unmet: (view) =>
           respondsWithRole(requirePostgresDatabase({ view }), node) ? null : `the server of ${node} does not respond`,
-        tells: (view) => findReplica(requirePostgresDatabase({ view }), node)?.role ?? '',
+        describeResult: (view) => findReplica(requirePostgresDatabase({ view }), node)?.role ?? '',
         script: [psqlCommand(node, 'SELECT pg_is_in_recovery()')],
       },
     ];

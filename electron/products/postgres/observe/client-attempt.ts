@@ -94,7 +94,7 @@ export function createClientAttempt(clients: PostgresClientProfile): (attempt: C
  * a slow link is not a broken one.
  */
 async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt, tls: boolean): Promise<void> {
-  const { sockets, address, timeout: timeoutMs, writes } = attempt;
+  const { sockets, address, timeout: timeoutMs, acceptsWrites } = attempt;
   const timeoutSeconds = Math.ceil(timeoutMs / 1000);
   let stopTimer = () => {};
   const restartTimer = () => {
@@ -111,8 +111,8 @@ async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt
   const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
   try {
     // Without a test write, an empty query only completes the login.
-    const { rows } = await query(writes ? rightsQuery : '');
-    const probeStatements = writes ? buildProbeStatements(v.parse(rightsSchema, rows[0])) : [];
+    const { rows } = await query(acceptsWrites ? rightsQuery : '');
+    const probeStatements = acceptsWrites ? buildProbeStatements(v.parse(rightsSchema, rows[0])) : [];
     for (const statement of probeStatements) await query(statement);
   } catch (error) {
     throw error instanceof LabError ? stripSocketPath(error) : error;

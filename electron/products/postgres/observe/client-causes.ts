@@ -27,7 +27,7 @@ export interface RefusalContext {
  */
 export function adviseOnClientError({ node, address, quote, error }: ClientFailure, context: RefusalContext): Advice {
   const { clients, report, primary } = context;
-  const { name, passwordFile, recreate = { fix: `The role or the database ${name} does not exist.` } } = clients;
+  const { name, passwordFile, recreateAdvice = { fix: `The role or the database ${name} does not exist.` } } = clients;
   // Returns an `advice` function that suggests running this statement on the primary. `lead` introduces the command.
   const adviseSql = (lead: string, statement: string) => () =>
     adviseShellCommand(lead, primary, formatPsqlCommand(statement));
@@ -62,7 +62,7 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
         fix: `The sessions on ${node} have reached max_connections. End some of those in pg_stat_activity.`,
       }),
     },
-    { pattern: /^(?:database|role) "\w+" does not exist/, advice: () => recreate },
+    { pattern: /^(?:database|role) "\w+" does not exist/, advice: () => recreateAdvice },
     {
       pattern: /is not currently accepting connections/,
       advice: adviseSql('Open the database', `ALTER DATABASE ${name} ALLOW_CONNECTIONS true`),
@@ -135,8 +135,8 @@ function readOnlyAdvice({ clients: { name }, report, primary }: RefusalContext):
  * and a role that does not exist.
  */
 function passwordAdvice({ clients, report, primary }: RefusalContext): Advice {
-  const { name, passwordFile, printPassword, recreate } = clients;
-  if (!report.client.exists) return recreate ?? { fix: `The role ${name} does not exist.` };
+  const { name, passwordFile, printPassword, recreateAdvice } = clients;
+  if (!report.client.exists) return recreateAdvice ?? { fix: `The role ${name} does not exist.` };
   if (report.expired.includes(name))
     return adviseShellCommand(
       `The password of ${name} has expired`,

@@ -21,5 +21,5 @@ export interface PostgresClientProfile {
   /** Set if they connect to `localhost` on the server's own node. */
   readonly useLoopback?: true;
   /** The advice for recreating their role or their database. */
-  readonly recreate?: Advice;
+  readonly recreateAdvice?: Advice;
 }

@@ -49,14 +49,14 @@ export function watchPostgres(
   clients: PostgresClientProfile,
 ): ProductWatch {
   const { nodes } = lab;
-  const sources = lab.sources((options, { id }) => {
+  const sources = lab.openSources((options, { id }) => {
     const exec = (command: readonly string[]) =>
       lab.engine.exec(id, command, { timeout: commandTimeoutMs * options.sockets.timeoutFactor });
     return new PostgresServerSource({ ...options, exec }, clients.name);
   });
   // Do not probe as a client if the user sets up the servers by hand, because the clients are then unknown.
   const applyClientProbes = shouldSetUpServers(lab.request) ? watchPostgresClients(lab, clients) : null;
-  const stallDebouncer = new ProblemDebouncer(lab.changed);
+  const stallDebouncer = new ProblemDebouncer(lab.reportChange);
   lab.add({
     // While `waiting` is true, views wait for the stall detection. That is limited in time, because a busy standby is
     // always behind, each time at a new position.
@@ -96,7 +96,7 @@ export function watchPostgres(
 
   /** A node counts as responding even if its server does not, as long as its files show why. */
   const getResponseStatus = (server: PostgresServerFacts) => {
-    const answers = sources.of(server.node.name)?.answers === true || server.absence !== 'unknown';
+    const answers = sources.get(server.node.name)?.answers === true || server.absence !== 'unknown';
     return toObserved('PostgreSQL', { ...server, answers });
   };
 
@@ -113,7 +113,7 @@ export function watchPostgres(
       return {
         databases: [probed.database],
         entities: buildPostgresEntities(servers),
-        services: new Map(nodes.names.map((node) => [node, sources.of(node)?.answers === true ? ['postgresql'] : []])),
+        services: new Map(nodes.names.map((node) => [node, sources.get(node)?.answers === true ? ['postgresql'] : []])),
         answers: new Map(servers.map((server) => [server.node.name, getResponseStatus(server)])),
         warnings: [
           ...probed.warnings,
@@ -126,7 +126,7 @@ export function watchPostgres(
 
 function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly PostgresServerFacts[] {
   return sources.nodes.map((node) => {
-    const source = sources.of(node.name);
+    const source = sources.get(node.name);
     return {
       node,
       answers: node.state === 'running' && source?.answers === true,

@@ -72,7 +72,7 @@ export class PostgresServerSource extends PolledSource {
 
   /** Why the server is stopped. Null if it is not, or while the reason is still being looked for. */
   get stop(): ServerStop | null {
-    return this.#stopReasonFinder?.found ?? null;
+    return this.#stopReasonFinder?.result ?? null;
   }
 
   /** Whether the node has lost its data: it has none, but has the log of a server that ran here. */
@@ -94,7 +94,7 @@ export class PostgresServerSource extends PolledSource {
    * stop is outstanding.
    */
   override get settled(): boolean {
-    const isSearchingStopReason = this.#stopReasonFinder?.found === null;
+    const isSearchingStopReason = this.#stopReasonFinder?.result === null;
     const mayStillRespond = this.#absence === 'unknown' && this.mayBeSlow;
     return !this.asking && !isSearchingStopReason && !mayStillRespond;
   }

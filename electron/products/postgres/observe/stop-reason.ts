@@ -46,7 +46,7 @@ export interface ServerStop {
  */
 export class StopReasonFinder {
   /** The result, or null until the first refresh has finished. */
-  found: ServerStop | null = null;
+  result: ServerStop | null = null;
   #isRefreshing = false;
   #refreshedAt: Millis = Number.NEGATIVE_INFINITY;
   #settingsCheckedAt: Millis = Number.NEGATIVE_INFINITY;
@@ -61,17 +61,17 @@ export class StopReasonFinder {
     this.#isRefreshing = true;
     const lines = await readLastLogLines(sockets, node, postgresServerLog);
     if (lines !== null && now() - this.#settingsCheckedAt >= intervalsMs.settings) await this.#checkSettings();
-    const previousJson = JSON.stringify(this.found);
+    const previousJson = JSON.stringify(this.result);
     const quote = this.#settingsError ?? findStopReasonInLog(lines ?? []);
     // Once true, `neverRan` stays true until the log names a reason, because the log of a first start exists a moment
     // before the server does.
-    this.found = {
+    this.result = {
       quote,
-      neverRan: quote === null && (lines === null || lines.length === 0 || this.found?.neverRan === true),
+      neverRan: quote === null && (lines === null || lines.length === 0 || this.result?.neverRan === true),
     };
     this.#refreshedAt = now();
     this.#isRefreshing = false;
-    if (JSON.stringify(this.found) !== previousJson) onChange();
+    if (JSON.stringify(this.result) !== previousJson) onChange();
   }
 
   /**

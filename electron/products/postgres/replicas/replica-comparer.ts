@@ -26,7 +26,7 @@ export const postgresReplicaComparer = {
       await awaitWalCatchUp(operator, survivor, isSurvivorReceiving ? sourceState : null),
     );
   },
-  compares: 'running nodes',
+  scope: 'running nodes',
   // Whether a node that cannot be compared certainly has no writes of its own. One without `PG_VERSION` has no data.
   hasNoUniqueWrites: async (operator, _database, { node, kind }, primary) => {
     const readDataFile = (name: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${name}`);

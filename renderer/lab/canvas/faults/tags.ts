@@ -19,17 +19,17 @@ const maxLinesPerNode = 8;
 const touches = ({ from, to }: FaultyLink, node: string | undefined): boolean => from === node || to === node;
 
 /**
- * Selects the faulty links that get a line on the canvas. Only `others`, the faults that are not part of a partition,
- * can get one, because the sides of a partition are framed instead.
+ * Selects the faulty links that get a line on the canvas. Only `otherFaults`, the faults that are not part of a
+ * partition, can get one, because the sides of a partition are framed instead.
  * @param focus the hovered or selected nodes
  */
 export function selectDrawnLinks(
-  { others }: LinkOverview,
+  { otherFaults }: LinkOverview,
   layout: CanvasLayout,
   focus: readonly string[],
 ): readonly FaultyLink[] {
-  if (others.length <= getMaxLines(layout)) return others;
-  const nodeLinks = others.filter((link) => touches(link, focus[0]));
+  if (otherFaults.length <= getMaxLines(layout)) return otherFaults;
+  const nodeLinks = otherFaults.filter((link) => touches(link, focus[0]));
   return nodeLinks.length <= maxLinesPerNode ? nodeLinks : nodeLinks.filter((link) => touches(link, focus[1]));
 }
 
@@ -45,13 +45,14 @@ export interface FaultTag {
  * Builds the tag of a node. If the layout depicts a partition (`picture`), the node's side is taken from that picture.
  */
 export function buildFaultTag(
-  { sides, others }: LinkOverview,
+  { sides, otherFaults }: LinkOverview,
   layout: CanvasLayout,
   node: string,
   picture: PartitionPicture | null,
 ): FaultTag {
   const faultyLinkCount =
-    others.length <= getMaxLines(layout) ? 0 : others.filter((link) => touches(link, node)).length;
-  const shownSides = picture?.is === 'sides' ? { groups: picture.groups, bridges: picture.between, only: [] } : sides;
+    otherFaults.length <= getMaxLines(layout) ? 0 : otherFaults.filter((link) => touches(link, node)).length;
+  const shownSides =
+    picture?.kind === 'sides' ? { groups: picture.groups, bridges: picture.bridgeNodes, limitedToNetworks: [] } : sides;
   return { side: findNodeSideName(shownSides, node), faultyLinkCount };
 }

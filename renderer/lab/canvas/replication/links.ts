@@ -92,7 +92,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
         streams,
         state,
         synchronous,
-        isDegraded: isDegraded,
+        isDegraded,
         head,
         detail,
         label: words.spoken(from, to, description),

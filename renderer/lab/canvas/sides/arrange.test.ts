@@ -13,7 +13,7 @@ test.each([
   [50, 'tile'],
 ])('%i nodes stand in the frames of their sides, as a %s each, and none covers another', (count, form) => {
   const groups = [names(count).filter((_, at) => at % 2 === 0), names(count).filter((_, at) => at % 2 === 1)];
-  const layout = layoutPartition({ is: 'sides', groups, between: [] }, screen);
+  const layout = layoutPartition({ kind: 'sides', groups, bridgeNodes: [] }, screen);
   if (layout === null) throw new Error('It has to fit.');
   expect([layout.baseForm, chooseNodeForm(layout.spacePerNode, 1)]).toEqual([form, form]);
   const rectOf = (node: string) => getCentredRect(layout.positions.get(node) ?? { x: -1, y: -1 }, layout.nodeSize);
@@ -29,18 +29,20 @@ test.each([
 });
 
 test('a bridge stands between its sides', () => {
-  const layout = layoutPartition({ is: 'sides', groups: [['a'], ['b']], between: ['bridge'] }, screen);
+  const layout = layoutPartition({ kind: 'sides', groups: [['a'], ['b']], bridgeNodes: ['bridge'] }, screen);
   const fromLeft = [...(layout?.positions ?? [])].sort(([, one], [, other]) => one.x - other.x);
   expect(fromLeft.map(([name]) => name)).toEqual(['a', 'bridge', 'b']);
 });
 
 test.each([4, 5, 9, 50])('a ring of %i fits the screen', (count) => {
   const places = [
-    ...(layoutPartition({ is: 'ring', members: names(count), between: [] }, screen)?.positions.values() ?? []),
+    ...(layoutPartition({ kind: 'ring', members: names(count), bridgeNodes: [] }, screen)?.positions.values() ?? []),
   ];
   expect(places.filter(({ x, y }) => x > 0 && x < screen.width && y > 0 && y < screen.height)).toHaveLength(count);
 });
 
 test('there is no layout for more sides than fit', () => {
-  expect(layoutPartition({ is: 'sides', groups: names(9).map((name) => [name]), between: [] }, screen)).toBeNull();
+  expect(
+    layoutPartition({ kind: 'sides', groups: names(9).map((name) => [name]), bridgeNodes: [] }, screen),
+  ).toBeNull();
 });

@@ -23,12 +23,12 @@ const inset: Readonly<Record<NodeForm, number>> = { card: 28, small: 20, tile: 1
  * width. Returns null if even the smallest form (`cell`, only an icon) does not fit.
  */
 export function layoutPartition(picture: PartitionPicture, screen: BoxSize): CanvasLayout | null {
-  const count = picture.between.length + (picture.is === 'ring' ? picture.members : picture.groups.flat()).length;
+  const count = picture.bridgeNodes.length + (picture.kind === 'ring' ? picture.members : picture.groups.flat()).length;
   for (const form of listAllowedForms(count))
     for (const width of [formBox[form].width, Math.min(formBox[form].width, Math.max(getMinFormWidth(form), 14))]) {
       const box = { width, height: formBox[form].height };
       const placed =
-        picture.is === 'ring' ? placeRing(picture, box, form, screen) : placeSides(picture, box, form, screen);
+        picture.kind === 'ring' ? placeRing(picture, box, form, screen) : placeSides(picture, box, form, screen);
       if (placed === null) continue;
       const pitch = { width: width + Math.max(getFormGap(form), form === 'cell' ? 10 : 0), height: rowPitch[form] };
       const rows = [...new Set([...placed.positions.values()].map(({ y }) => y))].sort((a, b) => a - b);
@@ -57,7 +57,7 @@ interface Placement {
 
 /** Places each side in its own zone, with the nodes that reach both in between. Returns null if they do not fit. */
 function placeSides(
-  { groups, between }: Extract<PartitionPicture, { is: 'sides' }>,
+  { groups, bridgeNodes }: Extract<PartitionPicture, { kind: 'sides' }>,
   box: BoxSize,
   form: NodeForm,
   screen: BoxSize,
@@ -74,14 +74,14 @@ function placeSides(
     side,
     nodes,
   }));
-  if (between.length > 0) zoneContents.splice(1, 0, { side: null, nodes: between });
+  if (bridgeNodes.length > 0) zoneContents.splice(1, 0, { side: null, nodes: bridgeNodes });
   const sizedZones = zoneContents.map((part) => {
     const columns = Math.ceil(part.nodes.length / maxRows);
     const width = (columns - 1) * columnPitch + box.width + 2 * inset[form];
     return { ...part, columns, width: Math.max(width, part.side === null ? 96 : spacing.minSideWidth) };
   });
   // The zone of the nodes in between replaces the gap between the first two sides.
-  const totalGapWidth = (groups.length - (between.length > 0 ? 2 : 1)) * spacing.gapBetweenSides;
+  const totalGapWidth = (groups.length - (bridgeNodes.length > 0 ? 2 : 1)) * spacing.gapBetweenSides;
   const spareWidth =
     screen.width - 2 * spacing.outerMargin - totalGapWidth - sizedZones.reduce((sum, { width }) => sum + width, 0);
   if (spareWidth < 0) return null;
@@ -113,7 +113,7 @@ function placeSides(
  * fit.
  */
 function placeRing(
-  { members, between }: Extract<PartitionPicture, { is: 'ring' }>,
+  { members, bridgeNodes }: Extract<PartitionPicture, { kind: 'ring' }>,
   box: BoxSize,
   form: NodeForm,
   screen: BoxSize,
@@ -130,8 +130,8 @@ function placeRing(
       y: Math.round(centre.y - radiusY * Math.cos(angle)),
     });
   });
-  between.forEach((name, index) =>
-    positions.set(name, { x: centre.x, y: centre.y + (index - (between.length - 1) / 2) * rowPitch[form] }),
+  bridgeNodes.forEach((name, index) =>
+    positions.set(name, { x: centre.x, y: centre.y + (index - (bridgeNodes.length - 1) / 2) * rowPitch[form] }),
   );
   // Keep a gap between neighbours, so that the links between them are visible.
   const gap = form === 'cell' ? 0 : 16;

@@ -4,12 +4,12 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { listBusNetworks } from '../wires.ts';
 
 /**
- * How the canvas depicts a partition: as separate sides, or as a ring. `between` lists the nodes that reach all sides:
- * auxiliary nodes, and members that bridge the partition.
+ * How the canvas depicts a partition: as separate sides, or as a ring. `bridgeNodes` lists the nodes that reach all
+ * sides: auxiliary nodes, and members that bridge the partition.
  */
 export type PartitionPicture =
-  | { readonly is: 'sides'; readonly groups: readonly (readonly string[])[]; readonly between: readonly string[] }
-  | { readonly is: 'ring'; readonly members: readonly string[]; readonly between: readonly string[] };
+  | { readonly kind: 'sides'; readonly groups: readonly (readonly string[])[]; readonly bridgeNodes: readonly string[] }
+  | { readonly kind: 'ring'; readonly members: readonly string[]; readonly bridgeNodes: readonly string[] };
 
 /**
  * Returns how to depict the lab's partition. Null means that the nodes keep their usual positions, because there is no
@@ -18,13 +18,14 @@ export type PartitionPicture =
 export function findPartitionPicture(view: LabView, faults: LinkOverview): PartitionPicture | null {
   const listOtherNodes = (placed: readonly string[]) =>
     view.nodes.map(({ name }) => name).filter((name) => !placed.includes(name));
-  if (faults.ring !== undefined) return { is: 'ring', members: faults.ring, between: listOtherNodes(faults.ring) };
+  if (faults.ring !== undefined)
+    return { kind: 'ring', members: faults.ring, bridgeNodes: listOtherNodes(faults.ring) };
   const sides = faults.sides ?? findBridgedSides(view, faults);
   if (sides === null) return null;
-  // `only` has the titles of the partitioned networks, and is empty if all networks are partitioned.
+  // `limitedToNetworks` has the titles of the partitioned networks, and is empty if all networks are partitioned.
   const managementTitle = listBusNetworks(view.networks)[0]?.title ?? '';
-  if (sides.only.length > 0 && !sides.only.includes(managementTitle)) return null;
-  return { is: 'sides', groups: sides.groups, between: listOtherNodes(sides.groups.flat()) };
+  if (sides.limitedToNetworks.length > 0 && !sides.limitedToNetworks.includes(managementTitle)) return null;
+  return { kind: 'sides', groups: sides.groups, bridgeNodes: listOtherNodes(sides.groups.flat()) };
 }
 
 /**
@@ -33,5 +34,5 @@ export function findPartitionPicture(view: LabView, faults: LinkOverview): Parti
  */
 export const omitFullCuts = (faults: LinkOverview): LinkOverview => ({
   ...faults,
-  others: faults.others.filter((link) => !isWholeCut(link)),
+  otherFaults: faults.otherFaults.filter((link) => !isWholeCut(link)),
 });

@@ -47,7 +47,7 @@
 
 {#each zones as zone, at (at)}
   {#if zone.side !== null}
-    <Side {zone} index={zone.side} client={lab.past.shown === null ? writing.findSideClient(zone.nodes) : null} />
+    <Side {zone} index={zone.side} client={lab.past.shownTime === null ? writing.findSideClient(zone.nodes) : null} />
   {/if}
 {/each}
 <Lines>

@@ -62,7 +62,7 @@
   const tabStopKey = $derived(
     tabStopFigure?.draw(scale).targets.find(({ key }) => key === lastFocusedKey)?.key ?? tabStopFigure?.key ?? null,
   );
-  const selectedFigure = $derived(allFigures.find(({ ids }) => ids.includes(lab.object ?? '')));
+  const selectedFigure = $derived(allFigures.find(({ ids }) => ids.includes(lab.selectedObjectId ?? '')));
   /**
    * The figures near the screen. The tab stop and the selection are always rendered, so that they can take the focus.
    */
@@ -77,7 +77,7 @@
 
   // The selected object to pan to. A port of a large switch only gets its row in the next layout, so this stays null
   // until a figure contains the object.
-  const idToReveal = $derived(selectedFigure === undefined || camera.width === 0 ? null : lab.object);
+  const idToReveal = $derived(selectedFigure === undefined || camera.width === 0 ? null : lab.selectedObjectId);
   $effect(() => {
     const id = idToReveal;
     if (id === null) return;
@@ -205,7 +205,7 @@
           {#each renderedFigures as figure (figure.key)}<Figure
               placed={figure}
               {scale}
-              selected={lab.object}
+              selected={lab.selectedObjectId}
               focused={tabStopKey}
             />{/each}
         </svg>

@@ -40,7 +40,7 @@
   onMount(() => {
     const closed = new AbortController();
     lab.client.call('network.flows', { lab: lab.name, id }, closed.signal).then(
-      (flows) => (response = { ...flows, at: lab.present }),
+      (flows) => (response = { ...flows, at: lab.presentTime }),
       (failure: unknown) => (error = toWireError(failure)),
     );
     return () => closed.abort();

@@ -39,7 +39,7 @@
   const shownNetwork = $derived(network.shown);
   /** Its `owner` is a switch or router, and its `port` is null if the object is the owner itself. */
   const object = $derived(shownNetwork?.objects.get(id));
-  const isLive = $derived(lab.past.shown === null);
+  const isLive = $derived(lab.past.shownTime === null);
   /** The path of the traced packet, by which the tables highlight the rows that it matched. */
   const hops = $derived(isLive ? (network.trace.current?.hops ?? []) : []);
   const addWorkload = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
@@ -52,14 +52,15 @@
   });
   /** The node on which to run the commands. Any member that can reach OVN's databases will do. */
   const commandNode = $derived(
-    lab.live?.nodes.find(({ state, auxiliary, cut }) => state === 'running' && auxiliary === undefined && !cut)?.name,
+    lab.liveView?.nodes.find(({ state, auxiliary, cut }) => state === 'running' && auxiliary === undefined && !cut)
+      ?.name,
   );
 </script>
 
 {#if shownNetwork === null || object === undefined}
   <PanelHead title={shownNetwork === null ? networkWords.view.unknown : words.goneTitle} onClose={() => lab.deselect()}>
     {#if shownNetwork !== null}<p class="sub">
-        {lab.past.shown === null ? words.gone : words.notThen(lab.past.shown)}
+        {lab.past.shownTime === null ? words.gone : words.notThen(lab.past.shownTime)}
       </p>{/if}
   </PanelHead>
 {:else}

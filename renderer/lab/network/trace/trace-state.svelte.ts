@@ -50,7 +50,7 @@ export class TraceState {
       return JSON.stringify([switches, routers, portGroups, addressSets, acls, loadBalancers]);
     });
     const downTunnelEnds = $derived(
-      lab.live?.tunnels.flatMap(({ state, from, to }) => (state === 'down' ? [from, to] : [])).join(),
+      lab.liveView?.tunnels.flatMap(({ state, from, to }) => (state === 'down' ? [from, to] : [])).join(),
     );
     this.#fingerprint = $derived(`${downTunnelEnds} ${northboundJson}`);
   }

@@ -49,7 +49,8 @@
   });
   const formHint = $derived(trace.from === '' ? words.noPorts : words.hint);
   const noNetworkText = $derived(
-    network.error?.message ?? networkWords.view[lab.live?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
+    network.error?.message ??
+      networkWords.view[lab.liveView?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
   );
 </script>
 
@@ -67,7 +68,7 @@
           {/if}
         </p>
         {#if lastResult !== null}
-          <span class="dim age">{words.age(lab.present - lastResult.trace.at)}</span>
+          <span class="dim age">{words.age(lab.presentTime - lastResult.trace.at)}</span>
           {#if lastResult.trace.rulesMayDiffer}<Button onclick={() => void trace.run('rules')}>
               {words.rules}
             </Button>{/if}

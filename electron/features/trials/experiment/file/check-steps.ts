@@ -20,7 +20,7 @@ export interface StepValidationContext {
   readonly request: LabRequest;
   readonly view: Pick<LabView, 'name' | 'nodes' | 'networks'>;
   /** For each optional feature, a sentence on why the engine does not support it, or null if it does. */
-  readonly lacks: Readonly<Record<'pause', string | null>>;
+  readonly unsupportedReasons: Readonly<Record<'pause', string | null>>;
   /** Whether the user accepts that data may be erased. */
   readonly force: boolean;
 }
@@ -68,7 +68,7 @@ export function checkStepsAgainstLab(
   steps: readonly ScheduleStep[],
   lab: StepValidationContext,
 ): readonly ValidationError[] {
-  const { view, lacks } = lab;
+  const { view, unsupportedReasons } = lab;
   const nodeNames = view.nodes.map(({ name }) => name);
   const usableNodes = listUsableNodes(view);
   const { databases } = lab.recipe.info;
@@ -89,7 +89,8 @@ export function checkStepsAgainstLab(
     const duplicate = step.nodes.find((selector, at) => !isFollower(selector) && step.nodes.indexOf(selector) !== at);
     if (duplicate !== undefined) report('nodes', `${duplicate} is named twice.`);
     if (step.as !== undefined && nodeNames.includes(step.as)) report('as', `"${step.as}" is the name of a node.`);
-    if (step.kind === 'node' && step.action === 'pause' && lacks.pause !== null) report('step', lacks.pause);
+    if (step.kind === 'node' && step.action === 'pause' && unsupportedReasons.pause !== null)
+      report('step', unsupportedReasons.pause);
     if (step.kind === 'action') checkAction(step, lab, report);
     if (step.kind === 'disk') checkDisk(step, lab, report);
     if (step.kind !== 'link' && step.kind !== 'partition') return;
@@ -155,7 +156,7 @@ function checkDisk(
 ): void {
   const errors = new ErrorCollector();
   // `of` runs a check, and collects what it throws. Its second argument is a fallback result, which is unused here.
-  errors.of(() => requireFaultableDisk(recipe, request, fault), undefined);
+  errors.attempt(() => requireFaultableDisk(recipe, request, fault), undefined);
   for (const { message, fix } of errors.all) report('step', message, fix);
   if (fault.is === 'wipe' && !recipe.info.canResize)
     report('step', `${recipe.info.title} cannot replace a node, so the lab could not be restored.`);
@@ -170,7 +171,7 @@ function checkAction(step: ActionStep, { recipe, request, force }: StepValidatio
   const actionInput = { action: step.action, node: step.nodes[0], settings: step.settings };
   // The step's nodes were checked already, so the action accepts them whether they are names, roles or aliases.
   const nodes = [...step.nodes, 'leader', 'follower'];
-  errors.of(() => {
+  errors.attempt(() => {
     // The key of the step under which an error in each part of the input is reported.
     const fields = { action: 'do', node: 'nodes', settings: 'with' };
     const { info, settings } = readRequestedAction(recipe.info, nodes, actionInput, fields);

@@ -28,9 +28,9 @@ test('reads every kind of step', () => {
     '{ do: promote, on: follower, with: { others: false } }': 'Promote a follower',
     'heal:': 'Heal the links',
   };
-  const { experiment, mistakes } = readExperiment(fileOf(...Object.keys(steps).map((step) => `- ${step}`)));
+  const { experiment, errors } = readExperiment(fileOf(...Object.keys(steps).map((step) => `- ${step}`)));
   const read = 'steps' in experiment.schedule ? experiment.schedule.steps : [];
-  expect(mistakes).toEqual([]);
+  expect(errors).toEqual([]);
   expect(read.map((step) => describeScheduleStep(step, [{ id: 'promote', title: 'Promote NODE' }]))).toEqual(
     Object.values(steps),
   );
@@ -83,7 +83,7 @@ test('reads a file as Windows saves it, and keeps control characters out of its 
 test('the shipped experiments have no mistakes', async () => {
   const shipped = await readBuiltInExperiments();
   expect(shipped.map(({ name }) => name)).toContain('split-brain');
-  expect(shipped.flatMap(({ mistakes }) => mistakes)).toEqual([]);
+  expect(shipped.flatMap(({ errors }) => errors)).toEqual([]);
 });
 
 test('a seed gives the same steps in every version, and only faults that the lab can have', () => {

@@ -18,7 +18,7 @@ export const experimentShape = section(
     experiment: required(phraseShape(200), 'The title.'),
     description: optional(phraseShape(2000), '', 'What it shows.'),
     steps: optional(
-      listShape(scheduleStepShape, 'a list of steps', { least: 1, most: scheduleLimits.steps }),
+      listShape(scheduleStepShape, 'a list of steps', { min: 1, max: scheduleLimits.steps }),
       null,
       `The schedule: up to ${scheduleLimits.steps} steps, with ${maxWaitMinutes} minutes of waits in all. They run one after the other while the clients write.`,
     ),
@@ -37,12 +37,12 @@ export const experimentShape = section(
 );
 
 /**
- * A parsed experiment, as far as it could be read, and its validation errors (`mistakes`). It can only run if there are
+ * A parsed experiment, as far as it could be read, and its validation errors (`errors`). It can only run if there are
  * none.
  */
 export interface ExperimentFile {
   readonly experiment: Experiment;
-  readonly mistakes: readonly ValidationError[];
+  readonly errors: readonly ValidationError[];
 }
 
 /** Whether a file is meant to be an experiment, judging by its name or its keys, even if its YAML is invalid. */
@@ -72,22 +72,25 @@ export function readExperiment(text: string): ExperimentFile {
       'This is a lab file, not an experiment.',
       'Deploy it instead.',
     );
-    return { experiment: emptyExperiment, mistakes: [wrongKindError] };
+    return { experiment: emptyExperiment, errors: [wrongKindError] };
   }
-  const { value, found: findings } = checkYaml(yaml, experimentShape);
+  const { value, findings } = checkYaml(yaml, experimentShape);
   const experiment =
     value === null
       ? emptyExperiment
       : { title: value.experiment, description: value.description, schedule: readSchedule(value, findings) };
   // Clears each error's key path (`field`), so that JSON output identifies the error by its line alone.
-  return { experiment, mistakes: findings.mistakes.map((one) => ({ ...one, field: '' })) };
+  return { experiment, errors: findings.errors.map((one) => ({ ...one, field: '' })) };
 }
 
 /**
  * Returns the file's schedule, which is either `steps` or a `seed`. Reports an error if the file has both or neither.
  * Steps that could not be parsed are left out.
  */
-function readSchedule(values: typeof experimentShape.blank, findings: ValidationFindings): Experiment['schedule'] {
+function readSchedule(
+  values: typeof experimentShape.placeholder,
+  findings: ValidationFindings,
+): Experiment['schedule'] {
   if (values.steps === null) {
     if (values.seed !== null) return { seed: values.seed, faults: values.faults ?? scheduleLimits.faults.usual };
     findings.refuse(['steps'], ['`steps` is missing.', 'Add a list of steps, or `seed: 1` for random faults.']);

@@ -19,8 +19,8 @@ const allStepNames = [...stepKinds.keys(), ...plainStepNames];
  * (`- wait: 5s`). It reads as much as it can despite errors, and yields null if the kind of step is unclear.
  */
 export const scheduleStepShape: YamlShape<ScheduleStep | null> = {
-  what: 'a step',
-  blank: null,
+  description: 'a step',
+  placeholder: null,
   schema: {
     anyOf: [
       ...Object.entries(plainSteps).map(([word, description]) => ({ const: word, description })),
@@ -34,11 +34,11 @@ export const scheduleStepShape: YamlShape<ScheduleStep | null> = {
  * Parses one step. A single-word step (`heal`) is returned at once. For any other step, the key that names the step's
  * kind selects the parser.
  * @param tree the step's YAML: a `leaf` (scalar), a `map` or a list. `tree.at` is its position in the file
- * @param location the step's key path, and the collector of validation errors (`found`)
+ * @param location the step's key path, and the collector of validation errors (`findings`)
  */
 function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null {
   const refuse = (message: string, fix: string) => {
-    location.found.reportUnreadable(location.path, tree.at, [message, fix]);
+    location.findings.reportUnreadable(location.path, tree.at, [message, fix]);
     return null;
   };
   const entries = tree.kind === 'map' ? [...tree.entries].filter(([key]) => !isExtensionKey(key)) : [];
@@ -67,7 +67,7 @@ function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null 
 function withoutOtherSteps(
   tree: YamlMapTree,
   kind: YamlShape<ParsedStep>,
-  { path, found: findings }: ValueLocation,
+  { path, findings }: ValueLocation,
 ): YamlMapTree {
   const entries = new Map(tree.entries);
   for (const [key, { at }] of tree.entries) {
@@ -80,7 +80,7 @@ function withoutOtherSteps(
 }
 
 /** Checks a step's alias (`as`), the name by which later steps refer to the step's node. */
-function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, found: findings }: ValueLocation): void {
+function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, findings }: ValueLocation): void {
   if (as === undefined) return;
   if (nodes.length !== 1) findings.refuse([...path, 'as'], ['`as` is for a step with one node.']);
   // An alias must not be a role. `replica` and `gateway` are exempt, because files for released versions may use them
@@ -90,10 +90,7 @@ function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, found: findi
 }
 
 /** Returns the position of the step and of each of its keys in the file, for errors that are found later. */
-function collectPositions(
-  mainKey: string,
-  { path, found: findings }: ValueLocation,
-): NonNullable<ScheduleStep['places']> {
+function collectPositions(mainKey: string, { path, findings }: ValueLocation): NonNullable<ScheduleStep['places']> {
   const getPosition = (...keys: readonly string[]) => findings.getValuePosition([...path, ...keys]);
   return {
     ...Object.fromEntries(findings.listKeys(path).map((key) => [key, getPosition(key)])),

@@ -53,7 +53,7 @@ export async function readExperimentSource(source: ExperimentSource): Promise<Na
       name: 'random',
       file: 'random',
       experiment: { title: 'Random faults', description, schedule },
-      mistakes: [],
+      errors: [],
     };
   }
   if ('content' in source) {

@@ -32,20 +32,20 @@ type ReportError = (key: string, message: string, fix?: string) => null;
  * calls it once for each kind, and collects the results in `stepKinds`.
  * @param keys the step's YAML keys, each with its shape and help text. The first key identifies the kind
  * @param convert builds the step from the values. A value is undefined if its key is absent, or if it is invalid and
- *   already reported. `location.found` collects the validation errors, and its `wasRead(path)` is false for an invalid
- *   value
+ *   already reported. `location.findings` collects the validation errors, and its `wasRead(path)` is false for an
+ *   invalid value
  */
 function defineStepKind<K extends SectionDefinition['keys']>(
   keys: K,
   convert: (
-    values: WrittenValues<ReturnType<typeof section<K>>['blank']>,
+    values: WrittenValues<ReturnType<typeof section<K>>['placeholder']>,
     refuse: ReportError,
     location: ValueLocation,
   ) => ParsedStep,
 ): YamlShape<ParsedStep> {
   return refineShape(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, location) => {
     const refuse: ReportError = (key, message, fix) => {
-      location.found.refuse([...location.path, key], [message, fix], 0);
+      location.findings.refuse([...location.path, key], [message, fix], 0);
       return null;
     };
     const written = pickWrittenValues(values, location);
@@ -58,7 +58,7 @@ function defineStepKind<K extends SectionDefinition['keys']>(
 
 const nodeShape: YamlShape<string> = {
   ...phraseShape(63),
-  what: 'node',
+  description: 'node',
   schema: { type: 'string', examples: ['leader', 'follower', 'node-1'] },
 };
 
@@ -81,7 +81,7 @@ const delayShape = amountShape({ ...linkAmounts.delay, needsUnit: true });
 const waitStep = defineStepKind(
   {
     wait: required(
-      amountShape({ unit: 'ms', min: 0, max: scheduleLimits.waits, fractions: true, needsUnit: true }),
+      amountShape({ unit: 'ms', min: 0, max: scheduleLimits.waits, allowsFractions: true, needsUnit: true }),
       'Lets the clients write for this time, e.g. `5s`.',
     ),
   },
@@ -96,7 +96,7 @@ const partitionStep = defineStepKind(
     partition: required(
       {
         ...shapeOrSides,
-        what: `${partitionShapes.map((shape) => `\`${shape}\``).join(', ')}, or a list of sides`,
+        description: `${partitionShapes.map((shape) => `\`${shape}\``).join(', ')}, or a list of sides`,
         schema: { anyOf: [{ enum: partitionShapes }, shapeOrSides.schema] },
       },
       'Splits the lab, and replaces the earlier cuts. `ring` needs four members. With sides, e.g. `[node-1, [node-2, node-3]]`, the members that are not named form one more side.',
@@ -136,7 +136,7 @@ const partitionStep = defineStepKind(
 const linkStep = defineStepKind(
   {
     link: required(
-      { ...nodeListShape, what: 'two nodes, or `all`' },
+      { ...nodeListShape, description: 'two nodes, or `all`' },
       'Makes a link bad, e.g. `[node-1, node-2]`. Without a fault, it repairs the link.',
     ),
     delay: optional(delayShape, null, 'In each direction, e.g. `50ms`.'),
@@ -148,10 +148,10 @@ const linkStep = defineStepKind(
     network,
     oneWay: optional(booleanShape, null, 'Only from the first node to the second.'),
   },
-  (values, refuse, { path, found }) => {
+  (values, refuse, { path, findings }) => {
     const { link: endpoints, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
     const { cut, oneWay = false } = values;
-    if (jitterMs !== undefined && jitterMs > delayMs && found.wasRead([...path, 'delay']))
+    if (jitterMs !== undefined && jitterMs > delayMs && findings.wasRead([...path, 'delay']))
       refuse('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
     if (endpoints === undefined) return null;
     // A step without nodes applies to all links.
@@ -167,7 +167,7 @@ const linkStep = defineStepKind(
 const actionStep = defineStepKind(
   {
     do: required(
-      { ...phraseShape(63), what: 'action', schema: { $ref: '#/$defs/action' } },
+      { ...phraseShape(63), description: 'action', schema: { $ref: '#/$defs/action' } },
       'Runs an action of the recipe.',
     ),
     on: optional(nodeShape, null, 'The node of the action, if it needs one.'),
@@ -209,7 +209,7 @@ const diskStep = defineStepKind(
     ),
     as,
   },
-  ({ disk: name, slow: slowMs, full, errors, wipe }, refuse, { path, found }) => {
+  ({ disk: name, slow: slowMs, full, errors, wipe }, refuse, { path, findings }) => {
     const persistentFaults = {
       ...(slowMs === undefined ? {} : { slowMs }),
       ...(full === true && { full }),
@@ -219,7 +219,7 @@ const diskStep = defineStepKind(
     if (hasPersistentFault && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
     // An invalid value of `slow` has its own error, so it does not also count as a missing fault.
     if (!hasPersistentFault && wipe !== true)
-      return found.wasRead([...path, 'slow'])
+      return findings.wasRead([...path, 'slow'])
         ? refuse('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
         : null;
     if (name === undefined) return null;

@@ -22,7 +22,7 @@ import { describeClientFailure } from '../../scripted/client-works.ts';
  * A trouble names its nodes by role, and `cast` maps those roles to nodes. A trouble consists of *fault steps*, which
  * the runner `moves` executes. `trouble.stage` holds the steps that cause it. `trouble.mend` holds the steps of a
  * repair that the advice only gives as text. `trouble.sequel` holds further steps that replace the repair.
- * `context.witness` records each judged view.
+ * `context.onJudgedMoment` records each judged view.
  */
 export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestCase[] =>
   troubles.map((trouble) => ({
@@ -71,7 +71,7 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
   // The headline said that the troubled lab can lose a node. Killing that node earlier would have changed the state
   // that the repair advice was about, so stage the trouble a second time for the kill.
   const secondClient = await prepareLabWithWrite(context, shape);
-  const unrecordedContext = { ...context, witness: () => undefined };
+  const unrecordedContext = { ...context, onJudgedMoment: () => undefined };
   const restaged = await stageTrouble(unrecordedContext, secondClient, trouble, { isSecondStaging: true });
   if (restaged !== null) await tryAllowedLoss(context, secondClient);
   if (!hasFailed) await labFixture.discard();
@@ -116,7 +116,7 @@ async function stageTrouble(
   const { report, note } = context;
   const { leader, followers } = client.roles;
   const cast = new RoleAssignment(client.lab.view, { leader, followers });
-  context.witness({ is: 'healthy', view: client.lab.view, leader, followers });
+  context.onJudgedMoment({ is: 'healthy', view: client.lab.view, leader, followers });
   const user = await SimulatedUser.create(client.lab, trouble.loses);
   const moves = new FaultStepRunner(user, cast, note);
   if (!(await moves.run(trouble.stage))) {
@@ -124,7 +124,7 @@ async function stageTrouble(
     return null;
   }
   client.slowdown = trouble.slowdown ?? 1;
-  const troubleInLab: TroubleInLab = { trouble, cast, client };
+  const troubleInLab: TroubleInLab = { trouble, roleAssignment: cast, client };
   const { checks, acknowledged } = await judgeTroubleState(context, troubleInLab);
   for (const check of checks) if (!isSecondStaging || check.result === 'failed') report(check);
   if (getWorstCheckResult(checks) === 'failed') return null;

@@ -89,7 +89,7 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const shape = getLabShape(recipe);
   const killMajority = (context: CaseContext, client: CanaryClient) => {
     // Register this kill, so that the healthy case does not repeat it.
-    context.tried.set(getKillKey({ shape, fault: '' }, client, pickNodesToLoseQuorum(client)), context.id);
+    context.triedKills.set(getKillKey({ shape, fault: '' }, client, pickNodesToLoseQuorum(client)), context.id);
     return tryNodeLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
   };
   const killMajorityAndRestartRest = async (context: CaseContext, client: CanaryClient) => {

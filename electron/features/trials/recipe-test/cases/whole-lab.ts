@@ -62,7 +62,7 @@ async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryCl
   if (action === undefined) return;
   // Only a remedy without a caution for the user is followed.
   const findOfferedRemedy = () =>
-    user.offered.find((one) => one.do === 'action' && one.action === action && !('caution' in one));
+    user.offeredRemedies.find((one) => one.do === 'action' && one.action === action && !('caution' in one));
   await lab.waitUntil(
     labFixture.recoveryTimeoutMs * lab.timeoutFactor,
     () => lab.isSteady && (lab.verdict.healthy || findOfferedRemedy() !== undefined),
@@ -70,7 +70,7 @@ async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryCl
   const remedy = findOfferedRemedy();
   if (remedy === undefined) return;
   note(`do ${action}`);
-  await user.follow(remedy);
+  await user.applyRemedy(remedy);
 }
 
 /**

@@ -23,7 +23,7 @@ const maxRepairs = 10;
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
-  { labFixture, note, witness }: CaseContext,
+  { labFixture, note, onJudgedMoment }: CaseContext,
   user: SimulatedUser,
   client: CanaryClient,
   wasRepairedByHand: boolean,
@@ -31,7 +31,7 @@ export async function followAdvice(
   const { lab } = user;
   const formatRemedy = (remedy: Remedy) => formatRemedyCommand(lab.name, remedy);
   const followedCommands: string[] = [];
-  const findNextRemedy = () => user.offered.find((remedy) => !followedCommands.includes(formatRemedy(remedy)));
+  const findNextRemedy = () => user.offeredRemedies.find((remedy) => !followedCommands.includes(formatRemedy(remedy)));
   // Whether a remedy may be followed at once, without waiting for the grace period of the previous repair.
   let isDueAtOnce: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
   let lastRepairAt = Date.now();
@@ -47,12 +47,12 @@ export async function followAdvice(
     const remedy = isRecovered() ? undefined : findNextRemedy();
     if (remedy === undefined) break;
     followedCommands.push(formatRemedy(remedy));
-    witness({ is: 'before repair', view: lab.view, command: formatRemedy(remedy) });
+    onJudgedMoment({ is: 'before repair', view: lab.view, command: formatRemedy(remedy) });
     // Two kinds of remedy are due without the grace period: those already offered, such as the repair of the same fault
     // on another node, and adding a member to replace a removed one.
-    const offeredBefore = user.offered.map(formatRemedy);
+    const offeredBefore = user.offeredRemedies.map(formatRemedy);
     note(`law 5: ${formatRemedy(remedy)}`);
-    await user.follow(remedy);
+    await user.applyRemedy(remedy);
     lastRepairAt = Date.now();
     isDueAtOnce = (one) => one.do === 'add-member' || offeredBefore.includes(formatRemedy(one));
   }
@@ -63,7 +63,7 @@ export async function followAdvice(
   ];
   const { view } = lab;
   const failure = labFixture.describeDegradation(lab) ?? (await describeClientFailure(client));
-  if (failure === null) witness({ is: 'repaired', view });
+  if (failure === null) onJudgedMoment({ is: 'repaired', view });
   const what = `law 5: ${repairsMade.join('; ') || 'follow the advice'}`;
   const happened = failure !== null && repairsMade.length === 0 ? 'no repair is offered' : failure;
   return buildCheck(what, 'the lab is healthy, and works', happened, [

@@ -8,18 +8,18 @@ import { hasExpectedWarning, formatWarningLines } from '../../scripted/judge-war
 
 /**
  * Checks that a fresh `quorate inspect` shows a staged trouble too. Unlike the test's own observers, that command has
- * not seen the trouble begin. `trouble.says.about` names the roles that the expected warning is about, and `cast` maps
- * roles to nodes.
+ * not seen the trouble begin. `trouble.says.about` names the roles that the expected warning is about, and
+ * `roleAssignment` maps roles to nodes.
  */
 export async function judgeInitialPoll(
-  { witness }: CaseContext,
-  { trouble, cast, client }: TroubleInLab,
+  { onJudgedMoment }: CaseContext,
+  { trouble, roleAssignment, client }: TroubleInLab,
 ): Promise<CaseCheck> {
   const { lab } = client;
-  const affectedNodes = trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about);
+  const affectedNodes = trouble.says?.about === undefined ? [] : roleAssignment.nodes(trouble.says.about);
   const viewBeforePoll = lab.view;
   const freshView = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
-  witness({ is: 'initial poll', view: freshView });
+  onJudgedMoment({ is: 'initial poll', view: freshView });
   // The lab may have changed during the poll, so the fresh view only fails if it falls short of both the earlier and
   // the current view.
   const failure =

@@ -20,10 +20,10 @@ const durationsMs = {
   harmless: 15_000,
 } as const;
 
-/** A trouble that has been staged in a lab, with the nodes that play its roles (`cast`) and a test client. */
+/** A trouble that has been staged in a lab, with the nodes that play its roles (`roleAssignment`) and a test client. */
 export interface TroubleInLab {
   readonly trouble: Trouble;
-  readonly cast: RoleAssignment;
+  readonly roleAssignment: RoleAssignment;
   readonly client: CanaryClient;
 }
 
@@ -38,7 +38,7 @@ export const formatShownState = ({ lab }: CanaryClient): readonly string[] => [
  * writes, and checks that the last write has reached the replicas.
  * @returns the checks, and the writes that were acknowledged once the trouble was shown
  */
-export async function judgeTroubleState({ note, witness }: CaseContext, staged: TroubleInLab) {
+export async function judgeTroubleState({ note, onJudgedMoment }: CaseContext, staged: TroubleInLab) {
   const { client } = staged;
   const { lab, failoverMs } = client;
   note('waiting for the warning');
@@ -51,14 +51,14 @@ export async function judgeTroubleState({ note, witness }: CaseContext, staged: 
       writes.sendIfDue(durationsMs.pace);
       return watcher.isConclusive();
     });
-    if (watcher.moment !== null) witness(watcher.moment);
+    if (watcher.moment !== null) onJudgedMoment(watcher.moment);
   } finally {
     await writes.stop();
   }
   const details = formatShownState(client);
   const checks = watcher.checks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
   // If the trouble was never shown, no write counts.
-  const acknowledged = writes.history.acknowledged(watcher.shownAt ?? Infinity).map(({ n }) => n);
+  const acknowledged = writes.history.listAcknowledged(watcher.shownAt ?? Infinity).map(({ n }) => n);
   const lastWrite = acknowledged.at(-1);
   if (lastWrite === undefined || !canWrite(lab.view, []).can) return { checks, acknowledged };
   const nodesMissingWrite = await client.findNodesMissingWrite(lastWrite);
@@ -101,13 +101,13 @@ class TroubleWatcher {
    * every moment) hold, and that the headline's colour agrees with the writes.
    */
   isConclusive(): boolean {
-    const { trouble, cast, client } = this.staged;
+    const { trouble, roleAssignment, client } = this.staged;
     const { stableMs = 0, invariants = [], expect = null } = trouble;
     const { lab, failoverMs, recipe, lastFailure } = client;
     const { view } = lab;
     const now = Date.now();
-    const viewChecks = judgeTroubleView(view, recipe, trouble, cast);
-    const invariantChecks = judgeClaims(view, invariants, cast);
+    const viewChecks = judgeTroubleView(view, recipe, trouble, roleAssignment);
+    const invariantChecks = judgeClaims(view, invariants, roleAssignment);
     const isViewCorrect = getWorstCheckResult(viewChecks) === 'passed';
     // `stableMs` is how long the trouble must stay shown, so a view that becomes wrong again fails at once.
     const hasFlickered = !isViewCorrect && this.shownAt !== null && stableMs > 0;

@@ -86,13 +86,13 @@ export function judgeWrites(
     );
   const what = 'law 3: write';
   if (writability.cause === 'split')
-    return buildCheck(what, 'split', history.acknowledged(since).length > 0 ? null : 'no write works', lastFailure);
+    return buildCheck(what, 'split', history.listAcknowledged(since).length > 0 ? null : 'no write works', lastFailure);
   const windowStartAt = now - outageMs * timeoutFactor;
   const sentCount = history.writes.filter(({ sentAt }) => sentAt >= windowStartAt).length;
   // Use the time of the acknowledgement, because a slow write can be acknowledged long after it was sent.
-  const haveStopped = history.acknowledged().every(({ endedAt }) => endedAt < windowStartAt);
+  const haveStopped = history.listAcknowledged().every(({ endedAt }) => endedAt < windowStartAt);
   const isPartialOutage = view.databases.some(({ outage }) => outage?.partly === true);
-  const haveSomeFailed = history.acknowledged(windowStartAt).length < sentCount;
+  const haveSomeFailed = history.listAcknowledged(windowStartAt).length < sentCount;
   const hasWatchedLongEnough = since <= windowStartAt;
   // In a partial outage, it is enough that some writes fail.
   const doWritesFail = hasWatchedLongEnough && (isPartialOutage ? haveSomeFailed : haveStopped);

@@ -7,8 +7,8 @@ import type { FaultStepRunner } from '../../scripted/fault-step-runner.ts';
 
 /**
  * Runs a trouble's `sequel`: the steps that a recipe test takes instead of a repair once the trouble is staged. Each is
- * a kill, a write from given nodes, or another fault step. The steps name nodes by role, and `staged.cast` maps those
- * roles to nodes.
+ * a kill, a write from given nodes, or another fault step. The steps name nodes by role, and `staged.roleAssignment`
+ * maps those roles to nodes.
  * @throws LabError of a fault step
  */
 export async function runSequel(
@@ -30,12 +30,12 @@ export async function runSequel(
  */
 async function tryKill(
   context: CaseContext,
-  { cast, client }: TroubleInLab,
+  { roleAssignment, client }: TroubleInLab,
   { kill, survives }: Extract<SequelStep, { kill: NodeSelector }>,
 ): Promise<void> {
   const { lab, roles } = client;
-  // Here `leader` means the current leader, which may differ from the healthy lab's leader in `cast`.
-  const nodes = kill === 'leader' && roles.leader !== null ? [roles.leader] : cast.nodes(kill);
+  // Here `leader` means the current leader, which may differ from the healthy lab's leader in `roleAssignment`.
+  const nodes = kill === 'leader' && roles.leader !== null ? [roles.leader] : roleAssignment.nodes(kill);
   const isPromised = canWrite(lab.view, nodes).can;
   const areAllUsable = nodes.every((node) => lab.usableNodes.includes(node));
   if (survives === undefined && !(isPromised && areAllUsable)) return;
@@ -56,11 +56,11 @@ async function tryKill(
 /** Checks that writes succeed from the nodes in `writeOn`, and fail from those in `failOn`. */
 async function tryClients(
   { report, note }: CaseContext,
-  { cast, client }: TroubleInLab,
+  { roleAssignment, client }: TroubleInLab,
   { writeOn, failOn = [] }: Extract<SequelStep, { writeOn: unknown }>,
 ): Promise<void> {
   note('writing from each node');
-  const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((role) => cast.nodes(role));
+  const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((role) => roleAssignment.nodes(role));
   const writers = resolveNodes(writeOn);
   for (const node of writers) {
     const failure = (await client.write([node])) === null ? 'it fails' : null;

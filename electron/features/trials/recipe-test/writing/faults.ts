@@ -79,12 +79,12 @@ export async function tryNodeLoss(
   const lost = await reportFault(
     context,
     client,
-    { what, prediction, headlineLines: [headlineLine], unresponsiveBefore: unresponsiveBefore },
+    { what, prediction, headlineLines: [headlineLine], unresponsiveBefore },
     watched,
   );
   const hasSurvived = watched.writes !== 'stop' && lost === 0;
-  context.witness({ is: 'before kill', view, nodes, hasSurvived });
-  context.witness({ is: 'after kill', view: watched.view, writes: watched.writes });
+  context.onJudgedMoment({ is: 'before kill', view, nodes, hasSurvived });
+  context.onJudgedMoment({ is: 'after kill', view: watched.view, writes: watched.writes });
   return hasSurvived;
 }
 

@@ -103,7 +103,7 @@ export async function tryKillRounds(baseContext: CaseContext, state: TestedLabSt
       isLastRound = nextRound === undefined;
       if (round !== undefined) {
         doneLabels.add(round.label);
-        context.tried.set(getKillKey(state, client, round.nodes), context.id);
+        context.triedKills.set(getKillKey(state, client, round.nodes), context.id);
         await tryNodeLoss(context, client, 'kill', round.nodes);
       }
       const shouldRecover = !hasFailed && state.isPersistent !== true;
@@ -150,7 +150,7 @@ function listRemainingRounds(
     // Never kill all members, because the client needs a node to run on.
     if (doneLabels.has(label) || lab.members.length <= nodes.length) return false;
     const isPromised = canWrite(lab.view, nodes).can;
-    const duplicateCaseId = context.tried.get(getKillKey(state, client, nodes));
+    const duplicateCaseId = context.triedKills.get(getKillKey(state, client, nodes));
     const isTooSlow = context.quick && !isPromised;
     if (duplicateCaseId === undefined && !isTooSlow) return true;
     doneLabels.add(label);

@@ -39,7 +39,7 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
   const lastThirdAt = startedAt + (failoverMs * 2) / 3;
   const writes = new ConcurrentWrites(client);
   const listAcknowledgedBetween = (from: Millis, to = Number.POSITIVE_INFINITY) =>
-    writes.history.acknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
+    writes.history.listAcknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
   const areWorking = () => areWritesWorking(writes.history, startedAt, Date.now());
   /**
    * Whether the headline is stable and known, and agrees with whether the writes work. A split brain agrees with either

@@ -15,14 +15,14 @@ export function lintShellCommand(
   reportError: ReportProblem,
   warn: ReportProblem,
 ): void {
-  // `bare` is the command with quoted and escaped text replaced by `_`. `missing` is e.g. a closing quote, and
-  // `expanded` has the variables that the shell would expand.
-  const { bare, missing, expanded } = scanShell(text);
+  // `maskedText` is the command with quoted and escaped text replaced by `_`. `missingSyntax` is e.g. a closing quote,
+  // and `expanded` has the variables that the shell would expand.
+  const { maskedText, missingSyntax, expandedVariables } = scanShell(text);
   if (context.removed.has(node)) warn(`An earlier command removes ${node}.`);
-  if (missing !== null) warn(`This command lacks ${missing}.`);
-  // Finds a line that ends in `\` and spaces, where the backslash is an escape (`_` in `bare`) after whitespace.
+  if (missingSyntax !== null) warn(`This command lacks ${missingSyntax}.`);
+  // Finds a line that ends in `\` and spaces, where the backslash is an escape (`_` in `maskedText`) after whitespace.
   const hasSpaceAfterContinuation = [...text.matchAll(/\\[ \t]+$/gm)].some(
-    ({ index }) => bare[index] === '_' && /\s/.test(bare[index - 1] ?? ''),
+    ({ index }) => maskedText[index] === '_' && /\s/.test(maskedText[index - 1] ?? ''),
   );
   if (hasSpaceAfterContinuation)
     warn('A space after `\\` keeps this command from continuing in the next line.', 'Remove the space.');
@@ -30,7 +30,7 @@ export function lintShellCommand(
   const [, promptSign, textAfterSign = ''] = /^(> |\$(?=[a-z]))(.*)/.exec(text) ?? [];
   if (promptSign !== undefined && !textAfterSign.startsWith('.') && looksLikeCommand(textAfterSign, context))
     warn(`\`${promptSign.trim()}\` is not read as a prompt here.`, 'If it is one, write `$` and a space.');
-  checkVariables(text, expanded, context, reportError, warn);
+  checkVariables(text, expandedVariables, context, reportError, warn);
 }
 
 /** Matches the variables that a shell sets itself. */

@@ -101,7 +101,7 @@ function splitIntoSingleCommands(passage: TranscriptPassage): readonly Transcrip
   if (passage.is === 'output') return [passage];
   // Each match is a line with its continuation lines. Those with only a comment are dropped.
   return [...passage.text.matchAll(/(?:\\\n|.)+/g)]
-    .filter(([text]) => scanShell(text).bare.trim() !== '')
+    .filter(([text]) => scanShell(text).maskedText.trim() !== '')
     .map(({ index, 0: text }) => ({
       ...passage,
       text: text.replaceAll(/ *\\\n\s*/g, ' '),
@@ -121,7 +121,7 @@ function validateBlock(
 ): ProblemText | null {
   const { recipe } = context;
   if (text.trim() === '') return ['This command is empty.'];
-  if (commands.every((command) => scanShell(command.text).bare.trim() === ''))
+  if (commands.every((command) => scanShell(command.text).maskedText.trim() === ''))
     return ['This command has only comments, so it does nothing.', 'If `#` is the prompt of root, remove it.'];
   if (isSqlBlock && recipe !== null && findSqlClient(context) === null)
     return [`This is SQL, but ${recipe.title} has no SQL client.`, 'Write the command that passes it to a database.'];

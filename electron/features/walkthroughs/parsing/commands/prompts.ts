@@ -30,11 +30,11 @@ export function looksLikeCommand(text: string, { recipe, recipes }: Pick<ParseCo
   const [first = ''] = line.split(/\s/, 1);
   const isProductProgram =
     recipe?.console.some((command) => command.split(' ')[0] === first) === true ||
-    // A recipe's `programs` matches the names of its product's programs. All built-in recipes (those without a
+    // A recipe's `programPattern` matches the names of its product's programs. All built-in recipes (those without a
     // `version`) count. Of the user's own recipes, only the walkthrough's recipe counts, so that adding a recipe does
     // not change how other walkthroughs are parsed.
     [...recipes.values()].some(
-      ({ version, info, programs: known }) =>
+      ({ version, info, programPattern: known }) =>
         (version === undefined || info.kind === recipe?.kind) && known?.test(first) === true,
     );
   return (
@@ -80,7 +80,7 @@ export function splitTranscript(
   const usesRootPrompts = (isTranscript || hasOnlyHashes) && nonEmptyLines.some(isRootCommand) && /^\s*#/.test(text);
   if (!hasPrompt(text) && !usesRootPrompts) {
     // The whole block is one command. Warn of comments in it that look like commands.
-    const bare = scanShell(text).bare.split('\n');
+    const bare = scanShell(text).maskedText.split('\n');
     for (const [index, line] of lines.entries())
       if (bare[index]?.trim() === '' && (isRootCommand(line) || (isTranscript && /^# [a-z]/.test(line))))
         warn(index, commentWarning);
@@ -103,7 +103,8 @@ export function splitTranscript(
     if (promptMatch !== null) textAfterPrompt = line.slice(promptMatch[0].length);
     else if (isHashPrompt && isRootCommand(line)) textAfterPrompt = getTextAfterHash(line);
     if (textAfterPrompt === undefined) {
-      // A line without a prompt is output. Warn if it looks like a command, e.g. `# ls`, or `ls -l` right after a command.
+      // A line without a prompt is output. Warn if it looks like a command, e.g. `# ls`, or `ls -l` right after a
+      // command.
       const followsCommand = passages.at(-1)?.is === 'command';
       if (isRootCommand(line) || (isHashPrompt && isTranscript && /^# [a-z]/.test(line))) warn(index, commentWarning);
       else if (looksLikeCommand(line, context) && /^\S+ [a-z-]/.test(line) && followsCommand)
@@ -127,13 +128,13 @@ const maxCommandLines = 400;
  */
 function withContinuationLines(first: string, followingLines: readonly string[]): readonly string[] {
   const command = [first];
-  let { open, missing } = scanShell(first);
+  let { open, missingSyntax } = scanShell(first);
   for (const line of followingLines) {
-    // `missing` is null once the command is complete, and `open` is its unclosed quote or here-document, if any.
-    if (missing === null || (open === null && prompt.test(line))) break;
+    // `missingSyntax` is null once the command is complete, and `open` is its unclosed quote or here-document, if any.
+    if (missingSyntax === null || (open === null && prompt.test(line))) break;
     command.push(line.replace(/^>(?: |$)/, ''));
     // Within a quote or here-document, only a line with the closing delimiter can complete the command.
-    if (open === null || line.includes(open)) ({ open, missing } = scanShell(command.join('\n')));
+    if (open === null || line.includes(open)) ({ open, missingSyntax } = scanShell(command.join('\n')));
   }
   return command;
 }

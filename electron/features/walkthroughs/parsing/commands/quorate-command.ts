@@ -66,7 +66,7 @@ function listTargets(action: LabAction): readonly string[] {
  */
 function applyDeploy(input: RequestInput, context: ParseContext, report: ReportProblem): LabAction | null {
   try {
-    const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: context.recipes, taken: [] });
+    const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: context.recipes, takenNames: [] });
     const recipeReference = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
     const info = findNeededRecipe(context.recipes, recipeReference);
     if (info !== undefined) context.replaceLab(info, nodes);

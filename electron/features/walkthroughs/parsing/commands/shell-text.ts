@@ -4,13 +4,13 @@ export interface ShellScan {
    * The command with everything that is quoted, escaped or in a here-document replaced by `_`, and comments by spaces.
    * It has the same length as the command.
    */
-  readonly bare: string;
+  readonly maskedText: string;
   /** The closing quote or here-document delimiter that is missing at the end, or null. */
   readonly open: string | null;
   /** What a shell would still wait for, e.g. `its closing "`, or null if the command is complete. */
-  readonly missing: string | null;
+  readonly missingSyntax: string | null;
   /** The names of the variables that the shell expands, outside here-documents. */
-  readonly expanded: ReadonlySet<string>;
+  readonly expandedVariables: ReadonlySet<string>;
 }
 
 /** Matches `${name}` or `$name` at `lastIndex`. */
@@ -81,7 +81,7 @@ export function scanShell(text: string): ShellScan {
   let missing: string | null = null;
   if (closing !== null) missing = `its closing ${closing}`;
   else if (isContinued) missing = 'its next line';
-  return { bare, open: missingDelimiter, missing, expanded };
+  return { maskedText: bare, open: missingDelimiter, missingSyntax: missing, expandedVariables: expanded };
 }
 
 /** Whether the text ends inside `((`, where `<<` is a shift and not a here-document. */
@@ -111,13 +111,13 @@ function findMissingKeyword(bare: string): string | null {
  * operators or an open quote.
  */
 export function splitShellArguments(line: string): readonly string[] | string {
-  const { bare, open } = scanShell(line);
+  const { maskedText, open } = scanShell(line);
   if (open !== null) return `The closing ${open} is missing.`;
-  const operator = /[;&|<>`]+|\$\(/.exec(bare)?.[0];
+  const operator = /[;&|<>`]+|\$\(/.exec(maskedText)?.[0];
   if (operator !== undefined) return `No shell runs this command, so it cannot have "${operator}".`;
   // The words of `bare` give the positions of the arguments. Their single quotes, double quotes and escapes are then
   // removed.
-  return [...bare.matchAll(/\S+/g)].map(({ index, 0: word }) =>
+  return [...maskedText.matchAll(/\S+/g)].map(({ index, 0: word }) =>
     line
       .slice(index, index + word.length)
       .replaceAll(

@@ -21,7 +21,7 @@ const placeholder = /(?<![<\w])<\w(?:[\w .@:/-]*\w)?(?<! \d)>(?![>&A-Za-z]|\/dev
  * typographic quotes, placeholders, stray prompts, and calls of `quorate` on a node. `line` is counted from 0.
  */
 export function findUntypableText(text: string): readonly { readonly line: number; readonly why: ProblemText }[] {
-  const { bare } = scanShell(text);
+  const { maskedText } = scanShell(text);
   const problems: { line: number; why: ProblemText }[] = [];
   const reportFirstMatch = (haystack: string, pattern: RegExp, why: (match: string) => ProblemText) => {
     const match = pattern.exec(haystack);
@@ -33,19 +33,19 @@ export function findUntypableText(text: string): readonly { readonly line: numbe
     "Remove it. To print one, write it out, e.g. `printf '\\033'`.",
   ]);
   for (const [pattern, description, replacement] of typographic)
-    reportFirstMatch(bare, pattern, (match) => [
+    reportFirstMatch(maskedText, pattern, (match) => [
       `This command contains ${description} (${formatCodePoint(match.slice(-1))}).`,
       `Replace it with ${replacement}.`,
     ]);
-  reportFirstMatch(bare, placeholder, (match) => [
+  reportFirstMatch(maskedText, placeholder, (match) => [
     `The shell reads \`${match}\` as a redirection, not as a placeholder.`,
     'Write a real value, or one that an earlier command saves with `save=NAME`.',
   ]);
-  reportFirstMatch(bare, /^[ \t]*\$ /m, () => [
+  reportFirstMatch(maskedText, /^[ \t]*\$ /m, () => [
     'This line has a prompt, but the first one has none.',
     'Remove the `$`.',
   ]);
-  reportFirstMatch(bare, /(?:^|[;&|])[ \t]*quorate /m, () => [
+  reportFirstMatch(maskedText, /(?:^|[;&|])[ \t]*quorate /m, () => [
     'The nodes have no `quorate`.',
     'Put this command in a fence of its own that begins with ```bash quorate.',
   ]);

@@ -50,9 +50,9 @@ export function compareRowsStep(
   return procedureStep(id, `Check that ${survivor} has every write`, async (operator) => {
     const lostWrites = await runGuard(operator, {
       changes,
-      copies: ovsdbReplicaComparer,
+      comparer: ovsdbReplicaComparer,
       consent,
-      instead: alternativeAdvice,
+      advice: alternativeAdvice,
     });
     return lostWrites ?? `${survivor} lacks no write of ${replacedNodeNames}.`;
   });

@@ -178,7 +178,8 @@ function plan(request: NodeActionRequest): readonly Step[] {
       timeout: 30_000,
       unmet: (latestView: LabView) =>
         describeUnfinishedPromotion(latestView, node, promotedDatabases, serversToRepoint),
-      tells: (latestView: LabView) => describeOutcome(latestView, node, promotedDatabases, partitionedActiveNodes),
+      describeResult: (latestView: LabView) =>
+        describeOutcome(latestView, node, promotedDatabases, partitionedActiveNodes),
       script: [...syncStatusCommands(node), ...nodesToRepoint.flatMap(syncStatusCommands)],
     } as const,
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);

@@ -112,9 +112,9 @@ function plan(request: NodeActionRequest): readonly Step[] {
             .filter(({ id }) => id === database.id)
             .map((one) => ({ does: 'replace', database: one, source: node, survivor }) as const),
         ),
-        copies: formerActiveComparer,
+        comparer: formerActiveComparer,
         consent: getActionConsent('rejoin', request),
-        instead: `${node} keeps its rows, and can only be read. Add them on ${sourceNames} first.`,
+        advice: `${node} keeps its rows, and can only be read. Add them on ${sourceNames} first.`,
       });
       return lostWrites ?? `${sourceNames} lacks no write of ${node}.`;
     }),

@@ -70,7 +70,7 @@ export const startServersAction = nodeAction({
           return unresponsive === undefined ? null : `${unresponsive.short} on ${node} does not respond`;
         },
         // The step's result names the role in which each server has started, e.g. `OVN NB backup`.
-        tells: (latestView) =>
+        describeResult: (latestView) =>
           formatList(
             databasesToStart.map(
               (one) => `${one.short} ${findReplica(findOvnDatabaseView(latestView, one), node)?.role ?? 'unknown'}`,
@@ -88,7 +88,11 @@ function checkFilesSteps(request: NodeActionRequest, stopped: readonly OvnDataba
   const changes = stopped
     .flatMap((database) => findOvnDatabaseView(requireActiveBackupView(request), database) ?? [])
     .map((database) => ({ does: 'start', database, node }) as const);
-  const guarded = { changes, copies: activeBackupReplicaComparer, consent: getActionConsent('start-servers', request) };
+  const guarded = {
+    changes,
+    comparer: activeBackupReplicaComparer,
+    consent: getActionConsent('start-servers', request),
+  };
   return guardSteps('files', guarded, `Check that ${node} still has its files`);
 }
 

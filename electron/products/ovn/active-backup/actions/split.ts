@@ -95,7 +95,7 @@ function activeStep(node: string, affectedDatabases: readonly OvnDatabase[]): St
       const inactiveDatabase = affectedDatabases.find((database) => !listActiveNodes(view, database).includes(node));
       return inactiveDatabase === undefined ? null : `${inactiveDatabase.short} on ${node} is not active`;
     },
-    tells: (view) => {
+    describeResult: (view) => {
       const splitDatabases = affectedDatabases.filter((database) => listActiveNodes(view, database).length > 1);
       return splitDatabases.length === 0
         ? `${node} is active.`

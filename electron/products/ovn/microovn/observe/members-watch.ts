@@ -34,8 +34,8 @@ export class MembersWatch implements ProductMembership, ObserverPart {
     path: string,
   ) {
     this.#table = ovn.contents('cluster', memberTables);
-    this.#status = new MemberStatusPoller(path, () => this.#chooseNodeToQuery(), lab.changed);
-    this.#unjoined = lab.sources(
+    this.#status = new MemberStatusPoller(path, () => this.#chooseNodeToQuery(), lab.reportChange);
+    this.#unjoined = lab.openSources(
       (options) => new UnjoinedSource({ ...options, path, hasServers: () => ovn.isResponding(options.node) }),
     );
   }
@@ -46,7 +46,7 @@ export class MembersWatch implements ProductMembership, ObserverPart {
 
   /** Returns the observation of a node whose daemon reports that it is in no cluster, or null for any other node. */
   unjoined(node: string): Observed | null {
-    const source = this.#unjoined.of(node);
+    const source = this.#unjoined.get(node);
     if (source?.answers !== true || this.ovn.isResponding(node)) return null;
     return { source: 'microovnd', observedAt: source.lastAnswerAt, answers: true };
   }
@@ -68,7 +68,7 @@ export class MembersWatch implements ProductMembership, ObserverPart {
   }
 
   #responds(node: string): boolean {
-    return this.#unjoined.of(node)?.answers === true || this.ovn.isResponding(node);
+    return this.#unjoined.get(node)?.answers === true || this.ovn.isResponding(node);
   }
 
   /** Returns a member that responds, preferably one that is not cut, or null if there is none. */

@@ -17,7 +17,7 @@ const timingMs = { timeout: 3000, interval: 2000, debounce: 3000 };
  */
 export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): ProductWatch {
   let onlineNodes: readonly string[] = [];
-  const sources = lab.sources((options) => new DaemonService(options, () => onlineNodes.includes(options.node)));
+  const sources = lab.openSources((options) => new DaemonService(options, () => onlineNodes.includes(options.node)));
   const buildWarning = (node: string): Warning => ({
     code: 'daemon/stopped',
     message: `The MicroOVN daemon is not running on ${node}, so its commands fail there. OVN keeps running.`,
@@ -32,7 +32,7 @@ export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): Produ
         status === 'ONLINE' ? (node ?? name) : [],
       );
       const stopped = lab.nodes.names.filter(
-        (node) => sources.of(node)?.isStopped === true && hasPersisted(`daemon ${node}`, timingMs.debounce),
+        (node) => sources.get(node)?.isStopped === true && hasPersisted(`daemon ${node}`, timingMs.debounce),
       );
       return stopped.length === 0
         ? observations

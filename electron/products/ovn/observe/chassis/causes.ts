@@ -39,7 +39,7 @@ export interface ChassisContext {
   readonly lab: string;
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon & { readonly log: string }>>;
   readonly chassis: readonly ChassisFacts[];
-  readonly find: FindQuote;
+  readonly findQuote: FindQuote;
   /** The version of northd, as recorded in the Southbound. */
   readonly northdVersion?: string | null;
   /** The correct value of `ovn-remote`, if clients use the Southbound servers' own addresses. */
@@ -57,9 +57,9 @@ export interface ChassisContext {
  */
 export type ChassisProblem =
   | ChassisFault
-  | { readonly is: 'unregistered' | 'unconfigured' | 'older' | 'other-bridge' }
-  | { readonly is: 'other-version'; readonly quote: Quote }
-  | { readonly is: 'behind'; readonly has: number };
+  | { readonly kind: 'unregistered' | 'unconfigured' | 'older' | 'other-bridge' }
+  | { readonly kind: 'other-version'; readonly quote: Quote }
+  | { readonly kind: 'behind'; readonly confirmedCfg: number };
 
 const staleFlowsEffect = 'Its flows no longer follow changes of the network.';
 const effectsByDaemon = {
@@ -77,10 +77,10 @@ export function explainChassis(
   chassis: ChassisFacts,
   problem: ChassisProblem,
 ): Advice & { readonly message: string } {
-  const { lab, daemons, find } = context;
+  const { lab, daemons, findQuote } = context;
   const { node } = chassis;
-  const quoteLog = (patterns: readonly RegExp[]) => explainError(find(node, daemons.controller.log, patterns), []);
-  switch (problem.is) {
+  const quoteLog = (patterns: readonly RegExp[]) => explainError(findQuote(node, daemons.controller.log, patterns), []);
+  switch (problem.kind) {
     case 'paused':
       return {
         message: `ovn-controller on ${node} is paused. ${staleFlowsEffect}`,
@@ -111,7 +111,7 @@ export function explainChassis(
       };
     case 'behind':
       return {
-        message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.has}, behind that of OVN SB.`,
+        message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.confirmedCfg}, behind that of OVN SB.`,
         ...quoteLog([/mismatch with northd version/, ...commitLogPatterns]),
         ...suggestRemoteRepair(context, chassis),
       };
@@ -136,19 +136,19 @@ export function explainChassis(
     case 'no-bridge':
       return {
         message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effectsByDaemon.vswitchd}`,
-        ...explainError(find(node, daemons.vswitchd.log, commitLogPatterns), []),
+        ...explainError(findQuote(node, daemons.vswitchd.log, commitLogPatterns), []),
       };
     case 'stopped':
     case 'failing':
     case 'frozen':
     case 'silent': {
-      const daemon = daemons[problem.of];
-      const name = problem.of === 'database' ? 'The database of Open vSwitch' : daemon.program;
+      const daemon = daemons[problem.daemon];
+      const name = problem.daemon === 'database' ? 'The database of Open vSwitch' : daemon.program;
       return {
-        message: `${name} on ${node} ${unresponsiveReasonTexts[problem.is]}. ${effectsByDaemon[problem.of]}`,
+        message: `${name} on ${node} ${unresponsiveReasonTexts[problem.kind]}. ${effectsByDaemon[problem.daemon]}`,
         ...adviseUnresponsiveDaemon(
-          { lab, node, daemon, quote: (patterns) => find(node, daemon.log, patterns) },
-          problem.is,
+          { lab, node, daemon, findQuote: (patterns) => findQuote(node, daemon.log, patterns) },
+          problem.kind,
         ),
       };
     }
@@ -203,11 +203,13 @@ export const isOlderThanNorthd = ({ northdVersion }: ChassisContext, { version }
  * (ovn-controller(8)). The line must be from after its last start, and about the current northd.
  */
 export function findVersionMismatchLine(
-  { find, daemons, northdVersion }: ChassisContext,
+  { findQuote, daemons, northdVersion }: ChassisContext,
   { node, settings }: ChassisFacts,
 ): Quote | null {
   if (settings?.get('ovn-match-northd-version') !== 'true' || northdVersion == null) return null;
-  const lastVersionLine = find(node, daemons.controller.log, [/mismatch with northd version|OVN internal version is/]);
+  const lastVersionLine = findQuote(node, daemons.controller.log, [
+    /mismatch with northd version|OVN internal version is/,
+  ]);
   return lastVersionLine?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true
     ? lastVersionLine
     : null;

@@ -11,9 +11,9 @@ export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
  * that ovs-vswitchd runs but does not serve `br-int`.
  */
 export type ChassisFault =
-  | { readonly of: ChassisDaemon; readonly is: UnresponsiveReason }
-  | { readonly of: 'controller'; readonly is: 'paused' | 'disconnected' }
-  | { readonly of: 'vswitchd'; readonly is: 'no-bridge' };
+  | { readonly daemon: ChassisDaemon; readonly kind: UnresponsiveReason }
+  | { readonly daemon: 'controller'; readonly kind: 'paused' | 'disconnected' }
+  | { readonly daemon: 'vswitchd'; readonly kind: 'no-bridge' };
 
 export interface ChassisOptions extends SourceOptions {
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon>>;
@@ -109,7 +109,7 @@ export class ChassisSource extends PolledSource {
   async #checkDatabase(): Promise<ChassisFault | null> {
     if (this.options.hasDatabase()) return null;
     const reason = await this.#links.database.diagnose();
-    return this.options.hasDatabase() ? null : { of: 'database', is: reason };
+    return this.options.hasDatabase() ? null : { daemon: 'database', kind: reason };
   }
 
   /**
@@ -118,10 +118,10 @@ export class ChassisSource extends PolledSource {
   async #checkController(): Promise<ChassisFault | null> {
     const responses = await this.#links.controller.query('connection-status', 'debug/status');
     // A string instead of a list is the reason why the daemon did not respond.
-    if (typeof responses === 'string') return { of: 'controller', is: responses };
+    if (typeof responses === 'string') return { daemon: 'controller', kind: responses };
     const [connectionStatus, debugStatus] = responses;
-    if (debugStatus === 'paused') return { of: 'controller', is: 'paused' };
-    return connectionStatus === 'connected' ? null : { of: 'controller', is: 'disconnected' };
+    if (debugStatus === 'paused') return { daemon: 'controller', kind: 'paused' };
+    return connectionStatus === 'connected' ? null : { daemon: 'controller', kind: 'disconnected' };
   }
 
   /** Returns why the integration bridge does not respond, or null if it does. */
@@ -136,7 +136,7 @@ export class ChassisSource extends PolledSource {
     // The diagnosis `silent` means that the process of ovs-vswitchd runs. If the bridge's socket is absent all the
     // same, the bridge does not exist.
     return reason === 'silent' && state === 'absent'
-      ? { of: 'vswitchd', is: 'no-bridge' }
-      : { of: 'vswitchd', is: reason };
+      ? { daemon: 'vswitchd', kind: 'no-bridge' }
+      : { daemon: 'vswitchd', kind: reason };
   }
 }

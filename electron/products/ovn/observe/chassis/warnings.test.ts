@@ -20,7 +20,7 @@ const good = (node: string): ChassisFacts => ({
   settings: settingsWith({}),
   underlay: '10.1.0.1',
 });
-const disconnected = { of: 'controller', is: 'disconnected' } as const;
+const disconnected = { daemon: 'controller', kind: 'disconnected' } as const;
 
 interface Lab {
   /** What is different about node-3. Null: it is stopped or cut. */
@@ -38,7 +38,7 @@ function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab
   const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
   for (let second = begin; second < begin + 120; second++) {
     const found = delays.round(openedAt + second * 1000, (isDue) =>
-      listChassisWarnings({ lab: 'a', daemons, find: () => quote, chassis, tunnels, southboundWorks }, isDue),
+      listChassisWarnings({ lab: 'a', daemons, findQuote: () => quote, chassis, tunnels, southboundWorks }, isDue),
     );
     if (found.length > 0) return { after: second - begin, found };
   }
@@ -57,11 +57,11 @@ test('dead tunnels of one node get one warning: at once at the initial poll, els
 test('a node that has just started gets time for its daemons and tunnels', () => {
   const since = openedAt - 1000;
   expect(firstWarnings({ state: 'down', third: { since } }, 0)?.after).toBe(14);
-  expect(firstWarnings({ third: { since, fault: { of: 'controller', is: 'stopped' } } }, 0)?.after).toBe(15);
+  expect(firstWarnings({ third: { since, fault: { daemon: 'controller', kind: 'stopped' } } }, 0)?.after).toBe(15);
 });
 
 test('a chassis that does not work is named as the cause, instead of its tunnels', () => {
-  expect(firstWarnings({ state: 'down', third: { fault: { of: 'vswitchd', is: 'stopped' } } }, 0)).toMatchObject({
+  expect(firstWarnings({ state: 'down', third: { fault: { daemon: 'vswitchd', kind: 'stopped' } } }, 0)).toMatchObject({
     after: 3,
     found: [
       {
@@ -95,7 +95,7 @@ test.each<[string, Lab, string]>([
   ],
   [
     'a paused ovn-controller',
-    { third: { fault: { of: 'controller', is: 'paused' } } },
+    { third: { fault: { daemon: 'controller', kind: 'paused' } } },
     'ovn-appctl -t ovn-controller debug/resume',
   ],
 ])('%s has a repair', (_what, lab, command) => {
@@ -104,7 +104,7 @@ test.each<[string, Lab, string]>([
 
 test.each<[string, Partial<ChassisFacts>]>([
   ['is not connected despite the right address', { fault: disconnected }],
-  ['keeps ending', { fault: { of: 'controller', is: 'failing' } }],
+  ['keeps ending', { fault: { daemon: 'controller', kind: 'failing' } }],
   ['does not confirm changes', { lag: 1 }],
 ])('a chassis that %s gets the line of its log instead of a repair', (_what, third) => {
   const [{ fix, remedies, quote: shown } = expect.fail('no warning')] = firstWarnings({ third }, 0)?.found ?? [];

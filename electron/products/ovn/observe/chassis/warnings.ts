@@ -36,7 +36,7 @@ export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue):
   const workingChassis = new Map<string, ChassisFacts>();
   const warnings = chassis.flatMap((facts): readonly Warning[] => {
     const problem = findProblem(inputs, facts);
-    const needsSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.is ?? '');
+    const needsSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.kind ?? '');
     if (problem === null || (needsSouthbound && !southboundWorks)) {
       workingChassis.set(facts.node, facts);
       return [];
@@ -45,8 +45,8 @@ export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue):
     // The problem `behind` means that a chassis has not applied the latest configuration, and `has` is the sequence
     // number (`nb_cfg`) that it has confirmed. That number is part of the debounce key, so a chassis that is slow but
     // makes progress restarts the delay.
-    const debounceKey = `${facts.node} ${problem.is === 'behind' ? problem.has : kind}`;
-    const isBacklog = problem.is === 'behind';
+    const debounceKey = `${facts.node} ${problem.kind === 'behind' ? problem.confirmedCfg : kind}`;
+    const isBacklog = problem.kind === 'behind';
     if (!isDue(debounceKey, kind, [facts], isBacklog)) {
       if (isBacklog) workingChassis.set(facts.node, facts);
       return [];
@@ -70,25 +70,25 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
   const { fault, registered, lag, settings } = chassis;
   if (fault !== null) return fault;
   const quote = findVersionMismatchLine(context, chassis);
-  if (quote !== null) return { is: 'other-version', quote };
-  if (isOlderThanNorthd(context, chassis)) return { is: 'older' };
+  if (quote !== null) return { kind: 'other-version', quote };
+  if (isOlderThanNorthd(context, chassis)) return { kind: 'older' };
   const lacksTunnelSettings =
     settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? ''));
-  if (lacksTunnelSettings) return { is: 'unconfigured' };
-  if ((settings?.get('ovn-bridge') ?? 'br-int') !== 'br-int') return { is: 'other-bridge' };
-  if (!registered) return { is: 'unregistered' };
-  return lag === null ? null : { is: 'behind', has: lag };
+  if (lacksTunnelSettings) return { kind: 'unconfigured' };
+  if ((settings?.get('ovn-bridge') ?? 'br-int') !== 'br-int') return { kind: 'other-bridge' };
+  if (!registered) return { kind: 'unregistered' };
+  return lag === null ? null : { kind: 'behind', confirmedCfg: lag };
 }
 
 /**
  * Selects the entry of `debounceMs` (daemons/delays.ts) that says how long a problem must persist before it is
  * reported. The delays grow from `certain`, which is none, through `absent` and `busy` to `slow`.
  */
-function getDebounceKind({ is }: ChassisProblem): Parameters<IsDue>[1] {
-  if (is === 'paused' || is === 'frozen' || is === 'other-version' || is === 'older' || is === 'other-bridge')
+function getDebounceKind({ kind }: ChassisProblem): Parameters<IsDue>[1] {
+  if (kind === 'paused' || kind === 'frozen' || kind === 'other-version' || kind === 'older' || kind === 'other-bridge')
     return 'certain';
-  if (is === 'stopped' || is === 'failing' || is === 'no-bridge' || is === 'unconfigured') return 'absent';
-  return is === 'silent' ? 'busy' : 'slow';
+  if (kind === 'stopped' || kind === 'failing' || kind === 'no-bridge' || kind === 'unconfigured') return 'absent';
+  return kind === 'silent' ? 'busy' : 'slow';
 }
 
 /**

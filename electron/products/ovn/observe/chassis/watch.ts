@@ -47,13 +47,13 @@ export class ChassisWatch implements ObserverPart {
     private readonly lab: ObservedLab,
     private readonly daemons: ChassisDaemons,
   ) {
-    const { sockets, now, changed: onChange } = lab;
+    const { sockets, now, reportChange: onChange } = lab;
     const buildSourceOptions = ({ id, name }: WatchedNode) => ({ sockets: sockets(id), node: name, now, onChange });
     this.switches = new NodeSources(
       (node) => new SwitchSource({ ...buildSourceOptions(node), socket: `${daemons.database.run}/db.sock` }),
     );
     this.#chassisSources = new NodeSources((node) => {
-      const hasDatabase = () => this.switches.of(node.name)?.answers === true;
+      const hasDatabase = () => this.switches.get(node.name)?.answers === true;
       return new ChassisSource({ ...buildSourceOptions(node), daemons, hasDatabase });
     });
     this.#probe = new TunnelProbe(now, onChange);
@@ -66,7 +66,7 @@ export class ChassisWatch implements ObserverPart {
   }
 
   get settled(): boolean {
-    return this.lab.nodes.running.every((node) => this.switches.of(node)?.settled !== false);
+    return this.lab.nodes.running.every((node) => this.switches.get(node)?.settled !== false);
   }
 
   /** Whether a first result or a warning is imminent. */
@@ -79,12 +79,12 @@ export class ChassisWatch implements ObserverPart {
    * `ChassisView.connected`).
    */
   isConnected(node: string): boolean {
-    return this.#chassisSources.of(node)?.works === true;
+    return this.#chassisSources.get(node)?.works === true;
   }
 
   /** Returns the version of a node's ovn-controller, or null if it is unknown. */
   getVersion(node: string): string | null {
-    return this.#chassisSources.of(node)?.version ?? null;
+    return this.#chassisSources.get(node)?.version ?? null;
   }
 
   /**
@@ -114,7 +114,7 @@ export class ChassisWatch implements ObserverPart {
   ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
     const { nodes, request } = this.lab;
     const ends = nodes.all.map((node) => {
-      const source = this.switches.of(node.node);
+      const source = this.switches.get(node.node);
       return {
         node: node.node,
         runs: node.state === 'running',
@@ -137,7 +137,7 @@ export class ChassisWatch implements ObserverPart {
     const { southboundWorks, northdVersion, remotes } = registry;
     // Tunnels over a link with injected packet loss are left out, because link faults have warnings of their own.
     const tunnelsWithoutInjectedLoss = tunnels.filter(
-      ({ from, to }) => this.lab.links.between(from, to, geneveTraffic).loss === 0,
+      ({ from, to }) => this.lab.links.getQuality(from, to, geneveTraffic).loss === 0,
     );
     const warningInputs = {
       lab: request.name,
@@ -147,7 +147,7 @@ export class ChassisWatch implements ObserverPart {
       southboundWorks,
       northdVersion,
       remotes,
-      find,
+      findQuote: find,
     };
     return { tunnels, warnings: this.#delays.round((isDue) => listChassisWarnings(warningInputs, isDue)) };
   }
@@ -166,14 +166,14 @@ export class ChassisWatch implements ObserverPart {
    */
   #collectFacts(foundNode: FoundNode, { listChassisNames, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
-    const settings = this.switches.of(node)?.settings ?? null;
+    const settings = this.switches.get(node)?.settings ?? null;
     const listedNames = listChassisNames(node);
     const isChassis = isEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
     const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
-    const source = this.#chassisSources.of(node);
+    const source = this.#chassisSources.get(node);
     // Polling waits for the first response of the switch's database, because a poll needs to know whether that
     // responds.
-    source?.setEnabled(shouldPoll && this.switches.of(node)?.asking !== true);
+    source?.setEnabled(shouldPoll && this.switches.get(node)?.asking !== true);
     if (!shouldPoll) return null;
     // The chassis's own name is its `system-id`. While the settings are unknown, the Southbound's name is assumed.
     const name = (settings === null ? listedNames[0] : settings.get('system-id')) ?? '';
@@ -199,7 +199,7 @@ export class ChassisWatch implements ObserverPart {
   #crosses(tunnel: ProbedTunnel | null): boolean | null {
     if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
     // An end whose bridge is absent cannot be queried, but it certainly passes no packets.
-    const isAbsent = tunnel.ends.some(({ node }) => this.#chassisSources.of(node)?.bridge.state === 'absent');
+    const isAbsent = tunnel.ends.some(({ node }) => this.#chassisSources.get(node)?.bridge.state === 'absent');
     return isAbsent ? false : this.#probe.crosses(tunnel.key);
   }
 
@@ -214,7 +214,7 @@ export class ChassisWatch implements ObserverPart {
     const isUpIfPacketsCross = buildTunnelView(pair, true).state === 'up';
     if (!isUpIfPacketsCross || this.#isCut(pair.from.node, pair.to.node)) return null;
     const [a, b] = pair.reports.flatMap(({ by, port, address }) => {
-      const [node, bridge] = [nodes.get(by), this.#chassisSources.of(by)?.bridge];
+      const [node, bridge] = [nodes.get(by), this.#chassisSources.get(by)?.bridge];
       if (node === undefined || bridge === undefined || port === null) return [];
       return [{ ...node, bridge, port, key: [node.id, node.since, port, address].join(' ') }];
     });

@@ -42,7 +42,7 @@ export interface UnresponsiveDaemon {
   readonly node: string;
   readonly daemon: OvnDaemon;
   /** Finds a line in the daemon's log. */
-  readonly quote: (patterns: readonly RegExp[]) => Quote | null;
+  readonly findQuote: (patterns: readonly RegExp[]) => Quote | null;
 }
 
 /**
@@ -50,7 +50,7 @@ export interface UnresponsiveDaemon {
  * so the advice only quotes its log.
  */
 export function adviseUnresponsiveDaemon(
-  { lab, node, daemon, quote }: UnresponsiveDaemon,
+  { lab, node, daemon, findQuote }: UnresponsiveDaemon,
   reason: UnresponsiveReason,
 ): Advice {
   const adviseCommand = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
@@ -59,5 +59,5 @@ export function adviseUnresponsiveDaemon(
     return adviseCommand('It got SIGSTOP. Let it continue', `pkill -CONT -F ${daemon.run}/${program}.pid`);
   if (reason === 'stopped' && service !== undefined)
     return adviseCommand('Its service is down. Start it', daemon.start ?? `sv up ${service}`);
-  return explainError(quote(exitLogPatterns), []);
+  return explainError(findQuote(exitLogPatterns), []);
 }

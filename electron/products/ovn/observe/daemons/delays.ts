@@ -78,9 +78,9 @@ export class FaultDelays {
   #lastRoundAt = 0;
   #waiting = false;
 
-  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'settledFor' | 'changed'>) {
+  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'settledFor' | 'reportChange'>) {
     this.#openedAt = lab.now();
-    this.#debouncer = new ProblemDebouncer(lab.changed);
+    this.#debouncer = new ProblemDebouncer(lab.reportChange);
   }
 
   /** Whether a problem that existed at the initial poll will get its warning within seconds. */

@@ -32,7 +32,7 @@ export class LogQuotes implements ObserverPart {
   #tails = new Map<string, LogTail>();
   #closed = false;
 
-  constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'sockets' | 'changed'>) {}
+  constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'sockets' | 'reportChange'>) {}
 
   get waiting(): boolean {
     return [...this.#tails.values()].some(({ lines }) => lines === null);
@@ -75,7 +75,7 @@ export class LogQuotes implements ObserverPart {
       const hasChanged = tail.lines === null || tail.lines.at(-1)?.text !== lines.at(-1)?.text;
       tail.lines = lines;
       stopTimer = nodeTimers.after(pollIntervalMs, () => void read());
-      if (hasChanged) this.lab.changed();
+      if (hasChanged) this.lab.reportChange();
     };
     void read();
     return tail;

@@ -52,8 +52,8 @@ export class TablesWatch {
   }
 
   /**
-   * Returns where the contents come from, and when they were last known to be true, which it also remembers. `answers` is
-   * false if the monitor does not run, or its replica may be stale.
+   * Returns where the contents come from, and when they were last known to be true, which it also remembers. `answers`
+   * is false if the monitor does not run, or its replica may be stale.
    */
   observed(): Observed {
     const isLive = this.#loaded && this.#source?.answers === true && this.#source.monitors === this.#monitors;

@@ -22,7 +22,7 @@ function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Par
     state: null,
     hasRun: true,
     isExpected: true,
-    reaches: { nb: all, sb: all },
+    remoteNodes: { nb: all, sb: all },
   };
   const instances = each.map((one, at) => ({ ...usual, node: `node-${at + 1}`, ...one }));
   const nb = cluster(['up', 'up', 'up']);
@@ -32,7 +32,7 @@ function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Par
   for (let second = 60; second < 60 + seconds; second++) at(second);
   const judged = at(60 + seconds);
   const setup = { run: '/run', log: '', startedBy: 'runit' } as const;
-  return { ...judged, warnings: listNorthdWarnings(judged, { lab: 'a', setup, find: () => quote }) };
+  return { ...judged, warnings: listNorthdWarnings(judged, { lab: 'a', setup, findQuote: () => quote }) };
 }
 
 test('standbys count, because they take over', () => {
@@ -73,7 +73,7 @@ test('a lost connection only counts if it lasts, and while the databases work', 
 });
 
 test('a standby without the Northbound can get the lock when its holder or the leader is lost', () => {
-  const { predictions } = after(60, [standby, active, { ...standby, reaches: { nb: [], sb: all } }]);
+  const { predictions } = after(60, [standby, active, { ...standby, remoteNodes: { nb: [], sb: all } }]);
   expect(predictions.map(({ without }) => without)).toEqual([['node-2'], ['node-1']]);
   expect(after(60, [standby, active, running('standby', false)]).predictions).toEqual([]);
 });
@@ -90,25 +90,27 @@ test('an active one that passes nothing on keeps the others from working', () =>
   expect(after(5, [active, standby, standby], { backlog }).warnings).toEqual([]);
   expect(after(15, [active, standby, standby], { backlog })).toMatchObject({
     part: { nodes: [] },
-    warnings: [{ message: `ovn-northd on node-1 is active, but does not update OVN SB: ${backlog.description}.`, quote }],
+    warnings: [
+      { message: `ovn-northd on node-1 is active, but does not update OVN SB: ${backlog.description}.`, quote },
+    ],
   });
 });
 
 test('one that is active in another database does not count', () => {
-  const elsewhere = { ...active, reaches: { nb: all, sb: [] } };
+  const elsewhere = { ...active, remoteNodes: { nb: all, sb: [] } };
   expect(after(2, [active, standby, elsewhere]).part.nodes).toEqual(['node-1', 'node-2']);
 });
 
 test('the only server that every northd knows cannot be lost', () => {
   const reaches = { nb: ['node-1'], sb: all };
-  const each = [active, standby, standby].map((one) => ({ ...one, reaches }));
+  const each = [active, standby, standby].map((one) => ({ ...one, remoteNodes: reaches }));
   expect(after(0, each).predictions).toEqual([
     { without: ['node-1'], fails: 'ovn-northd only has the address of node-1' },
   ]);
 });
 
 test('a standby without the Northbound could get the lock, also beside a single one that works', () => {
-  const misdirected = { ...standby, reaches: { nb: [], sb: all } };
+  const misdirected = { ...standby, remoteNodes: { nb: [], sb: all } };
   const { predictions } = after(60, [stopped, active, misdirected]);
   expect(predictions).toContainEqual({ without: ['node-1'], fails: expect.stringContaining('node-3 could become') });
 });

@@ -23,7 +23,7 @@ export interface NorthdFacts extends TimedNode {
    * For each database, the nodes whose servers northd is configured to connect to (its remotes). Null while that is
    * unknown.
    */
-  readonly reaches: Readonly<Record<'nb' | 'sb', readonly string[] | null>>;
+  readonly remoteNodes: Readonly<Record<'nb' | 'sb', readonly string[] | null>>;
 }
 
 /** Everything from which the health of ovn-northd in a lab is judged. */
@@ -39,9 +39,9 @@ export interface NorthdInputs {
  * active, but does not apply changes.
  */
 export type NorthdFault =
-  | { readonly is: UnresponsiveReason | 'paused' }
-  | { readonly is: 'misdirected' | 'disconnected'; readonly from: 'nb' | 'sb' }
-  | { readonly is: 'stuck'; readonly backlog: NorthdBacklog };
+  | { readonly kind: UnresponsiveReason | 'paused' }
+  | { readonly kind: 'misdirected' | 'disconnected'; readonly from: 'nb' | 'sb' }
+  | { readonly kind: 'stuck'; readonly backlog: NorthdBacklog };
 
 export interface FaultyNorthd {
   readonly node: string;
@@ -58,9 +58,9 @@ export interface NorthdJudgement {
   readonly part: NeededPart;
   /** The node losses after which no northd would reach a database. */
   readonly predictions: readonly FailoverPrediction[];
-  readonly faulty: readonly FaultyNorthd[];
+  readonly faultyInstances: readonly FaultyNorthd[];
   /** The nodes of the standbys, if no standby has got the Southbound lock for a long time. Otherwise empty. */
-  readonly waiting: readonly string[];
+  readonly waitingNodes: readonly string[];
 }
 
 /**
@@ -94,8 +94,8 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
       working.push(instance);
       continue;
     }
-    if (fault.is === 'stopped' && !isExpected) continue;
-    const isBacklog = fault.is === 'stuck';
+    if (fault.kind === 'stopped' && !isExpected) continue;
+    const isBacklog = fault.kind === 'stuck';
     const hasPersisted = isDue(
       `${node} ${getDebounceKey(fault)}`,
       getDebounceKind(fault, hasRun),
@@ -107,7 +107,7 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
       isSettled = false;
       // northd recovers from these faults by itself, e.g. after an election, so it counts as working until they
       // persist.
-      if (hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.is)) working.push(instance);
+      if (hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.kind)) working.push(instance);
       else isUndecided = true;
     }
   }
@@ -115,13 +115,13 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
   const hasNoActive = isSettled && !isUndecided && standbys.length > 0 && standbys.length === working.length;
   // An active northd that is stuck keeps the lock, so no standby can take over.
   const isBlocked =
-    hasNoActive && (faulty.some(({ fault }) => fault.is === 'stuck') || isDue('lock', 'stalled', standbys));
+    hasNoActive && (faulty.some(({ fault }) => fault.kind === 'stuck') || isDue('lock', 'stalled', standbys));
   const workingNodes = isBlocked ? [] : working.map(({ node }) => node);
   const why = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
   const expectedCount = instances.filter(({ isExpected }) => isExpected).length;
   const canPredict = !isUndecided && workingNodes.length > 0;
   const hasSpareInstance = workingNodes.length >= 2;
-  const isWaitingForLock = isBlocked && faulty.every(({ fault }) => fault.is !== 'stuck');
+  const isWaitingForLock = isBlocked && faulty.every(({ fault }) => fault.kind !== 'stuck');
   return {
     part: {
       name: 'northd',
@@ -136,8 +136,8 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
           ...predictLockTakeovers(inputs, faulty),
         ]
       : [],
-    faulty,
-    waiting: isWaitingForLock ? standbys.map(({ node }) => node) : [],
+    faultyInstances: faulty,
+    waitingNodes: isWaitingForLock ? standbys.map(({ node }) => node) : [],
   };
 }
 
@@ -145,21 +145,21 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
  * Returns why one northd does not work, or null. Its connections are only judged while clients can use both databases.
  */
 function findFault(
-  { reaches }: NorthdFacts,
+  { remoteNodes }: NorthdFacts,
   state: NorthdStatus | UnresponsiveReason,
   { databases, backlog }: NorthdInputs,
   canConnect: boolean,
 ): NorthdFault | null {
-  if (typeof state === 'string') return { is: state };
-  if (state.role === 'paused') return { is: 'paused' };
+  if (typeof state === 'string') return { kind: state };
+  if (state.role === 'paused') return { kind: 'paused' };
   if (!canConnect) return null;
   const isKnownToLackLeader = (id: 'nb' | 'sb') =>
-    reaches[id]?.includes(getQuorum(databases[id]).leader ?? '') === false;
+    remoteNodes[id]?.includes(getQuorum(databases[id]).leader ?? '') === false;
   const misdirectedId = databaseIds.find(isKnownToLackLeader);
-  if (misdirectedId !== undefined) return { is: 'misdirected', from: misdirectedId };
+  if (misdirectedId !== undefined) return { kind: 'misdirected', from: misdirectedId };
   const disconnectedId = databaseIds.find((id) => !state.connected[id]);
-  if (disconnectedId !== undefined) return { is: 'disconnected', from: disconnectedId };
-  return state.role === 'active' && backlog !== null ? { is: 'stuck', backlog } : null;
+  if (disconnectedId !== undefined) return { kind: 'disconnected', from: disconnectedId };
+  return state.role === 'active' && backlog !== null ? { kind: 'stuck', backlog } : null;
 }
 
 /**
@@ -167,24 +167,24 @@ function findFault(
  * crashing is sometimes found stopped.
  */
 const getDebounceKey = (fault: NorthdFault) => {
-  if (fault.is === 'stuck') return fault.backlog.key;
-  return fault.is === 'failing' ? 'stopped' : fault.is;
+  if (fault.kind === 'stuck') return fault.backlog.key;
+  return fault.kind === 'failing' ? 'stopped' : fault.kind;
 };
 
 /**
  * Selects the entry of `debounceMs` (daemons/delays.ts) that says how long a fault must persist before it is reported.
  */
-function getDebounceKind({ is }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
-  if (is === 'paused' || is === 'frozen') return 'certain';
-  if (is === 'stopped') return hasRun ? 'ended' : 'absent';
-  if (is === 'misdirected') return 'ended';
-  if (is === 'stuck') return 'stalled';
-  if (is === 'failing') return 'absent';
-  return is === 'silent' ? 'busy' : 'slow';
+function getDebounceKind({ kind }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
+  if (kind === 'paused' || kind === 'frozen') return 'certain';
+  if (kind === 'stopped') return hasRun ? 'ended' : 'absent';
+  if (kind === 'misdirected') return 'ended';
+  if (kind === 'stuck') return 'stalled';
+  if (kind === 'failing') return 'absent';
+  return kind === 'silent' ? 'busy' : 'slow';
 }
 
 function describeFault(fault: NorthdFault, databases: NorthdInputs['databases']): string {
-  switch (fault.is) {
+  switch (fault.kind) {
     case 'paused':
       return 'is paused';
     case 'misdirected':
@@ -197,7 +197,7 @@ function describeFault(fault: NorthdFault, databases: NorthdInputs['databases'])
     case 'failing':
     case 'frozen':
     case 'silent':
-      return unresponsiveReasonTexts[fault.is];
+      return unresponsiveReasonTexts[fault.kind];
   }
 }
 
@@ -223,8 +223,8 @@ function predictSingleRemoteFailures(
   if (!hasVotes(databases.nb)) return [];
   return getQuorum(databases.nb).voting.flatMap((lost) => {
     // A northd whose remotes are unknown is assumed to reach another server.
-    const survivesLoss = ({ node, reaches }: NorthdFacts) =>
-      node !== lost && databaseIds.every((id) => reaches[id]?.some((server) => server !== lost) !== false);
+    const survivesLoss = ({ node, remoteNodes }: NorthdFacts) =>
+      node !== lost && databaseIds.every((id) => remoteNodes[id]?.some((server) => server !== lost) !== false);
     return working.some(survivesLoss) ? [] : [{ without: [lost], fails: `ovn-northd only has the address of ${lost}` }];
   });
 }

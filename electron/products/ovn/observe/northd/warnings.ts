@@ -36,7 +36,7 @@ export interface NorthdContext {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly setup: NorthdSetup;
-  readonly find: FindQuote;
+  readonly findQuote: FindQuote;
   /**
    * Returns the addresses of all servers of a database. Set if northd reads them from the settings of Open vSwitch when
    * it starts.
@@ -48,16 +48,16 @@ const outageEffectText = 'Changes in OVN NB do not reach OVN SB.';
 
 /** Returns one warning for each node on which ovn-northd does not work, and one more if no standby takes over. */
 export function listNorthdWarnings(
-  { part, faulty, waiting }: NorthdJudgement,
+  { part, faultyInstances, waitingNodes }: NorthdJudgement,
   context: NorthdContext,
 ): readonly Warning[] {
   // `part.nodes` are the nodes on which northd works, and `part.asking` is true while that is not known yet.
   const isDownEverywhere = part.nodes.length === 0 && part.asking !== true;
-  const isStoppedEverywhere = isDownEverywhere && faulty.every(({ fault }) => fault.is === 'stopped');
-  const nodeWarnings = faulty.map((faultyNorthd): Warning => {
+  const isStoppedEverywhere = isDownEverywhere && faultyInstances.every(({ fault }) => fault.kind === 'stopped');
+  const nodeWarnings = faultyInstances.map((faultyNorthd): Warning => {
     const { node, fault, description } = faultyNorthd;
     let detail = '.';
-    if (fault.is === 'stuck') detail = `: ${fault.backlog.description}.`;
+    if (fault.kind === 'stuck') detail = `: ${fault.backlog.description}.`;
     else if (isDownEverywhere) detail = `. ${outageEffectText}`;
     return {
       code: isStoppedEverywhere ? 'northd/absent' : 'northd/not-working',
@@ -65,14 +65,14 @@ export function listNorthdWarnings(
       ...suggestRepair(faultyNorthd, context),
       node,
       // An empty `peers` list leaves the warning out while the node's link to a leader is cut, which explains it.
-      ...(fault.is === 'disconnected' || fault.is === 'stuck' ? { peers: [] } : {}),
+      ...(fault.kind === 'disconnected' || fault.kind === 'stuck' ? { peers: [] } : {}),
       database: 'nb',
     };
   });
-  // `waiting` lists the standbys, if none of them has got the Southbound lock for a long time.
-  if (waiting.length === 0) return nodeWarnings;
-  const message = `No ovn-northd is active: on ${formatList(waiting)} it waits for the lock in OVN SB, which another client holds. ${outageEffectText}`;
-  const possibleLockHolder = faulty.find(({ fault }) => fault.is === 'frozen' || fault.is === 'silent');
+  // `waitingNodes` lists the standbys, if none of them has got the Southbound lock for a long time.
+  if (waitingNodes.length === 0) return nodeWarnings;
+  const message = `No ovn-northd is active: on ${formatList(waitingNodes)} it waits for the lock in OVN SB, which another client holds. ${outageEffectText}`;
+  const possibleLockHolder = faultyInstances.find(({ fault }) => fault.kind === 'frozen' || fault.kind === 'silent');
   const advice =
     possibleLockHolder === undefined
       ? unknownCause()
@@ -81,10 +81,13 @@ export function listNorthdWarnings(
 }
 
 /** Returns the advice for one faulty northd: a repair if one is known, otherwise a quote from its log. */
-function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, getCorrectRemotes }: NorthdContext): Advice {
-  const quote = (patterns: readonly RegExp[]) => find(node, setup.log, patterns);
+function suggestRepair(
+  { node, fault }: FaultyNorthd,
+  { lab, setup, findQuote, getCorrectRemotes }: NorthdContext,
+): Advice {
+  const quote = (patterns: readonly RegExp[]) => findQuote(node, setup.log, patterns);
   const isStartedByUser = setup.startedBy === 'user';
-  switch (fault.is) {
+  switch (fault.kind) {
     case 'paused':
       return advise(lab, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-northd resume' });
     case 'misdirected': {
@@ -106,8 +109,8 @@ function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, getCor
     case 'failing':
     case 'frozen':
     case 'silent':
-      if (fault.is === 'stopped' && isStartedByUser) return advise(lab, '', actionRemedy('start-northd'));
-      return adviseUnresponsiveDaemon({ lab, node, daemon: northdDaemon(setup), quote }, fault.is);
+      if (fault.kind === 'stopped' && isStartedByUser) return advise(lab, '', actionRemedy('start-northd'));
+      return adviseUnresponsiveDaemon({ lab, node, daemon: northdDaemon(setup), findQuote: quote }, fault.kind);
   }
 }
 

@@ -58,7 +58,7 @@ export class NorthdWatch implements ObserverPart {
     private readonly lab: ObservedLab,
     private readonly ovn: OvnSources,
   ) {
-    this.#sources = lab.sources(
+    this.#sources = lab.openSources(
       (options) => new NorthdSource(options, northdDaemon(ovn.northd)),
       ({ node }) => ovn.isClient?.(node) !== true,
     );
@@ -71,11 +71,11 @@ export class NorthdWatch implements ObserverPart {
 
   /** Whether northd has a process on this node. */
   isRunning(node: string): boolean {
-    return this.#sources.of(node)?.runs === true;
+    return this.#sources.get(node)?.runs === true;
   }
 
   getVersion(node: string): string | null {
-    return this.#sources.of(node)?.version ?? null;
+    return this.#sources.get(node)?.version ?? null;
   }
 
   /**
@@ -125,13 +125,13 @@ export class NorthdWatch implements ObserverPart {
     // ones.
     const getCorrectRemotes = (id: 'nb' | 'sb') =>
       clients?.usesOvnNb === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
-    const hasNeverRun = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
+    const hasNeverRun = ({ node }: Warning) => this.#sources.get(node ?? '')?.hasRun === false;
     return {
       databases: databases.map((one) => (one === nb ? northboundWithNorthd : one)),
       warnings: listNorthdWarnings(judgement, {
         lab: this.lab.request.name,
         setup,
-        find,
+        findQuote: find,
         getCorrectRemotes,
       }).map((warning) => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning)),
     };
@@ -158,7 +158,7 @@ export class NorthdWatch implements ObserverPart {
     const runsOnEveryMember = this.ovn.northd.startedBy === 'runit';
     return nodes.all.flatMap((foundNode): readonly NorthdFacts[] => {
       const { node, since, timeoutFactor = 1 } = foundNode;
-      const source = this.#sources.of(node);
+      const source = this.#sources.get(node);
       if (source === undefined || foundNode.state !== 'running' || this.#isCut(foundNode)) return [];
       const { state, hasRun } = source;
       const resolveServers = (id: 'nb' | 'sb') => {
@@ -181,7 +181,7 @@ export class NorthdWatch implements ObserverPart {
           state,
           hasRun,
           isExpected,
-          reaches: { nb: resolveServers('nb'), sb: resolveServers('sb') },
+          remoteNodes: { nb: resolveServers('nb'), sb: resolveServers('sb') },
         },
       ];
     });

@@ -25,7 +25,7 @@ export interface ObservedOvnDatabase extends DatabaseInfo {
    * The path of a file that exists until the server is started for the first time. Until then, the database file
    * belongs to a future member.
    */
-  readonly unstarted?: string;
+  readonly unstartedMarkerPath?: string;
   /** A path on the same file system as the database file, for checking free space if `file` is omitted. */
   readonly disk?: string;
   /** The runit service of a server in a cluster, and the product's command that starts it. */

@@ -60,14 +60,14 @@ export class ServerFiles {
   }
 
   /**
-   * Reads the log, the database file, and the marker file that exists until the server's first start. Each is null if it
-   * does not exist. While the marker exists, no server has used the database file.
+   * Reads the log, the database file, and the marker file that exists until the server's first start. Each is null if
+   * it does not exist. While the marker exists, no server has used the database file.
    */
   async #read(): Promise<void> {
-    const { file, log, unstarted } = this.database;
+    const { file, log, unstartedMarkerPath } = this.database;
     const [lines, contents, unstartedMarker] = await Promise.all([
       log === undefined ? null : readLastLogLines(this.sockets, this.node, ovsLogFile(log)),
-      ...[file, unstarted].map((path) => (path === undefined ? null : readNodeFileTail(this.sockets, path))),
+      ...[file, unstartedMarkerPath].map((path) => (path === undefined ? null : readNodeFileTail(this.sockets, path))),
     ]);
     this.#reading = false;
     this.#readAt = this.now();

@@ -31,7 +31,7 @@ test.each(['Input/output error', 'No space left on device'])('finds a sync that 
 
 test.each(['Invalid argument', 'Bad file descriptor'])('a sync that failed with "%s" is no disk fault', (reason) => {
   expect(errorIn(opened + syncFailed(reason))).toBeNull();
-  expect(errorIn(opened + full + syncFailed(reason))?.of).toBe('write');
+  expect(errorIn(opened + full + syncFailed(reason))?.operation).toBe('write');
 });
 
 test('finds why a server does not start', () => {
@@ -43,14 +43,14 @@ test('finds why a server does not start', () => {
 
 test('a server that is restarted again and again still fails for the same reason, even if its last start has not logged anything yet', () => {
   const [first = ''] = opened.split('\n');
-  expect(errorIn(`${opened}${damaged}${first}\n`)?.of).toBe('open');
+  expect(errorIn(`${opened}${damaged}${first}\n`)?.operation).toBe('open');
 });
 
 test('a compaction repairs what could not be written before', () => {
   const compacted =
     '2026-12-20T21:49:36.145Z|00041|ovsdb_server|INFO|compacting OVN_Northbound database by user request\n';
   expect(errorIn(opened + full + compacted)).toBeNull();
-  expect(errorIn(opened + full + compacted + full)?.of).toBe('write');
+  expect(errorIn(opened + full + compacted + full)?.operation).toBe('write');
 });
 
 test('the errors of an earlier process do not count', () => {

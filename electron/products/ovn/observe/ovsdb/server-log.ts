@@ -8,7 +8,7 @@ export interface LoggedError {
    * The operation that failed. `write`: an entry could not be written. `sync`: it could not be synced. `open`: the
    * database could not be opened, so the server does not start.
    */
-  readonly of: 'write' | 'sync' | 'open';
+  readonly operation: 'write' | 'sync' | 'open';
   /** The reason that the server gives, e.g. `No space left on device`. */
   readonly reason: string;
   readonly quote: Quote;
@@ -40,7 +40,7 @@ export function findOvsdbLogError(log: readonly LogLine[]): LoggedError | null {
     if (line.text.includes('|ovsdb_server|INFO|compacting ')) return null;
     for (const { of, line: pattern } of errors) {
       const reason = pattern.exec(line.text)?.[1];
-      if (reason !== undefined) return { of, reason, quote: quoteLogLine(line) };
+      if (reason !== undefined) return { operation: of, reason, quote: quoteLogLine(line) };
     }
   }
   return null;

@@ -132,5 +132,5 @@ test('a server that has left its cluster responds, and nobody waits for its row'
   await server.answer('monitor_cond', {});
   await server.answer('cluster/status', null, 'unknown cluster');
   await vi.advanceTimersByTimeAsync(200);
-  expect([source.answers, source.left, source.settled, source.monitors]).toEqual([true, true, true, null]);
+  expect([source.answers, source.hasLeftCluster, source.settled, source.monitors]).toEqual([true, true, true, null]);
 });

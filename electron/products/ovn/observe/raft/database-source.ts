@@ -123,7 +123,7 @@ export class DatabaseSource {
   }
 
   /** Whether the server reports that it is not a member of any cluster (`unknown cluster`). */
-  get left(): boolean {
+  get hasLeftCluster(): boolean {
     return this.#hasLeftCluster;
   }
 
@@ -225,8 +225,8 @@ export class DatabaseSource {
   }
 
   /**
-   * Reads `cluster/status`, and reports what has changed. The error `unknown cluster` means that the server has left its
-   * cluster. After any other failed request, the previous status stays.
+   * Reads `cluster/status`, and reports what has changed. The error `unknown cluster` means that the server has left
+   * its cluster. After any other failed request, the previous status stays.
    */
   async #pollStatus(session: JsonRpcSession): Promise<void> {
     const row = this.#pendingRow === null ? this.#row : this.#pendingRow.row;

@@ -71,7 +71,7 @@ export class RaftDatabaseWatch {
         database,
         now,
         onChange: (change) => {
-          if (this.#sources.of(node.name) === source) this.#changed(change);
+          if (this.#sources.get(node.name) === source) this.#changed(change);
         },
       });
       return source;
@@ -106,9 +106,9 @@ export class RaftDatabaseWatch {
     const { database } = this;
     const { id, short } = database;
     return this.view().replicas.flatMap(({ node, answers, impaired }): readonly Warning[] => {
-      const error = this.#sources.of(node)?.files.error;
+      const error = this.#sources.get(node)?.files.error;
       if (!answers || impaired !== undefined) return [];
-      if (error?.of === 'write') {
+      if (error?.operation === 'write') {
         const message = `The database file of ${short} on ${node} is incomplete, because a write failed. This server still works, but cannot start again.`;
         const advice = adviseCompaction(`Free disk space on ${node} if it is still full.`, node, database);
         return [{ code: 'replica/lost-entries', message, ...advice, quote: error.quote, node, database: id }];
@@ -178,7 +178,7 @@ export class RaftDatabaseWatch {
       // A server's response to the observer shows whether it hangs, or only cannot reach the leader.
       if (this.#isSuspectedHung(source)) void source.poll();
       // Only the log shows that a file has been rewritten after a failed write.
-      const hasFailedWrite = source.status?.status === 'failed' || source.files.error?.of === 'write';
+      const hasFailedWrite = source.status?.status === 'failed' || source.files.error?.operation === 'write';
       if (hasFailedWrite || this.#getProblem(source) !== null) source.files.refresh();
     }
   }
@@ -250,7 +250,7 @@ export class RaftDatabaseWatch {
       const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
       // For a node that is in no cluster, the source is ignored, because its values belong to a cluster that the node
       // has left.
-      const source = isUnjoined ? undefined : this.#sources.of(node.name);
+      const source = isUnjoined ? undefined : this.#sources.get(node.name);
       const isHung = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !isHung;
       // The id `cluster` is the product's own database, to which the service `central` does not apply.
@@ -281,7 +281,7 @@ export class RaftDatabaseWatch {
                 isDiskFull: source.row?.model === 'clustered' && surroundings.isDiskFull(node.name, this.database),
               })
             : null,
-        left: source?.left ?? false,
+        hasLeftCluster: source?.hasLeftCluster ?? false,
         // The roles in the product's list of members apply to the product's own database, not to OVN's.
         memberRole: this.database.id === 'cluster' ? surroundings.memberRole(node.name) : null,
         nodeAt: (address) => surroundings.nodeAt(address),

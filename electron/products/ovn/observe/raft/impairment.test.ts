@@ -13,9 +13,9 @@ const healthy: ServerProblems = {
   isDiskFull: false,
 };
 const quote = { node: 'node-2', text: 'the line' };
-const full = { of: 'write', reason: 'No space left on device', quote } as const;
+const full = { operation: 'write', reason: 'No space left on device', quote } as const;
 const damaged = {
-  of: 'open',
+  operation: 'open',
   reason: 'error reading record 38 from OVN_Northbound log: record 38 with index 32 skips past expected index 20',
   quote,
 } as const;
@@ -44,14 +44,14 @@ test.each([
   ['it does not respond', { answers: false }, null],
   [
     'a sync has failed',
-    { problem: 'unreachable', error: { of: 'sync', reason: 'Input/output error', quote } },
+    { problem: 'unreachable', error: { operation: 'sync', reason: 'Input/output error', quote } },
     'node-2 could not sync its file of OVN NB, and has stopped answering the leader',
   ],
   [
     'its file is gone',
     {
       answers: false,
-      error: { of: 'open', reason: 'I/O error: /nb.db: open failed (No such file or directory)', quote },
+      error: { operation: 'open', reason: 'I/O error: /nb.db: open failed (No such file or directory)', quote },
     },
     'OVN NB does not start on node-2, because its file is missing',
   ],
@@ -65,8 +65,8 @@ test.each([
 });
 
 test.each([
-  [{ answers: false, error: { of: 'open', reason: 'open failed (Permission denied)', quote } }],
-  [{ status: 'failed', error: { of: 'write', reason: 'Input/output error', quote } }],
+  [{ answers: false, error: { operation: 'open', reason: 'open failed (Permission denied)', quote } }],
+  [{ status: 'failed', error: { operation: 'write', reason: 'Input/output error', quote } }],
 ] as const)('an error that is not recognised is quoted, and gets no repair: %j', (more) => {
   const { fix, remedies, quote: shown } = diagnoseRaftImpairment({ ...healthy, ...more }) ?? {};
   expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);

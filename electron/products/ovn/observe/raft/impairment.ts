@@ -35,8 +35,8 @@ export interface ServerProblems {
 export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | null {
   const { node, database, leader, answers, status, problem, error, isDiskFull } = problems;
   const { short } = database;
-  if (!answers) return error?.of === 'open' ? cannotStart(problems, error) : null;
-  const writeError = error?.of === 'write' ? error : null;
+  if (!answers) return error?.operation === 'open' ? cannotStart(problems, error) : null;
+  const writeError = error?.operation === 'write' ? error : null;
   const isOutOfSpace = isDiskFull || writeError?.reason === noSpaceReason;
   const cannotWrite = (adviceIfFull: Advice): Impairment => ({
     cause: 'cannot-write',
@@ -53,7 +53,7 @@ export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | n
   if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
   if (writeError !== null || isDiskFull)
     return cannotWrite(adviseCompaction(`Free disk space on ${node}.`, node, database));
-  if (error?.of === 'sync') return cannotSync(problems, error);
+  if (error?.operation === 'sync') return cannotSync(problems, error);
   return problem === 'unreachable'
     ? {
         cause: 'unreachable',

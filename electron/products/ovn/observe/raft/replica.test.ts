@@ -31,7 +31,7 @@ const facts = (more: Partial<RaftReplicaFacts> = {}): RaftReplicaFacts => ({
   status: status('nb-follower'),
   isExpected: null,
   impaired: null,
-  left: false,
+  hasLeftCluster: false,
   memberRole: null,
   nodeAt: (address) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`,
   ...more,
@@ -86,7 +86,7 @@ describe('replicaOf', () => {
     ['joining', { answers: false, absent: true, row: null, memberRole: 'PENDING' }],
     ['standby', { row: row({ model: 'relay', serverId: null }), status: null }],
     ['joining', { row: row({ connected: false, index: null }), status: null }],
-    ['none', { left: true, status: null }],
+    ['none', { hasLeftCluster: true, status: null }],
     ['unknown', { state: 'created', answers: false, row: null }],
   ] as const)('is %s when %j', (kind, more) => {
     expect(buildRaftReplica(facts(more)).kind).toBe(kind);
@@ -113,7 +113,7 @@ describe('replicaOf', () => {
       votes: false,
       role: 'stand-by',
     });
-    expect(buildRaftReplica(facts({ left: true, status: null }))).toMatchObject({
+    expect(buildRaftReplica(facts({ hasLeftCluster: true, status: null }))).toMatchObject({
       votes: null,
       status: 'not in the cluster',
     });

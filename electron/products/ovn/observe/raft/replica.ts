@@ -31,7 +31,7 @@ export interface RaftReplicaFacts {
   readonly isExpected: boolean | null;
   readonly impaired: Impairment | null;
   /** Whether the server reports `unknown cluster`, i.e. has left its cluster. */
-  readonly left: boolean;
+  readonly hasLeftCluster: boolean;
   /** The node's role in the product's list of members, e.g. `spare`. Null if there is no list. */
   readonly memberRole: string | null;
   /** Returns the lab's node that has this Raft address. */
@@ -51,14 +51,14 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
     return servers.find((server) => server.id === id)?.node ?? null;
   };
   // Without a replica, the fields that come from the row are null.
-  const hasReplica = row !== null && !facts.left;
+  const hasReplica = row !== null && !facts.hasLeftCluster;
   const address = status?.address ?? null;
   const isCut = address !== null && facts.detached.includes(parseRaftHost(address));
   return {
     node,
     kind: getKind(facts),
     role: getRole(facts),
-    status: facts.left ? 'not in the cluster' : (status?.status ?? null),
+    status: facts.hasLeftCluster ? 'not in the cluster' : (status?.status ?? null),
     connected: hasReplica ? row.connected : null,
     leads: hasReplica ? row.leads : null,
     votes: hasReplica ? row.model === 'clustered' && !isJoining(facts) : null,
@@ -95,9 +95,9 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
  * Returns the role as OVSDB prints it. If the row of `_Server` contradicts the status, the row wins because it is
  * newer. OVSDB calls the server of a stand-by member a `relay`. It is returned as `stand-by`, the product's own term.
  */
-function getRole({ row, status, answers, left, memberRole }: RaftReplicaFacts): string | null {
+function getRole({ row, status, answers, hasLeftCluster, memberRole }: RaftReplicaFacts): string | null {
   // A server without a replica has no role. If it does not respond, its role in the list of members is shown.
-  if (row === null || left) return answers ? null : memberRole;
+  if (row === null || hasLeftCluster) return answers ? null : memberRole;
   if (row.model === 'relay') return 'stand-by';
   if (row.model !== 'clustered') return row.model;
   if (row.leads) return 'leader';
@@ -110,7 +110,7 @@ function getRole({ row, status, answers, left, memberRole }: RaftReplicaFacts): 
  * otherwise by the server's role. The kind `none` means that the node has no replica.
  */
 function getKind(facts: RaftReplicaFacts): ReplicaKind {
-  const { state, answers, absent, nodeAnswers, row, status, left, memberRole, isExpected } = facts;
+  const { state, answers, absent, nodeAnswers, row, status, hasLeftCluster, memberRole, isExpected } = facts;
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running') return 'unknown';
@@ -120,9 +120,9 @@ function getKind(facts: RaftReplicaFacts): ReplicaKind {
     if (memberRole === 'spare') return 'spare';
     if (memberRole === 'PENDING') return 'joining';
     const neverHadServer = row === null && isExpected !== true;
-    return neverHadServer || left ? 'none' : 'stopped';
+    return neverHadServer || hasLeftCluster ? 'none' : 'stopped';
   }
-  if (row === null || left) return 'none';
+  if (row === null || hasLeftCluster) return 'none';
   if (row.model !== 'clustered') return 'standby';
   if (row.leads) return 'leader';
   if (isJoining(facts)) return 'joining';

@@ -89,7 +89,7 @@ function recorded(answers: Readonly<Record<string, string>>): DatabaseView {
       lastAnswerAt: 1,
       isExpected: true,
       impaired: null,
-      left: false,
+      hasLeftCluster: false,
       memberRole: null,
     });
   });

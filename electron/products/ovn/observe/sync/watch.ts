@@ -73,7 +73,7 @@ export class SyncWatch {
         database,
         now,
         onChange: (change) => {
-          if (this.#sources.of(node.name) === source) this.#changed(change);
+          if (this.#sources.get(node.name) === source) this.#changed(change);
         },
       });
       return source;
@@ -155,7 +155,7 @@ export class SyncWatch {
   }
 
   #rows(node: string): OvsdbRowDigests | null {
-    return this.#contents.of(node)?.rows ?? null;
+    return this.#contents.get(node)?.rows ?? null;
   }
 
   /**
@@ -252,7 +252,7 @@ export class SyncWatch {
    */
   #checkWrites(): void {
     for (const { id, name, state } of this.#sources.nodes) {
-      const { status, answers } = this.#sources.of(name) ?? {};
+      const { status, answers } = this.#sources.get(name) ?? {};
       if (state !== 'running' || answers !== true || status?.state !== 'active') continue;
       const { sockets, now } = this.options;
       const detector =
@@ -273,7 +273,7 @@ export class SyncWatch {
       const lagState = this.#lagByNode.get(node.name);
       const replica = buildSyncReplica({
         node,
-        source: this.#sources.of(node.name) ?? null,
+        source: this.#sources.get(node.name) ?? null,
         asking: this.asking(node.name),
         behind: lagState?.rows ?? null,
         nodeAt,

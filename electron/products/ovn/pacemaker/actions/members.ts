@@ -61,5 +61,5 @@ export function waitForEffectStep(
   tells: (view: LabView) => string,
 ): StepOf<'wait'> {
   const script = [on(executingNode, 'crm_resource', '--wait', '--timeout=90')];
-  return { kind: 'wait', id: 'settled', title, timeout: settleTimeoutMs, unmet, tells, script };
+  return { kind: 'wait', id: 'settled', title, timeout: settleTimeoutMs, unmet, describeResult: tells, script };
 }

@@ -15,7 +15,7 @@ import { getDemoPortName } from '../../workloads/demo-ports.ts';
 export const pacemakerRecoverAction = recoverQuorumAction({
   comparedByFiles: ['nb'],
   disposableDatabases: ['corosync', 'sb'],
-  copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
+  createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, request, subnets }, lostNodes) => {
     const settings = getPacemakerSettings(request);
     // Only nodes that are still members can be removed with pcs. Without a view, all count as members.
@@ -25,7 +25,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
       commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]], {
         timeout: 60_000,
         // The command is retried, because Corosync still counts the lost nodes until its token has timed out.
-        busy: (output) => output.includes('CS_ERR_INVALID_PARAM'),
+        isTemporaryRefusal: (output) => output.includes('CS_ERR_INVALID_PARAM'),
       }),
       commandsStep(
         'remove',
@@ -38,7 +38,7 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         ],
         { timeout: 180_000 },
       ),
-      ...(settings.balanced
+      ...(settings.hasLoadBalancer
         ? [configureHaproxyStep('Remove them from HAProxy', [node], subnets as OvnSubnets, settings, { reload: true })]
         : []),
       {

@@ -148,7 +148,7 @@ it('quotes what the scheduler says about the cause, and not what it says about e
 
 describe('without a forecast that explains it', () => {
   it('advises nothing for an unknown cause, and waits whether it lasts', async () => {
-    const losses = [{ without: ['node-2'], obstacle: { would: 'promote no server', repairs: null } }];
+    const losses = [{ lostNodes: ['node-2'], obstacle: { predictedAction: 'promote no server', repairs: null } }];
     const outlook = { forecast: { ...(await forecastRecordedCase('healthy')), losses }, failure: null };
     expect(warningsOf(outlook)).toEqual([]);
     expect(warningsOf(outlook, 5000)).toEqual([

@@ -7,7 +7,7 @@ import { PacemakerScheduler, type SchedulerOutcome } from './scheduler.ts';
 /** Why clients could not write in a simulated state of the cluster. */
 export interface FailoverObstacle {
   /** What Pacemaker would do, as a phrase that follows "Pacemaker would", e.g. `promote no server`. */
-  readonly would: string;
+  readonly predictedAction: string;
   /**
    * A minimal set of repairs with which the same simulation succeeds. Empty if nothing has to be changed, because a
    * server only has to start. Null if the cause is not known.
@@ -19,7 +19,7 @@ export interface FailoverObstacle {
 
 /** What would happen if the nodes in `without` failed. It has either `active` or `obstacle`. */
 export interface SimulatedLoss {
-  readonly without: readonly string[];
+  readonly lostNodes: readonly string[];
   /** The promoted node afterwards. Null if several have the same score. */
   readonly active?: string | null;
   readonly obstacle?: FailoverObstacle;
@@ -33,7 +33,7 @@ export interface FailoverForecast {
   /** The promoted node in that state. Null if clients could not write. */
   readonly active: string | null;
   /** Why Pacemaker will not restore writes. Null if clients can write, or if Pacemaker is about to restore them. */
-  readonly stuck: FailoverObstacle | null;
+  readonly currentObstacle: FailoverObstacle | null;
   /**
    * The simulated losses: each online node alone, and the active one together with its successors. Empty if none is
    * active.
@@ -86,17 +86,20 @@ export async function forecastFailovers({ runQuery, node, mon, resource }: Forec
   const simulateLoss = async (nodes: readonly string[]): Promise<SimulatedLoss> => {
     const without = nodes.toSorted();
     const outcome = await scheduler.simulateFailure(without);
-    if (outcome.works) return { without, active: outcome.isTie ? null : outcome.active };
+    if (outcome.works) return { lostNodes: without, active: outcome.isTie ? null : outcome.active };
     return {
-      without,
-      obstacle: { would: outcome.would, ...(await findCause(scheduler, without, ({ works }) => works)) },
+      lostNodes: without,
+      obstacle: {
+        predictedAction: outcome.predictedAction,
+        ...(await findCause(scheduler, without, ({ works }) => works)),
+      },
     };
   };
   if (!('active' in currentOutcome))
     return {
       ...commonFields,
       active: null,
-      stuck: (await simulateLoss([])).obstacle ?? null,
+      currentObstacle: (await simulateLoss([])).obstacle ?? null,
       losses: [],
       passedOver: [],
     };
@@ -114,10 +117,10 @@ export async function forecastFailovers({ runQuery, node, mon, resource }: Forec
   const backups = online.filter((one) => one !== active);
   // A backup has an obstacle if Pacemaker would run no server on it, or would not promote it even as the last node.
   const findObstacle = async (backup: string): Promise<FailoverObstacle | undefined> => {
-    const runsServerOnBackup = ({ serving }: SchedulerOutcome) => serving.includes(backup);
+    const runsServerOnBackup = ({ servingNodes }: SchedulerOutcome) => servingNodes.includes(backup);
     const hasServer = mon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
     if (!hasServer && !runsServerOnBackup(await scheduler.simulateFailure([])))
-      return { would: 'run no server there', ...(await findCause(scheduler, [], runsServerOnBackup)) };
+      return { predictedAction: 'run no server there', ...(await findCause(scheduler, [], runsServerOnBackup)) };
     return succession.includes(backup)
       ? undefined
       : (await simulateLoss(online.filter((one) => one !== backup))).obstacle;
@@ -127,7 +130,7 @@ export async function forecastFailovers({ runQuery, node, mon, resource }: Forec
     const obstacle = obstacles[index];
     return obstacle === undefined ? [] : [{ node: backup, obstacle }];
   });
-  return { ...commonFields, active, stuck: null, losses, passedOver };
+  return { ...commonFields, active, currentObstacle: null, losses, passedOver };
 }
 
 /**
@@ -139,7 +142,7 @@ async function findCause(
   scheduler: PacemakerScheduler,
   without: readonly string[],
   isExpected: (outcome: SchedulerOutcome) => boolean,
-): Promise<Omit<FailoverObstacle, 'would'>> {
+): Promise<Omit<FailoverObstacle, 'predictedAction'>> {
   const { quotes } = await scheduler.simulateFailure(without);
   const firstQuoteField = ([quote]: readonly Quote[]) => (quote === undefined ? {} : { quote });
   const areSufficient = async (repairs: readonly ConfigurationRepair[]) =>

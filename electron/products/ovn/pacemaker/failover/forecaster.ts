@@ -56,7 +56,7 @@ export class FailoverForecaster implements ObserverPart {
   readonly #closing = new AbortController();
 
   constructor(
-    private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'sockets' | 'now' | 'changed'>,
+    private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'sockets' | 'now' | 'reportChange'>,
     private readonly resource: string,
   ) {}
 
@@ -131,7 +131,7 @@ export class FailoverForecaster implements ObserverPart {
     this.#simulatedDigest = mon.digest;
     if (this.waiting) this.#schedule();
     else if (repeatAfterMs !== null) this.#attemptAfter(repeatAfterMs);
-    if (!this.#closing.signal.aborted) this.lab.changed();
+    if (!this.#closing.signal.aborted) this.lab.reportChange();
   }
 
   /**

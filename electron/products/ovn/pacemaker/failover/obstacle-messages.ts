@@ -28,9 +28,9 @@ export const adviseObstacleRemoval = ({ repairs, quote }: FailoverObstacle): Adv
 });
 
 /** Describes what Pacemaker would do and why, e.g. `Pacemaker would promote no server: node-3 is in standby`. */
-export function describeFailoverObstacle({ would, repairs }: FailoverObstacle): string {
+export function describeFailoverObstacle({ predictedAction, repairs }: FailoverObstacle): string {
   const causes = repairs === null || repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
-  return `Pacemaker would ${would}${causes}`;
+  return `Pacemaker would ${predictedAction}${causes}`;
 }
 
 /**
@@ -43,7 +43,7 @@ export function describeBlockedTakeover(node: string, obstacle: FailoverObstacle
   if (repairs === null) return `${node} cannot take over: ${describeFailoverObstacle(obstacle)}`;
   // If the first cause is about this node, say "it is in standby" instead of repeating the node's name.
   const rewordedRepairs = repairs.map((one, index) =>
-    index === 0 && one.subject?.node === node ? { ...one, cause: `it ${one.subject.says}` } : one,
+    index === 0 && one.subject?.node === node ? { ...one, cause: `it ${one.subject.phrase}` } : one,
   );
   return `${node} cannot take over: ${formatRepairCauses(rewordedRepairs)}`;
 }

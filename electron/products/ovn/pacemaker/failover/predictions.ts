@@ -26,9 +26,9 @@ export function addFailoverPredictions(database: DatabaseView, { forecast, failu
       predictions: [{ without: [leader], fails: 'It is not known what Pacemaker would do' }, ...existingPredictions],
     };
   if (forecast?.active !== leader) return database;
-  const predictions = forecast.losses.map(({ without, active, obstacle }): FailoverPrediction => {
-    if (obstacle !== undefined) return { without, fails: describeFailoverObstacle(obstacle) };
-    return { without, ...(active == null ? {} : { active }) };
+  const predictions = forecast.losses.map(({ lostNodes, active, obstacle }): FailoverPrediction => {
+    if (obstacle !== undefined) return { without: lostNodes, fails: describeFailoverObstacle(obstacle) };
+    return { without: lostNodes, ...(active == null ? {} : { active }) };
   });
   // A backup with an obstacle of its own is impaired. With any other obstacle, it only gets the note `passedOver`.
   const replicas = database.replicas.map((replica): Replica => {
@@ -46,13 +46,13 @@ export function addFailoverPredictions(database: DatabaseView, { forecast, failu
  * Whether the obstacle that keeps a backup from taking over deserves a warning about that node.
  * - If there is nothing to repair, it does not: the server only has to start.
  * - If no node at all could take over from the active one, the cluster gets one warning instead. The backup then only
- *   gets its own if a repair concerns individual nodes (`local`).
+ *   gets its own if a repair concerns individual nodes (`isPerNode`).
  * - Otherwise it does.
  */
 export function isNodeSpecificObstacle({ losses, active }: FailoverForecast, { repairs }: FailoverObstacle): boolean {
   if (repairs?.length === 0) return false;
   const blocksEveryFailover = losses.some(
-    ({ without, obstacle }) => without.join() === active && obstacle !== undefined,
+    ({ lostNodes, obstacle }) => lostNodes.join() === active && obstacle !== undefined,
   );
-  return !blocksEveryFailover || repairs?.some(({ local }) => local === true) === true;
+  return !blocksEveryFailover || repairs?.some(({ isPerNode }) => isPerNode === true) === true;
 }

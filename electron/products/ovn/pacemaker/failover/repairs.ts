@@ -12,17 +12,17 @@ export interface ConfigurationRepair {
   /** The difference, without a full stop, e.g. `node-3 is in standby`. */
   readonly cause: string;
   /** Set if the cause is about one node: its name, and the rest of the sentence, e.g. `is in standby`. */
-  readonly subject?: { readonly node: string; readonly says: string };
+  readonly subject?: { readonly node: string; readonly phrase: string };
   readonly command: string;
   /** An action that does the same as the command. */
   readonly remedy?: Remedy;
   /** Set if the difference can block individual nodes. Otherwise it affects the whole cluster. */
-  readonly local?: true;
+  readonly isPerNode?: true;
 }
 
 const buildNodeCause = (node: string, predicate: string): Omit<ConfigurationRepair, 'name' | 'command'> => ({
   cause: `${node} ${predicate}`,
-  subject: { node, says: predicate },
+  subject: { node, phrase: predicate },
 });
 
 export interface CibRepair extends ConfigurationRepair {
@@ -166,7 +166,7 @@ function findNodeAttributeRepairs(configuration: Element | null): readonly CibRe
             ...(isStandbyOrMaintenance ? [`un${name}`, node] : ['attribute', node, `${name}=`]),
           ]),
           ...(name === 'standby' ? { remedy: actionRemedy('unstandby', node) } : {}),
-          local: true,
+          isPerNode: true,
           apply: createRemover(element),
         },
       ];
@@ -191,7 +191,7 @@ function findHealthRepairs(cib: Element): readonly CibRepair[] {
         name,
         ...buildNodeCause(node, `has the attribute ${name}=${value}`),
         command: formatShellLine(['attrd_updater', '--node', node, '--name', name, '--delete']),
-        local: true,
+        isPerNode: true,
         apply: createRemover(element),
       })),
   );
@@ -232,7 +232,7 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
         ...(leftByMove
           ? buildClearRepair(resources[0] ?? '')
           : { command: formatShellLine(['pcs', 'constraint', 'delete', id]) }),
-        ...(element.tagName === 'rsc_location' ? { local: true } : {}),
+        ...(element.tagName === 'rsc_location' ? { isPerNode: true } : {}),
         apply: createRemover(element),
       };
     });
@@ -277,7 +277,7 @@ function findFailureRepairs(cib: Element): readonly CibRepair[] {
           cause: `${resource} has a fail count of ${value} on ${node}`,
           command: `pcs resource cleanup ${resource}`,
           remedy: actionRemedy('cleanup'),
-          local: true,
+          isPerNode: true,
           apply: () => [element, ...history].forEach((one) => createRemover(one)()),
         },
       ];

@@ -11,7 +11,7 @@ import { parseCrmSimulation, buildCrmSimulateArgv, type ResourcePlacement } from
 /** The simulated state of the cluster after Pacemaker has done what it can. */
 export type SchedulerOutcome = {
   /** The nodes on which a server runs. */
-  readonly serving: readonly string[];
+  readonly servingNodes: readonly string[];
   /** Pacemaker's errors and warnings, the most important one first. */
   readonly quotes: readonly Quote[];
 } & (
@@ -26,7 +26,7 @@ export type SchedulerOutcome = {
   | {
       readonly works: false;
       /** What Pacemaker would do, as a phrase that follows "Pacemaker would", e.g. `promote no server`. */
-      readonly would: string;
+      readonly predictedAction: string;
     }
 );
 
@@ -83,17 +83,17 @@ export class PacemakerScheduler {
    * Judges whether clients can write with this placement of resources. Returns the promoted node if they can, otherwise
    * what is wrong.
    */
-  judge(placements: readonly ResourcePlacement[]): { readonly active: string } | { readonly would: string } {
+  judge(placements: readonly ResourcePlacement[]): { readonly active: string } | { readonly predictedAction: string } {
     const listNodes = (resource: string, role: string) =>
       placements.filter((one) => one.resource === resource && one.role === role).map(({ node }) => node);
     const promoted = listNodes(this.options.resource, 'Promoted').toSorted();
     const [active] = promoted;
-    if (active === undefined) return { would: 'promote no server' };
-    if (promoted.length > 1) return { would: `have ${formatList(promoted)} promoted at the same time` };
+    if (active === undefined) return { predictedAction: 'promote no server' };
+    if (promoted.length > 1) return { predictedAction: `have ${formatList(promoted)} promoted at the same time` };
     const [address] = this.#addresses;
     const holders = this.#addresses.flatMap((one) => listNodes(one, 'Started'));
     if (address === undefined || holders.includes(active)) return { active };
-    return { would: `promote ${active}, but run ${address} on ${formatList(holders) || 'no node'}` };
+    return { predictedAction: `promote ${active}, but run ${address} on ${formatList(holders) || 'no node'}` };
   }
 
   /**
@@ -110,17 +110,18 @@ export class PacemakerScheduler {
     const placements = fencingFailure === null ? after : before;
     const judgement = this.judge(placements);
     const commonFields = {
-      serving: placements.filter((one) => one.resource === resource).map((one) => one.node),
+      servingNodes: placements.filter((one) => one.resource === resource).map((one) => one.node),
       quotes: [
         ...(fencingFailure?.quote === undefined ? [] : [fencingFailure.quote]),
         ...complaints.map((text) => ({ node, text })),
       ],
     };
-    if ('would' in judgement)
+    if ('predictedAction' in judgement)
       return {
         ...commonFields,
         works: false,
-        would: fencingFailure === null ? judgement.would : `wait for the fencing of ${fencingFailure.target}`,
+        predictedAction:
+          fencingFailure === null ? judgement.predictedAction : `wait for the fencing of ${fencingFailure.target}`,
       };
     const { active } = judgement;
     const wasPromoted = before.some((one) => one.node === active && one.role === 'Promoted');

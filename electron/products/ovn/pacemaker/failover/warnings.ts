@@ -56,11 +56,11 @@ export function listPacemakerFailoverWarnings(
     if (isSuppressed) return [];
     return [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands: commands ?? [] }];
   };
-  const { stuck, passedOver, losses } = forecast;
-  if (stuck !== null) {
-    const why = stuck.repairs === null ? '' : `: ${formatRepairCauses(stuck.repairs)}`;
-    const message = `Unless something is changed, Pacemaker will ${stuck.would}${why}.`;
-    return warn({ code: 'failover/stuck', message }, stuck, others).map(({ warning }) => warning);
+  const { currentObstacle, passedOver, losses } = forecast;
+  if (currentObstacle !== null) {
+    const why = currentObstacle.repairs === null ? '' : `: ${formatRepairCauses(currentObstacle.repairs)}`;
+    const message = `Unless something is changed, Pacemaker will ${currentObstacle.predictedAction}${why}.`;
+    return warn({ code: 'failover/stuck', message }, currentObstacle, others).map(({ warning }) => warning);
   }
   const nodeWarnings = passedOver
     .filter(({ obstacle }) => isNodeSpecificObstacle(forecast, obstacle))
@@ -72,7 +72,7 @@ export function listPacemakerFailoverWarnings(
       ),
     );
   // Only the loss of a single node gets a warning.
-  const failoverWarnings = losses.flatMap(({ without: [node, second], obstacle }) => {
+  const failoverWarnings = losses.flatMap(({ lostNodes: [node, second], obstacle }) => {
     if (node === undefined || second !== undefined || obstacle === undefined) return [];
     const message = `If ${node} fails, ${describeFailoverObstacle(obstacle)}.`;
     return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodeWarnings]);

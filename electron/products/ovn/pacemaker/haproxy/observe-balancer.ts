@@ -21,17 +21,20 @@ export interface BalancerSources {
   /** The Pacemaker resource whose promoted node must be the only server that is up. */
   readonly resource: string;
   /** Creates the observer of the cluster behind the balancer. */
-  readonly behind: OpenWatch;
+  readonly openClusterWatch: OpenWatch;
 }
 
 /**
  * Observes a lab behind a load balancer. It wraps the observer of the cluster, and adds HAProxy's backends, its
  * warnings, and the outages that it causes.
  */
-export function watchBalancer(lab: ObservedLab, { node, backends, resource, behind }: BalancerSources): ProductWatch {
+export function watchBalancer(
+  lab: ObservedLab,
+  { node, backends, resource, openClusterWatch }: BalancerSources,
+): ProductWatch {
   const isBalancer = ({ labels }: FoundNode) => getAuxiliaryRole(labels) === node;
-  const sources = lab.sources((options) => new BalancerSource(options), isBalancer);
-  const observeCluster = lab.nest(behind, (one) => !isBalancer(one));
+  const sources = lab.openSources((options) => new BalancerSource(options), isBalancer);
+  const observeCluster = lab.nestWatch(openClusterWatch, (one) => !isBalancer(one));
   return {
     current: (hasPersisted) => {
       const cluster = observeCluster();
@@ -58,7 +61,7 @@ export function watchBalancer(lab: ObservedLab, { node, backends, resource, behi
 
 function collectFacts(node: string, sources: NodeSources<BalancerSource>): BalancerFacts {
   const [balancerNode] = sources.nodes;
-  const source = sources.of(node);
+  const source = sources.get(node);
   const isRunning = balancerNode?.state === 'running';
   return {
     node,

@@ -12,17 +12,17 @@ export interface PacemakerConstraint {
    * `afterPromotion` if its second resource waits until the first is promoted. `colocated` if the first is kept with
    * the second.
    */
-  readonly ties?: 'afterPromotion' | 'colocated';
+  readonly relation?: 'afterPromotion' | 'colocated';
   /**
    * Whether `pcs resource move-with-constraint` or `ban` created it. Such a constraint stays until
    * `pcs resource clear`.
    */
   readonly leftByMove: boolean;
   /**
-   * Set for a location constraint. `on` tells whether it applies to a node, and is omitted for a rule that depends on
-   * more than node names.
+   * Set for a location constraint. `appliesTo` tells whether it applies to a node, and is omitted for a rule that
+   * depends on more than node names.
    */
-  readonly location?: { readonly score: number; readonly on?: (node: string) => boolean };
+  readonly location?: { readonly score: number; readonly appliesTo?: (node: string) => boolean };
 }
 
 /** The configuration of a resource. */
@@ -115,12 +115,18 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
         resources: [getAttribute('first'), getAttribute('then')],
         text,
         leftByMove,
-        ...(firstAction === 'promote' ? { ties: 'afterPromotion' } : {}),
+        ...(firstAction === 'promote' ? { relation: 'afterPromotion' } : {}),
       };
     }
     case 'rsc_colocation': {
       const text = `${formatRolePrefix('rsc-role')}${getAttribute('rsc')} with ${formatRolePrefix('with-rsc-role')}${getAttribute('with-rsc')} (score ${getAttribute('score')})`;
-      return { id, resources: [getAttribute('rsc'), getAttribute('with-rsc')], text, leftByMove, ties: 'colocated' };
+      return {
+        id,
+        resources: [getAttribute('rsc'), getAttribute('with-rsc')],
+        text,
+        leftByMove,
+        relation: 'colocated',
+      };
     }
     case 'rsc_location': {
       const rule = xmlChild(element, 'rule');
@@ -155,13 +161,13 @@ function parseLocation(node: string, text: string, rule: Element | null): NonNul
   // A score can also be the name of an attribute, which could have any value. It counts as infinite.
   const nonNumericScore = text === '-INFINITY' ? -infinity : infinity;
   const score = /^[+-]?\d+$/.test(text) ? Number(text) : nonNumericScore;
-  if (node !== '') return { score, on: (one) => one === node };
+  if (node !== '') return { score, appliesTo: (one) => one === node };
   // The only rule that is understood is a single comparison of the node's name, e.g. `#uname eq node-2`.
   const [expression, secondExpression] = xmlChildren(rule, 'expression');
   if (expression === undefined || secondExpression !== undefined || xmlAttribute(expression, 'attribute') !== '#uname')
     return { score };
   const [operation, value] = [xmlAttribute(expression, 'operation'), xmlAttribute(expression, 'value')];
-  if (operation === 'eq') return { score, on: (name) => name === value };
-  if (operation === 'ne') return { score, on: (name) => name !== value };
+  if (operation === 'eq') return { score, appliesTo: (name) => name === value };
+  if (operation === 'ne') return { score, appliesTo: (name) => name !== value };
   return { score };
 }

@@ -15,7 +15,7 @@ import type { Observations } from '../../../../core/observers/observer.ts';
  * load balancer. It wraps all other observers, so that no probe runs during an outage that one of them explains.
  */
 export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): ProductWatch {
-  const observe = lab.nest(behind);
+  const observe = lab.nestWatch(behind);
   const settings = getPacemakerSettings(lab.request);
   const probes = new Map<string, (database: DatabaseView) => ProbedDatabase>(
     ovnSources.databases.map((database) => {

@@ -21,7 +21,7 @@ describe('while Pacemaker responds on no node', () => {
     const all = buildPacemakerReports({
       p1: { clusterView: stored },
       p2: null,
-      p3: { clusterView: { ...stored, stored: null } },
+      p3: { clusterView: { ...stored, storedCib: null } },
     });
     const constraint = expect.stringContaining('promote ovndb_servers-master then') as string;
     expect(
@@ -54,7 +54,11 @@ describe('while Pacemaker responds on no node', () => {
 
   it('does not call them stopped if Pacemaker runs', () => {
     const silent = (node: string) => ({
-      clusterView: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'], stored: stored.stored }),
+      clusterView: buildPacemakerOpinion(node, {
+        pacemaker: null,
+        unresponsiveDaemons: ['pacemaker'],
+        storedCib: stored.storedCib,
+      }),
     });
     const reports = buildPacemakerReports({ p1: silent('p1'), p2: silent('p2'), p3: null });
     expect(buildPacemakerEntities(reports, null).map(({ state, pending }) => [state, pending])).toEqual([

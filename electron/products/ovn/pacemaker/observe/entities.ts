@@ -87,7 +87,7 @@ export function buildPacemakerEntities(
 function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
   const isUnresponsive = listUnresponsivePacemakers(reports).length > 0;
   const stored = reports.flatMap(({ answers, clusterView }) =>
-    answers && clusterView !== null ? (clusterView.stored ?? []) : [],
+    answers && clusterView !== null ? (clusterView.storedCib ?? []) : [],
   );
   // The nodes' copies can differ, so the most complete one is used.
   const countEntries = ({ resources, constraints }: Cib) => resources.length + constraints.length;
@@ -117,9 +117,9 @@ function describeConstraints(
 ): readonly EntityFact[] {
   const constraints = (cib?.constraints ?? []).filter(({ resources }) => resources.some((id) => names.includes(id)));
   // In a colocation, the first resource depends on the second. In an order, the second depends on the first.
-  const dependencies = constraints.flatMap(({ ties, resources: [first = '', second = ''] }) => {
-    const [subject, other] = ties === 'colocated' ? [first, second] : [second, first];
-    return ties !== undefined && names.includes(subject) ? [[ties, other] as const] : [];
+  const dependencies = constraints.flatMap(({ relation, resources: [first = '', second = ''] }) => {
+    const [subject, other] = relation === 'colocated' ? [first, second] : [second, first];
+    return relation !== undefined && names.includes(subject) ? [[relation, other] as const] : [];
   });
   const line = constraints.map(({ text }) => text).join('; ');
   return explanatoryFact('Constraints', line, 'constraints').map((one) => ({

@@ -19,7 +19,7 @@ export class FailureLines implements ObserverPart {
   #lines = new Map<string, Quote | null | undefined>();
   readonly #closing = new AbortController();
 
-  constructor(private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'now' | 'changed'>) {}
+  constructor(private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'now' | 'reportChange'>) {}
 
   get waiting(): boolean {
     return [...this.#lines.values()].includes(undefined);
@@ -38,7 +38,7 @@ export class FailureLines implements ObserverPart {
   }
 
   /** Returns the log line of a failure, or null if it is not known. */
-  readonly of = (failure: FailedResourceAction): Quote | null => this.#lines.get(getFailureKey(failure)) ?? null;
+  readonly findLine = (failure: FailedResourceAction): Quote | null => this.#lines.get(getFailureKey(failure)) ?? null;
 
   close(): void {
     this.#closing.abort();
@@ -48,7 +48,7 @@ export class FailureLines implements ObserverPart {
     const line = findFailureLogLine(failure, await this.#grepResults(failure), this.lab.now());
     if (!this.#lines.has(getFailureKey(failure))) return;
     this.#lines.set(getFailureKey(failure), line);
-    this.lab.changed();
+    this.lab.reportChange();
   }
 
   /**

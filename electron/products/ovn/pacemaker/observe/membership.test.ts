@@ -31,14 +31,14 @@ const brief = (all: readonly MembershipFacts[]) =>
 /** The clusterView of a node without a cluster. */
 const none = {
   addresses: [],
-  unstarted: [],
-  configured: [],
+  unstartedServices: [],
+  configuredNodes: [],
   corosync: null,
   links: null,
   pacemaker: null,
-  stopped: ['corosync', 'pacemaker'] as const,
-  silent: [],
-  stored: null,
+  stoppedDaemons: ['corosync', 'pacemaker'] as const,
+  unresponsiveDaemons: [],
+  storedCib: null,
 };
 
 describe('the membership', () => {
@@ -58,7 +58,7 @@ describe('the membership', () => {
   it('shows which node has no configuration although others list it', () => {
     const configured = ['p1', 'p2', 'p3'].map((name, index) => ({ id: `${index + 1}`, name }));
     const half = three({
-      p1: { clusterView: { ...none, configured } },
+      p1: { clusterView: { ...none, configuredNodes: configured } },
       p2: { clusterView: none },
       p3: { clusterView: none },
     });
@@ -118,7 +118,7 @@ describe('the membership', () => {
 
   it('is unknown, not in an election, while Pacemaker runs but responds on no node', () => {
     const silent = (node: string) => ({
-      clusterView: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
+      clusterView: buildPacemakerOpinion(node, { pacemaker: null, unresponsiveDaemons: ['pacemaker'] }),
     });
     const none = buildCorosyncView(three({ p1: silent('p1'), p2: silent('p2'), p3: silent('p3') }), null);
     expect(getQuorum(none)).toMatchObject({ state: 'unknown', leader: null, asking: true });
@@ -147,7 +147,7 @@ describe('the membership', () => {
   });
 
   it('is read from corosync.conf while Corosync is stopped on every node', () => {
-    const halted = { ...none, configured: buildPacemakerOpinion('p1').configured };
+    const halted = { ...none, configuredNodes: buildPacemakerOpinion('p1').configuredNodes };
     const all = ['p1', 'p2', 'p3'].map((node) => facts(node, { clusterView: node === 'p3' ? none : halted }));
     expect(brief(all).map(([, kind]) => kind)).toEqual(['stopped', 'stopped', 'stopped']);
     const view = buildCorosyncView(all, null);
@@ -155,8 +155,8 @@ describe('the membership', () => {
     expect(getQuorum(view)).toMatchObject({ state: 'unknown', leader: null });
     // A running Corosync counts more than the configuration of a node that was stopped before the others changed
     // theirs.
-    const four = [...halted.configured, { id: '4', name: 'p4' }];
-    const later = three({ p3: { clusterView: { ...none, configured: four } } });
+    const four = [...halted.configuredNodes, { id: '4', name: 'p4' }];
+    const later = three({ p3: { clusterView: { ...none, configuredNodes: four } } });
     expect(buildCorosyncView(later, null).replicas[0]?.servers.map(({ id }) => id)).toEqual(['1', '2', '3']);
   });
 });

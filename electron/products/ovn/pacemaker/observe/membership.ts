@@ -59,7 +59,8 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
   const isNamedAsDc = (node: string) =>
     nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker?.dc === node);
   const replicas = nodeFacts.map((facts): Replica => {
-    const isPacemakerUnresponsive = facts.answers && facts.clusterView?.silent.includes('pacemaker') === true;
+    const isPacemakerUnresponsive =
+      facts.answers && facts.clusterView?.unresponsiveDaemons.includes('pacemaker') === true;
     if ((isDcUnknown || isNamedAsDc(facts.node)) && isPacemakerUnresponsive)
       return { ...buildReplica({ ...facts, answers: false }, servers), asking: true };
     const replica = buildReplica(facts, servers);
@@ -96,12 +97,12 @@ function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly Known
   for (const { answers, clusterView } of nodeFacts) {
     if (clusterView === null) continue;
     for (const { id, name } of [
-      ...clusterView.configured,
+      ...clusterView.configuredNodes,
       ...(clusterView.pacemaker?.nodes ?? []),
       ...(clusterView.corosync?.members ?? []),
     ])
       names.set(id, name);
-    if (!isCorosyncRunning) for (const { id } of clusterView.configured) ids.add(id);
+    if (!isCorosyncRunning) for (const { id } of clusterView.configuredNodes) ids.add(id);
     // The last known links of an unresponsive node may list nodes that have been removed since.
     if (isCorosyncRunning && !answers) continue;
     for (const { id } of clusterView.links?.links[0]?.nodes ?? []) ids.add(id);
@@ -149,7 +150,7 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
     ),
     // The list is empty for a node outside the cluster. It is also empty for a listed node without a configuration of
     // its own, which happens if pcs was interrupted.
-    servers: corosync === null && (!isConfigured || clusterView?.configured.length === 0) ? [] : servers,
+    servers: corosync === null && (!isConfigured || clusterView?.configuredNodes.length === 0) ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
     observedAt: facts.lastAnswerAt,
     // A member whose Corosync is stopped counts as not responding. A node outside the cluster needs no Corosync to
@@ -167,7 +168,7 @@ function getKind({ state, answers, clusterView }: MembershipFacts, leads: boolea
   if (state !== 'running' || !answers) return 'unknown';
   if (clusterView === null || clusterView.corosync === null) {
     if (!isConfigured) return 'none';
-    return clusterView?.stopped.includes('corosync') === true ? 'stopped' : 'unknown';
+    return clusterView?.stoppedDaemons.includes('corosync') === true ? 'stopped' : 'unknown';
   }
   return leads ? 'leader' : 'voter';
 }

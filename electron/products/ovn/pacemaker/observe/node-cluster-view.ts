@@ -21,21 +21,21 @@ export interface NodeClusterView {
   /** All IPv4 addresses on the node's interfaces. */
   readonly addresses: readonly string[];
   /** The nodes in its `corosync.conf`, which exists even while Corosync is stopped. Empty if there is no such file. */
-  readonly configured: readonly ConfiguredNode[];
+  readonly configuredNodes: readonly ConfiguredNode[];
   /** Services that were never started on the node. The last one that a deploy starts is `ovn-controller`. */
-  readonly unstarted: readonly string[];
+  readonly unstartedServices: readonly string[];
   readonly corosync: QuorumtoolStatus | null;
   readonly links: CfgtoolStatus | null;
   readonly pacemaker: CrmMon | null;
   /**
-   * The daemons that do not run, according to the node. A daemon that is neither here nor in `silent` has responded, or
-   * it is unknown whether it runs.
+   * The daemons that do not run, according to the node. A daemon that is neither here nor in `unresponsiveDaemons` has
+   * responded, or it is unknown whether it runs.
    */
-  readonly stopped: readonly ClusterDaemon[];
+  readonly stoppedDaemons: readonly ClusterDaemon[];
   /** Daemons that run but did not respond, because they are starting or hang, or because the machine is busy. */
-  readonly silent: readonly ClusterDaemon[];
+  readonly unresponsiveDaemons: readonly ClusterDaemon[];
   /** The configuration that Pacemaker has on disk. Only set while Pacemaker does not respond. */
-  readonly stored: Cib | null;
+  readonly storedCib: Cib | null;
 }
 
 /** The data from which Pacemaker decides where to run resources. */
@@ -56,13 +56,13 @@ export function parseNodeClusterView(report: string): NodeClusterView {
   const pacemaker = parsePart(parts, 'crm_mon', parseCrmMon);
   return {
     addresses: readAddresses(getReportPartText(parts, 'addresses') ?? ''),
-    configured: parseCorosyncNodes(getReportPartText(parts, 'corosync-conf') ?? ''),
-    unstarted: readUnstarted(getReportPartText(parts, 'down') ?? ''),
+    configuredNodes: parseCorosyncNodes(getReportPartText(parts, 'corosync-conf') ?? ''),
+    unstartedServices: readUnstarted(getReportPartText(parts, 'down') ?? ''),
     corosync,
     links: parsePart(parts, 'corosync-cfgtool', parseCfgtool),
     pacemaker,
     ...classifyDaemons(parts, corosync !== null, pacemaker !== null),
-    stored: parsePart(parts, 'cib-stored', parseCib),
+    storedCib: parsePart(parts, 'cib-stored', parseCib),
   };
 }
 
@@ -70,8 +70,8 @@ export function parseNodeClusterView(report: string): NodeClusterView {
 const timeoutExitCodes: readonly (number | undefined)[] = [124, 137];
 
 /**
- * Determines which daemons do not run (`stopped`), and which run but do not respond (`silent`). For a daemon without a
- * response, the exit code of its tool decides.
+ * Determines which daemons do not run (`stoppedDaemons`), and which run but do not respond (`unresponsiveDaemons`). For
+ * a daemon without a response, the exit code of its tool decides.
  * - No exit code: the daemon is stopped, because `cluster-state` only queries daemons that run.
  * - A timeout: the daemon is unresponsive.
  * - Another failure proves little, because older node images also query stopped daemons. Only Pacemaker then counts as
@@ -81,15 +81,15 @@ function classifyDaemons(
   parts: ReadonlyMap<string, ReportPart>,
   hasCorosyncResponded: boolean,
   hasPacemakerResponded: boolean,
-): Pick<NodeClusterView, 'stopped' | 'silent'> {
+): Pick<NodeClusterView, 'stoppedDaemons' | 'unresponsiveDaemons'> {
   const exitCodes = { corosync: parts.get('corosync-quorumtool')?.code, pacemaker: parts.get('crm_mon')?.code };
   const daemonsWithoutResponse: ClusterDaemon[] = [
     ...(hasCorosyncResponded ? [] : (['corosync'] as const)),
     ...(hasPacemakerResponded ? [] : (['pacemaker'] as const)),
   ];
   return {
-    stopped: daemonsWithoutResponse.filter((daemon) => exitCodes[daemon] === undefined),
-    silent: daemonsWithoutResponse.filter(
+    stoppedDaemons: daemonsWithoutResponse.filter((daemon) => exitCodes[daemon] === undefined),
+    unresponsiveDaemons: daemonsWithoutResponse.filter(
       (daemon) =>
         timeoutExitCodes.includes(exitCodes[daemon]) ||
         (daemon === 'pacemaker' && hasCorosyncResponded && exitCodes.pacemaker !== undefined),

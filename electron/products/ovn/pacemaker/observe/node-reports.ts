@@ -18,7 +18,7 @@ export interface ReportedRole {
   /** The role as printed, e.g. `Promoted`. */
   readonly role: string;
   /** The reporting node: the node itself if it responds, otherwise that of {@link chooseBestReport}. */
-  readonly by: string;
+  readonly reportedBy: string;
 }
 
 /**
@@ -42,7 +42,7 @@ export function listUnresponsivePacemakers(reports: readonly NodeReport[]): read
   const best = chooseBestReport(reports);
   return reports
     .filter(({ node }) => best === null || best.clusterView?.pacemaker?.dc === node)
-    .filter(({ answers, clusterView }) => answers && clusterView?.silent.includes('pacemaker') === true)
+    .filter(({ answers, clusterView }) => answers && clusterView?.unresponsiveDaemons.includes('pacemaker') === true)
     .map(({ node }) => node);
 }
 
@@ -57,7 +57,7 @@ export function listReportedRoles(reports: readonly NodeReport[]): readonly Repo
     const instances = by?.clusterView?.pacemaker?.instances ?? [];
     return instances
       .filter(({ nodes, role }) => nodes.includes(report.node) && role !== 'Stopped')
-      .map(({ id, role }) => ({ resource: id, node: report.node, role, by: by?.node ?? '' }));
+      .map(({ id, role }) => ({ resource: id, node: report.node, role, reportedBy: by?.node ?? '' }));
   });
 }
 

@@ -144,15 +144,15 @@ it('asks for the reasons at first and then only on request, and never shows outd
   open();
   await vi.advanceTimersByTimeAsync(1000);
   expect(node.asked()).toEqual(['state', 'why', 'state']);
-  expect(source.reasons).not.toBeNull();
+  expect(source.placementInputs).not.toBeNull();
   node.report = part('crm_mon', mon.replace('role="Promoted"', 'role="Unpromoted"'));
   node.says('changed');
   await vi.advanceTimersByTimeAsync(1000);
-  expect([node.asked(), source.reasons]).toEqual([['state'], null]);
+  expect([node.asked(), source.placementInputs]).toEqual([['state'], null]);
   source.setRequestsReasons(true);
   await vi.advanceTimersByTimeAsync(1000);
   expect(node.asked()).toEqual(['state', 'why']);
-  expect(source.reasons).not.toBeNull();
+  expect(source.placementInputs).not.toBeNull();
   expect(members).toBe(0);
 });
 
@@ -171,19 +171,29 @@ it('shows an answer without its reasons if they take long or never arrive', asyn
   await vi.advanceTimersByTimeAsync(400);
   expect([source.answers, role()]).toEqual([true, true]);
   await vi.advanceTimersByTimeAsync(200);
-  expect([source.answers, role(), source.reasons, source.explaining]).toEqual([true, false, null, true]);
+  expect([source.answers, role(), source.placementInputs, source.awaitsPlacementInputs]).toEqual([
+    true,
+    false,
+    null,
+    true,
+  ]);
   await vi.advanceTimersByTimeAsync(3000);
-  expect([source.answers, role(), source.reasons === null, source.explaining]).toEqual([true, false, false, false]);
+  expect([source.answers, role(), source.placementInputs === null, source.awaitsPlacementInputs]).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
   node.report = part('crm_mon', mon);
   node.whyIn = Infinity;
   node.says('changed');
   for (let seconds = 1; seconds <= 15; seconds++) {
     node.says('same');
     await vi.advanceTimersByTimeAsync(1000);
-    expect([source.answers, role(), source.reasons]).toEqual([true, true, null]);
+    expect([source.answers, role(), source.placementInputs]).toEqual([true, true, null]);
   }
   // It stopped waiting until something changes.
-  expect(source.explaining).toBe(false);
+  expect(source.awaitsPlacementInputs).toBe(false);
 });
 
 it('asks every second if the node or its Pacemaker does not respond, and counts as late up to a limit', async () => {

@@ -96,12 +96,12 @@ export class PacemakerNodeSource extends PolledSource {
   }
 
   /** The reasons for the current view, or null while they are not known. */
-  get reasons(): PlacementInputs | null {
+  get placementInputs(): PlacementInputs | null {
     return this.#explainedResponse === this.#response ? this.#reasons : null;
   }
 
   /** Whether the reasons were requested and may still arrive. Plans wait for them. */
-  get explaining(): boolean {
+  get awaitsPlacementInputs(): boolean {
     return this.answers && this.#requestsReasons && this.#clusterView?.pacemaker != null && !this.#isExplained();
   }
 
@@ -114,7 +114,7 @@ export class PacemakerNodeSource extends PolledSource {
   }
 
   override get settled(): boolean {
-    return !this.asking && !this.explaining && !this.late;
+    return !this.asking && !this.awaitsPlacementInputs && !this.late;
   }
 
   /** Sets whether the reasons are requested after each change. */
@@ -158,7 +158,7 @@ export class PacemakerNodeSource extends PolledSource {
       }
       this.#acceptResponse(response, clusterView);
       this.recordResponse();
-      this.#noteLate(clusterView !== null && clusterView.silent.length > 0);
+      this.#noteLate(clusterView !== null && clusterView.unresponsiveDaemons.length > 0);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // A watch that failed on an unresponsive node proves nothing about its image, so it is tried again.

@@ -31,7 +31,7 @@ export interface PacemakerSources {
   /** The Pacemaker resource that manages the databases, e.g. `ovndb_servers`. */
   readonly resource: string;
   /** Creates the observer of the databases that this resource manages. */
-  readonly managed: OpenWatch;
+  readonly openDatabaseWatch: OpenWatch;
 }
 
 /** Observes a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
@@ -56,12 +56,12 @@ class PacemakerWatch implements ProductWatch {
     private readonly lab: ObservedLab,
     private readonly sources: PacemakerSources,
   ) {
-    this.#sources = lab.sources((options) => {
+    this.#sources = lab.openSources((options) => {
       const onMembers = () =>
         this.#sources.all.forEach((source) => source.node !== options.node && source.notifyChange());
-      return new PacemakerNodeSource({ ...options, onMembers, onConfirm: lab.confirmed });
+      return new PacemakerNodeSource({ ...options, onMembers, onConfirm: lab.reportUnchanged });
     });
-    this.#managed = lab.nest(sources.managed);
+    this.#managed = lab.nestWatch(sources.openDatabaseWatch);
     this.#forecaster = lab.add(new FailoverForecaster(lab, sources.resource));
     this.#failureLines = lab.add(new FailureLines(lab));
   }
@@ -78,7 +78,7 @@ class PacemakerWatch implements ProductWatch {
     const hasResource = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
     // The forecast waits for the DC instead of using a node that only responds sooner, because the DC has the cached
     // results of earlier simulations.
-    const awaitsDc = this.#sources.of(mon?.dc ?? '')?.asking === true && mon?.dc !== bestReport?.node;
+    const awaitsDc = this.#sources.get(mon?.dc ?? '')?.asking === true && mon?.dc !== bestReport?.node;
     this.#forecaster.setState(bestReport !== null && hasResource && !awaitsDc ? { node: bestReport.node, mon } : null);
     if (mon != null) this.#failureLines.setFailures(mon.failures);
   }
@@ -92,13 +92,13 @@ class PacemakerWatch implements ProductWatch {
     const reports = this.#collectReports();
     const bestReport = chooseBestReport(reports);
     for (const source of this.#sources.all) source.setRequestsReasons(source.node === bestReport?.node);
-    const source = bestReport === null ? undefined : this.#sources.of(bestReport.node);
+    const source = bestReport === null ? undefined : this.#sources.get(bestReport.node);
     const observed: Observed = {
       source: bestReport === null ? 'crm_mon' : `crm_mon on ${bestReport.node}`,
       observedAt: source?.lastAnswerAt ?? null,
       answers: source !== undefined,
     };
-    const reasons = source?.reasons ?? null;
+    const reasons = source?.placementInputs ?? null;
     this.#lastCib = reasons?.cib ?? this.#lastCib;
     const entities = buildPacemakerEntities(reports, reasons, this.#lastCib);
     const mon = bestReport?.clusterView?.pacemaker ?? null;
@@ -133,7 +133,7 @@ class PacemakerWatch implements ProductWatch {
       // A node's deploy is unfinished until ovn-controller, its last service, has been started.
       unfinished: new Set(
         reports
-          .filter(({ clusterView }) => clusterView?.unstarted.includes('ovn-controller'))
+          .filter(({ clusterView }) => clusterView?.unstartedServices.includes('ovn-controller'))
           .map(({ node }) => node)
           // The Southbound database knows a new chassis immediately, whereas the node only reports it in its next
           // response.
@@ -145,15 +145,15 @@ class PacemakerWatch implements ProductWatch {
             corosync,
             databases,
             reports,
-            reasons,
+            placementInputs: reasons,
             outlook,
-            findLogLine: this.#failureLines.of,
+            findLogLine: this.#failureLines.findLine,
             addresses,
             entities,
             roles: listSelfReportedRoles(databases),
             resource: this.sources.resource,
             running: this.lab.nodes.all
-              .filter(({ node }) => this.#sources.of(node)?.answers === true)
+              .filter(({ node }) => this.#sources.get(node)?.answers === true)
               .map(({ node }) => node),
           },
           hasPersisted,
@@ -165,7 +165,7 @@ class PacemakerWatch implements ProductWatch {
 
   #collectReports(): readonly NodeReport[] {
     return this.lab.nodes.all.map((node) => {
-      const source = this.#sources.of(node.node);
+      const source = this.#sources.get(node.node);
       return {
         node: node.node,
         answers: node.state === 'running' && source?.answers === true,
@@ -184,7 +184,7 @@ class PacemakerWatch implements ProductWatch {
         cut: isCut(node, reports[index]?.clusterView?.links?.links[0]?.address),
         answers: reports[index]?.answers === true,
         asking: this.#sources.asking(node.node),
-        lastAnswerAt: this.#sources.of(node.node)?.lastAnswerAt ?? null,
+        lastAnswerAt: this.#sources.get(node.node)?.lastAnswerAt ?? null,
         clusterView: reports[index]?.clusterView ?? null,
       })),
       this.#leaderless.since,
@@ -195,18 +195,18 @@ class PacemakerWatch implements ProductWatch {
     const report = this.#collectReports().find((one) => one.node === node);
     if (report?.answers !== true || report.clusterView === null) return [];
     // Corosync is not listed beside Pacemaker, because Pacemaker implies it, and the node's card shows it anyway.
-    const { corosync, pacemaker, silent } = report.clusterView;
-    if (pacemaker !== null || silent.includes('pacemaker')) return ['pacemaker'];
-    return corosync !== null || silent.includes('corosync') ? ['corosync'] : [];
+    const { corosync, pacemaker, unresponsiveDaemons } = report.clusterView;
+    if (pacemaker !== null || unresponsiveDaemons.includes('pacemaker')) return ['pacemaker'];
+    return corosync !== null || unresponsiveDaemons.includes('corosync') ? ['corosync'] : [];
   }
 
   #getCorosyncAddress(node: string): string {
-    return this.#sources.of(node)?.clusterView?.links?.links[0]?.address ?? '';
+    return this.#sources.get(node)?.clusterView?.links?.links[0]?.address ?? '';
   }
 
   /** Returns whether and when a node has responded, either about the cluster or about a managed database. */
   #observeNode(node: FoundNode, managed: Observed | undefined): Observed {
-    const source = this.#sources.of(node.node);
+    const source = this.#sources.get(node.node);
     const lastResponseAt = Math.max(source?.lastAnswerAt ?? 0, managed?.observedAt ?? 0);
     return toObserved('cluster-state', {
       lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,

@@ -36,7 +36,7 @@ function seen(own: NodeClusterView, isMember: boolean) {
 }
 
 it('a node keeps its vote if only Pacemaker is stopped there', () => {
-  expect(seen(buildPacemakerOpinion('p3', { pacemaker: null, stopped: ['pacemaker'] }), true)).toEqual([
+  expect(seen(buildPacemakerOpinion('p3', { pacemaker: null, stoppedDaemons: ['pacemaker'] }), true)).toEqual([
     ['p1', 'p2', 'p3'],
     'p3 still votes, but Pacemaker is stopped there',
     [{ do: 'action', action: 'start-cluster', node: 'p3' }],

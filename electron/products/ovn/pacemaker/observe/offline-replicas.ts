@@ -28,9 +28,11 @@ export function markOfflineReplicas(database: DatabaseView, reports: readonly No
  */
 function explainOffline({ node, clusterView }: NodeReport, status: string, hasVote: boolean): Impairment {
   const cause = 'offline';
-  if (clusterView !== null && clusterView.stopped.length > 0) {
+  if (clusterView !== null && clusterView.stoppedDaemons.length > 0) {
     const situation =
-      hasVote && !clusterView.stopped.includes('corosync') ? 'still votes, but Pacemaker' : 'responds, but the cluster';
+      hasVote && !clusterView.stoppedDaemons.includes('corosync')
+        ? 'still votes, but Pacemaker'
+        : 'responds, but the cluster';
     const advice = adviseCommand(`pcs cluster start ${node}`, actionRemedy('start-cluster', node));
     return { cause, message: `${node} ${situation} is stopped there`, ...advice };
   }

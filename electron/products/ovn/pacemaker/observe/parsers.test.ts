@@ -17,14 +17,16 @@ describe('corosync.conf', () => {
     const report = (code: number, output: string) =>
       `=== corosync-conf\n${output}=== end ${code}\n=== crm_mon\ncrm_mon: Connection to cluster failed\n=== end 102\n`;
     expect(parseNodeClusterView(report(0, text))).toMatchObject({ configured, corosync: null, pacemaker: null });
-    expect(parseNodeClusterView(report(1, 'cat: /etc/corosync/corosync.conf: No such file\n')).configured).toEqual([]);
+    expect(parseNodeClusterView(report(1, 'cat: /etc/corosync/corosync.conf: No such file\n')).configuredNodes).toEqual(
+      [],
+    );
   });
 });
 
 it('distinguishes a daemon that does not run from one that runs but does not respond', () => {
   const daemonsOf = (...parts: readonly string[]) => {
-    const { stopped, silent } = parseNodeClusterView(parts.join(''));
-    return { stopped, silent };
+    const { stoppedDaemons, unresponsiveDaemons } = parseNodeClusterView(parts.join(''));
+    return { stopped: stoppedDaemons, silent: unresponsiveDaemons };
   };
   const part = (name: string, code: number, text = '') => `=== ${name}\n${text}=== end ${code}\n`;
   const membership = part('corosync-quorumtool', 0, recorded('quorumtool.txt'));
@@ -41,12 +43,14 @@ it('distinguishes a daemon that does not run from one that runs but does not res
 });
 
 it('lists services that were never started on a node', () => {
-  const unstarted = (text: string) => parseNodeClusterView(`=== down\n${text}=== end 0\n`).unstarted;
+  const unstarted = (text: string) => parseNodeClusterView(`=== down\n${text}=== end 0\n`).unstartedServices;
   expect(unstarted('/etc/service/ovn-controller/down\n/etc/service/ovn-northd/down\n')).toEqual([
     'ovn-controller',
     'ovn-northd',
   ]);
-  expect(parseNodeClusterView("=== down\nls: cannot access '/etc/service/*/down'\n=== end 2\n").unstarted).toEqual([]);
+  expect(
+    parseNodeClusterView("=== down\nls: cannot access '/etc/service/*/down'\n=== end 2\n").unstartedServices,
+  ).toEqual([]);
 });
 
 describe('crm_mon', () => {

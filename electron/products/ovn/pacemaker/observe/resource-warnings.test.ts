@@ -28,7 +28,7 @@ it('warns about notify=true on the resource instead of the clone', () => {
     one.clone === null ? one : { ...one, notify: 'primitive' as const },
   );
   const facts = buildPacemakerWarningFacts(buildPacemakerReports(), {
-    reasons: { scores: null, cib: cib === null ? null : { ...cib, resources } },
+    placementInputs: { scores: null, cib: cib === null ? null : { ...cib, resources } },
   });
   expect(listImmediatePacemakerWarnings(facts)).toEqual([
     {
@@ -45,7 +45,7 @@ it('warns about failures with their count, and about the constraint of an earlie
   const mon = parseCrmMon(readPacemakerFixture('crm-mon-failed.xml').replaceAll('node-', 'p'));
   const cib = parseCib(readPacemakerFixture('cib-moved.xml'));
   const warnings = listImmediatePacemakerWarnings(
-    buildPacemakerWarningFacts(reportsWith(mon), { reasons: { cib, scores: null } }),
+    buildPacemakerWarningFacts(reportsWith(mon), { placementInputs: { cib, scores: null } }),
   );
   expect(warnings.find(({ code }) => code === 'resource/failed')?.message).toBe(
     'ovndb_servers failed on p2: demote returned "not running" (fail count 2).',

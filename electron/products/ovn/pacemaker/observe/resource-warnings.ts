@@ -39,8 +39,8 @@ const withCommand = (warning: Warning, command: string, remedy?: Remedy): Warnin
  * Warns if the clone lacks `notify=true`. `pcs resource create … promotable … meta notify=true` sets it on the
  * primitive: the status looks fine, but nothing is replicated.
  */
-function notifyWarnings({ reasons, resource }: PacemakerWarningFacts): readonly WarningWithCommands[] {
-  const configured = reasons?.cib?.resources.find(({ id }) => id === resource);
+function notifyWarnings({ placementInputs, resource }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+  const configured = placementInputs?.cib?.resources.find(({ id }) => id === resource);
   if (configured === undefined || configured.clone === null || configured.notify === 'clone') return [];
   const where = configured.notify === 'primitive' ? `is set on ${resource}, where it has no effect` : 'is not set';
   const message = `notify=true ${where}. Backups are not told which server was promoted, so they do not replicate.`;
@@ -111,8 +111,8 @@ function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): reado
 }
 
 /** Warns about constraints left by a move or ban, which keep a resource from moving to another node by itself. */
-function leftoverConstraintWarnings({ reasons }: PacemakerWarningFacts): readonly WarningWithCommands[] {
-  return (reasons?.cib?.constraints ?? [])
+function leftoverConstraintWarnings({ placementInputs }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+  return (placementInputs?.cib?.constraints ?? [])
     .filter((constraint) => constraint.leftByMove)
     .map(({ text, resources }) => {
       const { command, remedy } = buildClearRepair(resources[0] ?? '');

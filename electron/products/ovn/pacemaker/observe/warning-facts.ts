@@ -16,7 +16,7 @@ export interface PacemakerWarningFacts {
   /** What each node has reported about the cluster. */
   readonly reports: readonly NodeReport[];
   /** The configuration and scores that explain where resources run, or null while they are unknown. */
-  readonly reasons: PlacementInputs | null;
+  readonly placementInputs: PlacementInputs | null;
   /** The forecast of what Pacemaker would do after node failures. */
   readonly outlook: FailoverOutlook;
   /** Returns the line of Pacemaker's log about a failure, or null if it is not known. */

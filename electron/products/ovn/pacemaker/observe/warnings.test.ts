@@ -23,7 +23,7 @@ it('shows no warning for a healthy cluster', () => {
 
 it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
   const silent = (node: string) => ({
-    clusterView: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
+    clusterView: buildPacemakerOpinion(node, { pacemaker: null, unresponsiveDaemons: ['pacemaker'] }),
   });
   const reports = buildPacemakerReports({ p1: silent('p1'), p2: silent('p2'), p3: null });
   const after = (ms: number) =>
@@ -46,7 +46,7 @@ it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
 it('does not take a DC that is slow to respond for an election, and warns if it stays silent', () => {
   const facts = buildPacemakerWarningFacts(
     buildPacemakerReports({
-      p2: { clusterView: buildPacemakerOpinion('p2', { pacemaker: null, silent: ['pacemaker'] }) },
+      p2: { clusterView: buildPacemakerOpinion('p2', { pacemaker: null, unresponsiveDaemons: ['pacemaker'] }) },
     }),
   );
   expect(facts.corosync.replicas.find(({ node }) => node === 'p2')?.asking).toBe(true);

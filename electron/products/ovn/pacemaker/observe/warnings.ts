@@ -57,11 +57,11 @@ function forecastWarnings(
  * itself notices neither.
  */
 function roleMismatchWarnings(
-  { roles, reports, resource, reasons }: PacemakerWarningFacts,
+  { roles, reports, resource, placementInputs }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const reported = listReportedRoles(reports).filter((one) => one.resource === resource);
-  const clone = reasons?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
+  const clone = placementInputs?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
   return roles.flatMap(({ database, short, node, state, line }) => {
     const role = reported.find((one) => one.node === node)?.role;
     if (role !== 'Promoted' && role !== 'Unpromoted') return [];
@@ -174,9 +174,9 @@ function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly W
  */
 function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
   const promotedNodesByResource = new Map<string, readonly string[]>();
-  for (const { resource, role, node, by } of listReportedRoles(reports))
-    // `by` is the node that has reported the role.
-    if (role === 'Promoted' && node === by)
+  for (const { resource, role, node, reportedBy } of listReportedRoles(reports))
+    // `reportedBy` is the node that has reported the role.
+    if (role === 'Promoted' && node === reportedBy)
       promotedNodesByResource.set(resource, [...(promotedNodesByResource.get(resource) ?? []), node]);
   const isOnline = (node: string) =>
     chooseBestReport(reports)?.clusterView?.pacemaker?.nodes.some(({ name, online }) => name === node && online) ===

@@ -150,7 +150,7 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
     stage: [{ on: 'follower', run: fillDisk }, { on: 'leader', run: bulkWriteScript }, untilBlocked],
     margin: survivesAnyNode,
     warning: 'resource/failed',
-    also: ['replica/cannot-write'],
+    allowedWarnings: ['replica/cannot-write'],
   }),
   marginTrouble({
     name: 'databases-disabled',
