@@ -64,7 +64,7 @@ export function checkLxdSettings(dialect: LxdDialect, request: LabRequest): void
     if (text !== null)
       for (const error of checkPreseed(key, text, { dialect, separate, instances })) errors.add(fromWireError(error));
   }
-  // `of` collects the error that the check throws, and `throwIfAny` throws all collected errors together.
+  // `attempt` collects the error that the check throws, and `throwIfAny` throws all collected errors together.
   if (errors.all.length === 0) errors.attempt(() => checkPassword(bootstrap, join), undefined);
   errors.throwIfAny();
 }
