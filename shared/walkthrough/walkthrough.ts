@@ -20,11 +20,11 @@ export interface Walkthrough {
   readonly minutes: number;
   readonly needs: LabNeeds;
   /**
-   * Names for nodes that are only known in a running lab, each with the field that names it, e.g.
-   * `databases.nb.quorum.leader` for `$leader`.
+   * Variables for nodes that are only known in a running lab. Each maps to the field that holds the node's name, e.g.
+   * `$leader` to `databases.nb.quorum.leader`.
    */
   readonly find?: Readonly<Record<string, string>>;
-  /** What it has taught, for the summary at its end. Sentences that can contain `code`. */
+  /** What the walkthrough has taught, for the summary at its end. Sentences that can contain `code`. */
   readonly learned?: readonly string[];
   readonly steps: readonly WalkthroughStep[];
 }
@@ -33,7 +33,7 @@ export interface Walkthrough {
  * The lab that a walkthrough needs. The keys are those of lab files; settings that are not named can have any value.
  */
 export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then' | 'on'> & {
-  /** Only if the walkthrough names the folder of its recipe. */
+  /** Set only if the walkthrough names the folder of its recipe. */
   readonly recipeVersion?: string | undefined;
   readonly nodes: number;
 };
@@ -185,7 +185,10 @@ export interface WalkthroughCard {
   readonly group?: string;
   /** Titles of the steps. */
   readonly steps: readonly string[];
-  /** Whether it is part of Quorate. Others have to be confirmed before they start: see `WalkthroughFile`. */
+  /**
+   * Whether the walkthrough is part of Quorate. The user has to confirm any other before it starts: see
+   * `WalkthroughFile`.
+   */
   readonly shipped: boolean;
   /** Null if it was never started. */
   readonly progress: CardProgress | null;
@@ -208,12 +211,12 @@ export interface WalkthroughFile {
   /** Null if the file has validation errors. */
   readonly walkthrough: Walkthrough | null;
   readonly problems: readonly ValidationProblem[];
-  /** Parts that may be read differently than the author meant. It can still be started. */
+  /** Passages that may be read differently from what the author meant. The walkthrough can still be started. */
   readonly warnings?: readonly ValidationProblem[];
   readonly shipped: boolean;
   /** The labs that it deploys. Missing if it has validation errors. */
   readonly labs?: readonly RequestedLab[];
-  /** Every command that it offers, plus those that its checks run by themselves, in order. */
+  /** Every command that the walkthrough offers, plus those that its checks run automatically (`byItself`), in order. */
   readonly commands: readonly { readonly on: string; readonly text: string; readonly byItself: boolean }[];
 }
 
@@ -244,10 +247,10 @@ export function explainUnsuitableLab(needs: LabNeeds, request: LabRequest): stri
     return `it has another version of the recipe ${needs.recipe}`;
   if (request.nodes !== needs.nodes)
     return `it was deployed with ${request.nodes} ${plural(request.nodes, 'node', 'nodes')} instead of ${needs.nodes}`;
-  const different = Object.entries(needs.settings ?? {}).find(
+  const differingSetting = Object.entries(needs.settings ?? {}).find(
     ([key, value]) => String(request.settings[key]) !== String(value),
   );
-  if (different === undefined) return null;
-  const [key, value] = different;
+  if (differingSetting === undefined) return null;
+  const [key, value] = differingSetting;
   return `its setting ${key} is ${request.settings[key] ?? 'not set'} instead of ${value}`;
 }

@@ -105,7 +105,8 @@ const formatConnection = ({ title, forward, commands }: LabConnection): string[]
 function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabView, 'request'>): string[] {
   if (clientCheck === undefined) return [];
   const { from, address, works } = clientCheck;
-  // A recipe folder only has a probe, because not every product can try a write without committing it.
+  // For a recipe folder, the check runs the recipe's `probe` script, because not every product can try a write without
+  // committing it.
   if (request.recipeVersion !== undefined)
     return [`  The recipe's probe from ${from} to ${address} ${works ? 'works' : 'fails'} (it writes nothing).`];
   return [`  A client on ${from} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];

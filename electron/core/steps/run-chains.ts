@@ -69,7 +69,7 @@ async function runChain(
 
 /**
  * Runs commands in order, and retries a failed one if the step allows it.
- * @param canRetry whether the step's `again` hook may be used after a failure
+ * @param canRetry whether the step's `prepareRetry` hook may be used after a failure
  */
 async function runEntries(
   step: CommandsStep,
@@ -92,7 +92,7 @@ const busyRetryDelayMs = 500;
 /**
  * Retries a failed command, then runs the rest of its group. The step decides how:
  * - If its `isTemporaryRefusal` hook recognises a temporary refusal, the command is repeated until it is accepted.
- * - Otherwise its `again` hook can return commands that prepare a single second attempt.
+ * - Otherwise its `prepareRetry` hook can return commands that prepare a single second attempt.
  *
  * With a `retryGuard`, the second attempt is skipped if the first turns out to have had its effect. If the preparation
  * fails, the guard's `rollback` commands run.
@@ -106,27 +106,31 @@ async function retry(
   { error, canRetry }: { readonly error: unknown; readonly canRetry: boolean },
 ): Promise<void> {
   const failedIndex = group.findIndex(({ command }) => command.state === 'failed');
-  const failed = group[failedIndex];
-  if (failed === undefined || !(error instanceof LabError)) throw error;
-  if (step.isTemporaryRefusal?.(failed.command.output) === true) {
-    await retryWhileBusy(step, record, failed, execution, error);
+  const failedEntry = group[failedIndex];
+  if (failedEntry === undefined || !(error instanceof LabError)) throw error;
+  if (step.isTemporaryRefusal?.(failedEntry.command.output) === true) {
+    await retryWhileBusy(step, record, failedEntry, execution, error);
     return runEntries(step, record, group.slice(failedIndex + 1), execution, { canRetry });
   }
   if (!canRetry) throw error;
   const preparation =
-    step.prepareRetry?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
+    step.prepareRetry?.(failedEntry.nodeCommand, failedEntry.command.output, error.code === 'command/timeout') ?? null;
   if (preparation === null) throw error;
   const { retryGuard } = step;
-  const remaining = group.slice(failedIndex + 1);
+  const remainingEntries = group.slice(failedIndex + 1);
   if (retryGuard !== undefined && (await waitForLateSuccess(retryGuard, step.timeout, error, execution))) {
     record.note = 'The command did not report success, but it has had its effect.';
-    return runEntries(step, record, remaining, execution, { canRetry: false });
+    return runEntries(step, record, remainingEntries, execution, { canRetry: false });
   }
   const preparationEntries = preparation.map((nodeCommand) => createChainEntry(nodeCommand, execution));
-  const secondAttempt = createChainEntry(failed.nodeCommand, execution);
+  const secondAttempt = createChainEntry(failedEntry.nodeCommand, execution);
   const retryEntries = [...preparationEntries, secondAttempt];
   // Show the new commands right after the failed one.
-  record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...retryEntries.map(({ command }) => command));
+  record.commands.splice(
+    record.commands.indexOf(failedEntry.command) + 1,
+    0,
+    ...retryEntries.map(({ command }) => command),
+  );
   record.note = `${error.message} Retried once.`;
   try {
     await runEntries(step, record, preparationEntries, execution, { canRetry: false });
@@ -136,7 +140,7 @@ async function retry(
     if (retryGuard !== undefined) await runUndoCommands(retryGuard.rollback, isHarmlessFailure, record, execution);
     throw thrown;
   }
-  await runEntries(step, record, [secondAttempt, ...remaining], execution, { canRetry: false });
+  await runEntries(step, record, [secondAttempt, ...remainingEntries], execution, { canRetry: false });
 }
 
 /**
@@ -208,8 +212,8 @@ function createChainEntry(nodeCommand: NodeCommand, { record }: ExecutionContext
  * Groups consecutive commands on the same node, so that each group can run in one exec.
  * - A command with captured output, environment variables or an expected failure (`expectsFailure`) runs alone.
  * - An exec has only one stdin, so only one command per group can read it.
- * - In a step with an `again` hook, a command that reads stdin runs alone. Such a command, e.g. one that applies a
- *   preseed, may hang, and needs the full timeout to itself.
+ * - In a step with a `prepareRetry` hook, a command that reads stdin runs alone. Such a command, e.g. one that applies
+ *   a preseed, may hang, and needs the full timeout to itself.
  */
 function groupIntoExecs(
   entries: readonly ChainEntry[],
@@ -288,16 +292,17 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     // A command with `capture` or `expectsFailure` always runs alone, so the group's first command is the one that
     // counts here.
     const { capture } = nodeCommand;
-    const printed = capture?.lastLineOnly === true ? lastLine(result.stdout) : result.stdout.trim();
+    const outputValue = capture?.lastLineOnly === true ? lastLine(result.stdout) : result.stdout.trim();
     // `hasUnknownFormat` output comes from a recipe's script and has no known format, so it is also masked if it looks
     // like a secret.
-    const isForeign = capture?.hasUnknownFormat === true;
+    const hasUnknownFormat = capture?.hasUnknownFormat === true;
     const isCaptured = capture !== undefined && result.exitCode === 0;
     const valueName = ''; // Judge only the value, and not its name.
-    if (isCaptured && (capture.secret || (isForeign && isSecret(valueName, printed)))) secrets.add(printed, isForeign);
-    // The record holds only the end of a long output. That end does not match the whole secret, so register it as a
-    // secret too.
-    const isSecretTruncated = capture?.secret === true && command.output.length < printed.length;
+    if (isCaptured && (capture.secret || (hasUnknownFormat && isSecret(valueName, outputValue))))
+      secrets.add(outputValue, hasUnknownFormat);
+    // The record holds only the end of a long output. The masker searches for the whole secret, and would miss that
+    // end, so register the end as a secret too.
+    const isSecretTruncated = capture?.secret === true && command.output.length < outputValue.length;
     const hideFully = true;
     if (isSecretTruncated) secrets.add(command.output.trim(), hideFully);
     if (isSingleCommand && !result.timedOut) command.exitCode = result.exitCode;
@@ -305,7 +310,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;
     if (result.timedOut || !hasExpectedExitCode)
       throw buildCommandError(step, current.nodeCommand, current.command, result);
-    if (capture !== undefined) captured.set(capture.name, printed);
+    if (capture !== undefined) captured.set(capture.name, outputValue);
     // The exec succeeded, so all its commands did, even if a marker is missing.
     for (const entry of group) {
       entry.command.exitCode ??= 0;

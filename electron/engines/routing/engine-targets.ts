@@ -44,7 +44,7 @@ export class EngineTargets {
 
   /**
    * @param options `main`: discovers the main engine. `labStore`: the store of labs seen by earlier processes, whose
-   *   engines are queried too
+   *   engines are queried too. `targets`: lists the engine targets that are configured on `host`
    */
   constructor(
     options: {
@@ -89,9 +89,9 @@ export class EngineTargets {
   }
 
   /**
-   * Finds the other local container engines that could run a lab; there are none if the user has chosen an engine. If
-   * Podman is preferred, Docker is probed again, since it may have been started after discovery. `dockerFix` then says
-   * how to make an installed Docker usable.
+   * Finds the local container engines other than the preferred one that could run a lab; there are none if the user has
+   * chosen an engine. If Podman is preferred, Docker is probed again, since it may have been started after discovery.
+   * If Docker is installed but unusable, `dockerFix` says how to make it usable.
    */
   async alternatives(): Promise<AlternativeEngines> {
     if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
@@ -203,11 +203,13 @@ export class EngineTargets {
   async list(check: boolean): Promise<readonly EngineTargetInfo[]> {
     await this.#waitForMainEngine();
     const targetsInUse = this.inUse.flatMap(({ target }) => target ?? []);
-    const unused = (await this.#listAllTargets()).filter(({ name }) =>
+    const unusedTargets = (await this.#listAllTargets()).filter(({ name }) =>
       targetsInUse.every((other) => other.name !== name),
     );
-    const isOfferedByIndex = await Promise.all(unused.map(async (target) => (await target.isOffered?.()) ?? true));
-    const choices = [...targetsInUse, ...unused.filter((_target, index) => isOfferedByIndex[index])];
+    const isOfferedByIndex = await Promise.all(
+      unusedTargets.map(async (target) => (await target.isOffered?.()) ?? true),
+    );
+    const choices = [...targetsInUse, ...unusedTargets.filter((_target, index) => isOfferedByIndex[index])];
     return Promise.all(
       choices.map(async ({ name, title }) => ({
         name,
@@ -257,10 +259,12 @@ export class EngineTargets {
    */
   async #connectStoredEngines(): Promise<void> {
     const storedListings = (await this.#labStore?.read()) ?? new Map<string, FoundResources>();
-    const unused = [...storedListings].filter(([name]) => this.inUse.every(({ target }) => target?.name !== name));
-    if (unused.length === 0) return;
+    const listingsOfUnusedEngines = [...storedListings].filter(([name]) =>
+      this.inUse.every(({ target }) => target?.name !== name),
+    );
+    if (listingsOfUnusedEngines.length === 0) return;
     const targets = await this.#listAllTargets();
-    const connectionAttempts = unused.map(async ([name, storedListing]) => {
+    const connectionAttempts = listingsOfUnusedEngines.map(async ([name, storedListing]) => {
       const target = targets.find((other) => other.name === name) ?? createRemovedTarget(name);
       const connect = () => this.#connectTo(target);
       // A placeholder result, so that the engine has a target before it has ever responded.

@@ -66,7 +66,7 @@ export interface NodeCardModel {
   readonly state: CardState;
   /** What happened to the node, and when, e.g. `killed`. Null while it runs normally. */
   readonly incident: {
-    /** Whether `words` can follow "was", as in "before it was killed". */
+    /** Whether the incident's `words` can follow "was", as in "before it was killed". */
     readonly isParticiple?: boolean;
     readonly words: string;
     readonly since: number | null;
@@ -101,12 +101,12 @@ export interface NodeCardModel {
 export const noCards: ReadonlyMap<string, NodeCardModel> = new Map();
 
 /**
- * Builds the card of each node in a view, keyed by node name. An unchanged card keeps its object from `before`, so that
- * only changed nodes are redrawn.
+ * Builds the card of each node in a view, keyed by node name. An unchanged card keeps its object from `previousCards`,
+ * so that only changed nodes are redrawn.
  */
 export function buildNodeCards(
   view: LabView,
-  before: ReadonlyMap<string, NodeCardModel> = noCards,
+  previousCards: ReadonlyMap<string, NodeCardModel> = noCards,
 ): ReadonlyMap<string, NodeCardModel> {
   const disagreeingReplicas = new Set<string>();
   const replicas = new Map<string, Replica>();
@@ -123,7 +123,7 @@ export function buildNodeCards(
         return buildCardRole(node, database, replicas.get(key), disagreeingReplicas.has(key));
       });
       const card = { ...buildCard(view, node, roles), domain: domains.get(node.name) ?? '' };
-      const previousCard = before.get(node.name);
+      const previousCard = previousCards.get(node.name);
       return [
         node.name,
         previousCard !== undefined && JSON.stringify(previousCard) === JSON.stringify(card) ? previousCard : card,

@@ -142,8 +142,8 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
     if (event.type === 'node' && ['start', 'unpause', 'restore'].includes(event.action))
       lastFaultByNode.delete(event.actor_name);
     if (event.type === 'link') {
-      // A link change reaches the nodes one after the other, so only the last event of a burst gets a label.
-      // The label of a later event overwrites the burst's mark.
+      // A link change reaches the nodes one after the other, so it causes a burst of events. They share one mark, whose
+      // label each later event overwrites.
       const markIndex: number =
         lastLinkMark !== null && at - lastLinkMark.at < changeSettleMs ? lastLinkMark.index : marks.length;
       const danger = event.action !== 'heal';
@@ -159,8 +159,8 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
 }
 
 /**
- * Adds each fault's number from the incident card to its mark: the last red mark near the fault's time whose text
- * starts with one of the fault's nodes. For a link fault, the time alone decides.
+ * Numbers the marks of faults as the incident card numbers the faults. A fault's mark is the last red mark that is near
+ * the fault's time, and whose text starts with one of the fault's nodes. For a link fault, the time alone decides.
  */
 export function addFaultNumbers(
   marks: readonly RecorderMark[],

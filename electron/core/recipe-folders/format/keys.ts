@@ -33,8 +33,10 @@ import { stepListShape } from './step-keys.ts';
 
 /**
  * An entry of `services`. Like the other sections of `recipe.yaml` below, it is a YAML map with fixed keys, each
- * declared as `required(shape, help)` or `optional(shape, default, help)`. `shortOrLong` accepts a single value as the
- * short form of a map. {@link recipeShape} at the end combines all sections.
+ * declared as `required(shape, help)` or `optional(shape, default, help)`. A section's `synonyms` are keys of other
+ * formats, which are refused with the right key as advice. Its `placeholder` is its value with only the defaults.
+ * `shortOrLong` accepts a single value as the short form of a map. {@link recipeShape} at the end combines all
+ * sections.
  */
 const service = section(
   'a service',
@@ -351,30 +353,33 @@ const recipe = section(
 
 /**
  * The schema of a whole `recipe.yaml`, which yields a `RecipeFile` with all defaults filled in. The help texts of its
- * keys become the reference manual. A map is read as a list of `[key, value]` pairs, and `placeholder` is a section
- * with only its defaults. The values under `set` and `with` of tests and troubles are still texts at this stage.
+ * keys become the reference manual. `mapShape` reads a map as a list of `[key, value]` pairs. The values under `set`
+ * and `with` of tests and troubles are still texts at this stage.
  */
-export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (written): RecipeFile => {
-  const title = written.title ?? written.name;
-  const findServiceNamed = (id: string) => (written.services.some(([name]) => name === id) ? id : null);
-  const databases = written.databases
+export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (parsedRecipe): RecipeFile => {
+  const title = parsedRecipe.title ?? parsedRecipe.name;
+  const findServiceNamed = (id: string) => (parsedRecipe.services.some(([name]) => name === id) ? id : null);
+  const databases = parsedRecipe.databases
     .map(toFileDatabase)
     .map((database) => ({ ...database, service: database.service ?? findServiceNamed(database.id) }));
-  const { min, max } = written.nodes;
+  const { min, max } = parsedRecipe.nodes;
   return {
-    ...written,
+    ...parsedRecipe,
     format: 1,
     title,
-    summary: written.summary ?? `A cluster of ${title}.`,
+    summary: parsedRecipe.summary ?? `A cluster of ${title}.`,
     // The default size is 3, clamped to the recipe's limits.
-    nodes: { default: written.nodes.default ?? Math.max(min, Math.min(3, max)), min, max },
-    needs: written.needs.map(([need, reason]) => ({ need, reason })),
-    services: written.services.map(([name, fields]) => ({ name, ...fields })),
+    nodes: { default: parsedRecipe.nodes.default ?? Math.max(min, Math.min(3, max)), min, max },
+    needs: parsedRecipe.needs.map(([need, reason]) => ({ need, reason })),
+    services: parsedRecipe.services.map(([name, fields]) => ({ name, ...fields })),
     databases,
-    ports: written.ports.map(toFilePort),
-    logs: written.logs.map(([name, fields]) => ({ name, ...fields })),
-    founders: written.founders ?? (written.join.length === 0 ? 'all' : 'first'),
-    actions: written.actions.map(([id, fields]): FileAction => ({ id, ...fields })),
-    canary: written.canary && { ...written.canary, database: written.canary.database ?? databases[0]?.id ?? '' },
+    ports: parsedRecipe.ports.map(toFilePort),
+    logs: parsedRecipe.logs.map(([name, fields]) => ({ name, ...fields })),
+    founders: parsedRecipe.founders ?? (parsedRecipe.join.length === 0 ? 'all' : 'first'),
+    actions: parsedRecipe.actions.map(([id, fields]): FileAction => ({ id, ...fields })),
+    canary: parsedRecipe.canary && {
+      ...parsedRecipe.canary,
+      database: parsedRecipe.canary.database ?? databases[0]?.id ?? '',
+    },
   };
 });

@@ -27,8 +27,8 @@ import { createCanaryProber } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 
 /**
- * The longest time for which a change of roles is withheld while the other nodes are polled again. Combined with their
- * stale responses, a switchover would look like a split brain.
+ * The longest time for which a change of roles is withheld while the other nodes are polled again. If one node's new
+ * role were combined with the stale responses of the others, a switchover would look like a split brain.
  */
 const roleChangeRoundMs = 300;
 
@@ -118,14 +118,14 @@ class StatusWatch implements ProductWatch {
       const { database: view, warnings } = this.#applyProbes(
         since === null ? managedView : { ...managedView, leaderlessSince: since },
       );
-      const symptom = (node: string) => this.#symptom(database, node);
+      const collectSymptom = (node: string) => this.#symptom(database, node);
       const facts = {
         lab: lab.request.name,
         file,
         view,
         reports,
         causeMatcher: this.#causeMatcher,
-        collectSymptom: symptom,
+        collectSymptom: collectSymptom,
       };
       return { database, view, reports, warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...warnings] };
     });
@@ -260,8 +260,10 @@ class StatusWatch implements ProductWatch {
 
 /** Lists the nodes that may be members although the list of voters does not name them. */
 function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
-  // There are three cases. The node is still joining. Or the group is leaderless, and may list only its current
-  // members. Or the node is unresponsive, and may be a listed server that could not be matched to any node.
+  // There are three cases:
+  // - The node is still joining.
+  // - The database needs no leader, and its list may name only its current members.
+  // - The node is unresponsive, and may be a listed server that could not be matched to any node.
   const hasUnmatchedServer = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
   return replicas
     .filter(

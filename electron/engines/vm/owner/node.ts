@@ -241,8 +241,9 @@ export class MachineNode {
   }
 
   /** Returns the running machine. @throws OwnerApiError 409 with a message that `docker/errors.ts` recognises */
-  #requireMachine(what: string): QemuMachine {
-    if (this.#machine === null) throw new OwnerApiError(409, `Container ${this.id} is not running: cannot ${what}`);
+  #requireMachine(operation: string): QemuMachine {
+    if (this.#machine === null)
+      throw new OwnerApiError(409, `Container ${this.id} is not running: cannot ${operation}`);
     return this.#machine;
   }
 

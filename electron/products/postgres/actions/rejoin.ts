@@ -85,8 +85,8 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const primary = requirePrimaryToFollow(database, node);
   refuseCutSource(actionRequest.request.name, database, node, primary);
   const host = getPostgresHost(actionRequest, primary);
-  // A replica's kind is `active` (a primary), `standby`, `stopped`, or `none` (no data), among others. `kind` is the
-  // kind after the safe return.
+  // A replica's kind is `active` (a primary), `standby`, `stopped`, or `none` (no data), among others. `initialKind` is
+  // the node's kind now, and `kind` is its kind after the safe return.
   const initialKind = findReplica(database, node)?.kind;
   const kind = safeReturn?.kind ?? initialKind;
   if (kind === 'none')
@@ -110,22 +110,23 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
 
   const isUnresponsive = !respondsWithRole(database, node);
   const demotion = { does: 'demote', database, node } as const;
-  // The description of the node's extra commits (those that the primary lacks), if they were found to change no user
-  // data. That is so for the commits of a drill's clients. The description contains the number of commits, so it no
-  // longer matches after any later commit.
+  // The description of the node's extra commits (those that the primary lacks), once they have been found to change no
+  // user data, like the commits of a drill's clients. The description contains the number of commits, so after any
+  // later commit a new description differs from this one.
   let harmlessCommits: string | null = null;
   // The state of the node's replica when it last had nothing to lose.
   let lastSafeState: WalState | null = null;
 
-  // Runs the guard, which fails without `force` if the node has commits or unlogged tables that would be lost. Extra
-  // commits are first checked for being harmless. Before the stop, this also fails if `pg_rewind` could not repair the
-  // node. Returns the step's result text. `role` is the kind of the node's replica at the time of the check, where
-  // 'active' means a primary.
+  // Compares the node with the primary, and returns the step's result text:
+  // 1. Finds the node's extra commits, and checks whether they are harmless.
+  // 2. Runs the guard, which fails without `force` if other commits or unlogged tables would be lost.
+  // 3. Before the stop, and unless everything is to be copied, fails if `pg_rewind` could not repair the node.
+  // `kindAtCheck` is the kind of the node's replica at the time of the check.
   async function compare(
     operator: Operator,
     replicaState: WalState | null,
     moment: 'before-stop' | 'after-stop',
-    role = kind,
+    kindAtCheck = kind,
   ): Promise<string> {
     const isBeforeStop = moment === 'before-stop';
     const primaryState = await queryWalState(operator, primary);
@@ -136,6 +137,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       isBeforeStop &&
       !isStopped &&
       !(await mayHaveWrittenSinceFork(operator, replicaState, primaryState));
+    // No digest from before the fault is known (null), so the node's digest is only compared with the primary's.
     if (mayBeHarmless && (await hasOnlyTestRows(computeDataDigest, operator, pair, null)) === true)
       harmlessCommits = extraCommits;
     const hasNothingToLose = extraCommits === null || extraCommits === harmlessCommits;
@@ -143,10 +145,11 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     // Autovacuum may have committed an ANALYZE since the previous check, which is no loss either.
     else if (!isBeforeStop && (await hasOnlyAnalyzed(operator, lastSafeState, replicaState)))
       harmlessCommits = extraCommits;
-    const mayStillBePrimary = role === 'active' || (isUnresponsive && safeReturn === null);
+    const mayStillBePrimary = kindAtCheck === 'active' || (isUnresponsive && safeReturn === null);
     const rewindObstacle =
       isBeforeStop && !usesBaseBackup ? await findRewindObstacle(operator, replicaState, primaryState) : null;
-    const readOnlyNote = safeReturn !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
+    const readOnlyNote =
+      safeReturn !== null && kindAtCheck === 'standby' ? `${node} runs again, and can only be read. ` : '';
     const acceptedLosses = await runGuard(operator, {
       changes: [
         { does: 'replace', database, source: node, survivor: primary },
@@ -266,8 +269,9 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
   const isolation = planIsolatedRestart(actionRequest, [database], {
     file: { path: standbySignal, mode: 0o666, edit: () => '' },
   });
-  // `wake` runs the node while it is still isolated from the others, and `reconnect` ends the isolation.
-  // `startsServers` says whether the node has to be started for that.
+  // The isolation's `wake` steps make the node run while it is still disconnected from the others, and `reconnect`
+  // connects it again. `startsServers` is true if `wake` starts the node, rather than resuming it or leaving it
+  // running.
   if (isolation === null) return null;
   if (!isolation.startsServers && findReplica(database, node)?.kind === 'stopped')
     return { steps: [...isolation.wake, isolation.reconnect], kind: 'stopped' };

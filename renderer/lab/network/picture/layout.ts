@@ -20,7 +20,7 @@ export interface DiagramLayout extends BoxSize {
 export interface DiagramLinePath {
   /** The whole path, from the box `from` to the box `to`. */
   readonly points: readonly DiagramPoint[];
-  /** The path without the stretch that it shares with shorter lines, which already draw that stretch. */
+  /** The path without the stretch of a bus (see `maxParallelLines`) that shorter lines already draw. */
   readonly unsharedPoints: readonly DiagramPoint[];
   readonly label: DiagramRect;
 }
@@ -56,11 +56,11 @@ const gap = 24;
 export const lineCornerRadius = 6;
 
 /**
- * ELK's options. The order of the boxes is passed as their `position`, so that a new box does not make others swap
- * places. `considerModelOrder` has the same effect, but its sorting takes two thirds of the time with 150 boxes, and a
- * larger share with more.
+ * ELK's options. With `semiInteractive`, ELK keeps the boxes in the order of their `elk.position`, so that a new box
+ * does not make others swap places. ELK's option `considerModelOrder` would have the same effect, but its sorting takes
+ * two thirds of the time with 150 boxes, and a larger share with more.
  */
-const options = {
+const elkOptions = {
   'elk.algorithm': 'layered',
   'elk.edgeRouting': 'ORTHOGONAL',
   'elk.separateConnectedComponents': 'false',
@@ -109,7 +109,7 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   return {
     graph: {
       id: 'network',
-      layoutOptions: { ...options, 'elk.direction': Math.max(0, ...layerSizes) > maxBoxesPerRow ? 'RIGHT' : 'DOWN' },
+      layoutOptions: { ...elkOptions, 'elk.direction': Math.max(0, ...layerSizes) > maxBoxesPerRow ? 'RIGHT' : 'DOWN' },
       children: order.map((box, index) => ({
         ...toSizedBox(box),
         ports: listBusPorts(box.id).map((id) => ({ id })),

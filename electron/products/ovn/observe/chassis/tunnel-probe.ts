@@ -44,9 +44,9 @@ interface TunnelTest {
 }
 
 /**
- * The intervals between tests. `working` is the minimum for one working tunnel. `perTunnel` separates the tests of any
- * two tunnels, so that the cost per second does not grow with the lab. `broken` is the minimum for a tunnel that is
- * down or unknown.
+ * The intervals between tests. `working` is the minimum for one working tunnel, and `broken` the minimum for a tunnel
+ * that is down or unknown. With many tunnels, the intervals grow by `perTunnel` for each, so that the cost per second
+ * does not grow with the lab.
  */
 const testIntervalMs = { working: 3000, perTunnel: 200, broken: 1000 };
 /**
@@ -162,7 +162,8 @@ export class TunnelProbe {
   /** Records the result of a test, and schedules the next one. @returns whether there is something new to show */
   #record(test: TunnelTest, counts: Counts | null, startedAt: Millis): boolean {
     const { crosses: previousResult, lost: previousLosses, counters: baseline } = test;
-    // True if the counters of both ends have risen, false if a packet was lost, and null if an end did not respond.
+    // `crossed` is true if the counters of both ends have risen, false if a packet was lost, and null if an end did not
+    // respond.
     const countersBefore = baseline ?? counts?.before;
     const crossed = counts?.after.every((count, endIndex) => count > (countersBefore?.[endIndex] ?? count)) ?? null;
     test.counters = crossed === false ? (counts?.before ?? null) : null;
@@ -178,7 +179,7 @@ export class TunnelProbe {
     test.dueAt = this.#scheduleNextTest(test, now);
     const hasJustGoneDown = previousResult !== false && test.crosses === false;
     if (hasJustGoneDown) for (const { node } of test.tunnel.ends) this.#retestNodeTunnels(node, now);
-    // The end of a wait for a result is news too, even if `crosses` stays the same.
+    // A result that ends a period of uncertainty is reported too, even if `crosses` stays the same.
     const wasUndecided = previousLosses > 0 || previousResult === null;
     return test.crosses !== previousResult || (crossed !== false && wasUndecided);
   }
@@ -191,8 +192,8 @@ export class TunnelProbe {
     }
     // A tunnel that has begun to lose packets is retried soon, with exponential backoff.
     if (crosses !== false && lost > 0) return now + Math.min(500, 5 * 2 ** lost);
-    const broken = [...this.#tests.values()].filter((test) => test.crosses !== true && test.dueAt !== null);
-    return now + Math.max(testIntervalMs.broken, broken.length * testIntervalMs.perTunnel);
+    const brokenTests = [...this.#tests.values()].filter((test) => test.crosses !== true && test.dueAt !== null);
+    return now + Math.max(testIntervalMs.broken, brokenTests.length * testIntervalMs.perTunnel);
   }
 
   /**

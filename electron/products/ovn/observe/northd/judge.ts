@@ -213,19 +213,21 @@ function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
 }
 
 /**
- * Predicts the losses of a voter after which no northd works, because the remaining ones only know the server on that
- * node.
+ * Predicts the losses of a voter after which no northd works, because each remaining northd has only the server on that
+ * voter as its remote for one of the databases.
  */
 function predictSingleRemoteFailures(
   working: readonly NorthdFacts[],
   databases: NorthdInputs['databases'],
 ): readonly FailoverPrediction[] {
   if (!hasVotes(databases.nb)) return [];
-  return getQuorum(databases.nb).voting.flatMap((lost) => {
+  return getQuorum(databases.nb).voting.flatMap((lostNode) => {
     // A northd whose remotes are unknown is assumed to reach another server.
     const survivesLoss = ({ node, remoteNodes }: NorthdFacts) =>
-      node !== lost && databaseIds.every((id) => remoteNodes[id]?.some((server) => server !== lost) !== false);
-    return working.some(survivesLoss) ? [] : [{ without: [lost], fails: `ovn-northd only has the address of ${lost}` }];
+      node !== lostNode && databaseIds.every((id) => remoteNodes[id]?.some((server) => server !== lostNode) !== false);
+    return working.some(survivesLoss)
+      ? []
+      : [{ without: [lostNode], fails: `ovn-northd only has the address of ${lostNode}` }];
   });
 }
 
@@ -242,12 +244,14 @@ function predictLockTakeovers(
       typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],
     );
   // The nodes whose loss makes the Southbound grant the lock anew.
-  const losses = new Set([listNodesInRole('active'), getQuorum(databases.sb).leader ?? []].flat());
+  const lockRelevantNodes = new Set([listNodesInRole('active'), getQuorum(databases.sb).leader ?? []].flat());
   const isCutOffFromNorthbound = (fault: NorthdFault) => 'from' in fault && fault.from === 'nb';
   return faulty
     .filter(({ node, fault }) => isCutOffFromNorthbound(fault) && listNodesInRole('standby').includes(node))
     .flatMap(({ node }) => {
       const fails = `ovn-northd on ${node} could become the active one, but does not reach ${databases.nb.short}`;
-      return [...losses].filter((lost) => lost !== node).map((lost) => ({ without: [lost], fails }));
+      return [...lockRelevantNodes]
+        .filter((lostNode) => lostNode !== node)
+        .map((lostNode) => ({ without: [lostNode], fails }));
     });
 }

@@ -28,7 +28,7 @@ const leaderPollIntervalMs = { healthy: 900, unconfirmed: 320 };
 interface ReportedProblem {
   readonly problem: FollowerProblem;
   readonly since: Millis;
-  /** The index of the server's last log entry at that time. If it increases, the server is not stuck. */
+  /** The index of the server's last log entry at the time `since`. If it increases, the server is not stuck. */
   readonly index: number | null;
 }
 
@@ -68,10 +68,10 @@ export class LeaderView {
       else if (previousReport?.problem !== problem || previousReport.index !== server.matchIndex)
         this.#problemsByServer.set(server.id, { problem, since: readAt, index: server.matchIndex });
     }
-    const deadlinesMs = followers.map((server) => getTimeUntilUnreachableMs(server, status));
+    const timesUntilUnreachableMs = followers.map((server) => getTimeUntilUnreachableMs(server, status));
     this.#nextPollDelayMs = Math.min(
       this.isUnconfirmed ? leaderPollIntervalMs.unconfirmed : leaderPollIntervalMs.healthy,
-      ...deadlinesMs,
+      ...timesUntilUnreachableMs,
     );
   }
 
@@ -90,9 +90,9 @@ export class LeaderView {
   }
 
   /**
-   * Whether the leader receives nothing from a server, and the server has not responded to Quorate either since this
-   * was first reported.
-   * @param respondedAt when it last responded to Quorate
+   * Whether the leader reports a server as unreachable, even if that is unconfirmed, and the server has not responded
+   * to Quorate either since that report began.
+   * @param respondedAt when the server last responded to Quorate
    */
   isMissing(serverId: string, respondedAt: Millis): boolean {
     const reported = this.#problemsByServer.get(serverId);
