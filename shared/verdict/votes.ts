@@ -26,8 +26,8 @@ export function countVotes(database: DatabaseView): Tally {
   const respondingVoters = selfReportedVoters.filter((replica) => replica.answers);
   const attachedVoters = respondingVoters.filter(isNodeAttached);
   const possibleLeaders = attachedVoters.length > 0 ? attachedVoters : respondingVoters;
-  // Step 1: list the voters. A witness is a server whose member list can be used. If no voter responds, a stand-by
-  // still knows who the voters are.
+  // Step 1: list the voters. A witness is a server whose member list can be used. If no voter responds, a server
+  // without a vote still knows who the voters are.
   const witnesses =
     respondingVoters.length > 0
       ? respondingVoters
@@ -46,7 +46,7 @@ export function countVotes(database: DatabaseView): Tally {
         (server) => votersByServerId.get(server.id) ?? findUnidentifiedReplica(database, server.node),
       )
     : selfReportedVoters;
-  const members = hasVoterList
+  const voterNodes = hasVoterList
     ? listedServers.flatMap((server) => server.node ?? votersByServerId.get(server.id)?.node ?? [])
     : listNodeNames(selfReportedVoters);
   // Only listed voters count. That leaves out removed servers, which still consider themselves voters, and whose term
@@ -67,14 +67,14 @@ export function countVotes(database: DatabaseView): Tally {
   );
   const hasMajority = workingVoters.length >= needed;
   // Step 4: decide whether enough is known. A server of a leaderless database can report itself connected without a
-  // majority, so its list of peers decides.
-  const doAllReachTooFew =
+  // majority. If every responding voter lists too few peers for a majority, there is no need to wait for the others.
+  const doAllVotersLackPeers =
     isLeaderless &&
     respondingVoters.every(({ peers, serverId }) => peers !== undefined && new Set([serverId, ...peers]).size < needed);
   const isKnown =
     respondingVoters.length > 0
       ? areVotersKnown &&
-        (doAllReachTooFew || !isTooEarlyToJudge(respondingListedVoters, listedVoters, leader, hasMajority))
+        (doAllVotersLackPeers || !isTooEarlyToJudge(respondingListedVoters, listedVoters, leader, hasMajority))
       : areAllDown(listedVoters, voterCount, database);
   const state = deriveState(isKnown, hasMajority, leader !== null || isLeaderless);
   const dissenters = listDissenters(respondingListedVoters, leader);
@@ -90,7 +90,7 @@ export function countVotes(database: DatabaseView): Tally {
     term: leader === null ? highestTerm(respondingListedVoters) : leader.term,
     voting: listNodeNames(workingVoters),
     impaired: respondingListedVoters.flatMap(({ impaired }) => impaired?.message ?? []),
-    members,
+    members: voterNodes,
     asking: (state === 'unknown' ? database.replicas : listedVoters).some((replica) => replica.asking === true),
     disagreeing: listNodeNames(dissenters),
     disagreement: dissenters.length === 0 ? null : describeDisagreement(dissenters, leader),
@@ -110,24 +110,24 @@ function areAllDown(listedVoters: readonly Replica[], voters: number, { replicas
 }
 
 /**
- * Whether it is too early to report a lost quorum or leader. That is only possible while some voters are unpolled: they
- * have never responded, or their status script keeps failing. It is too early in two cases:
+ * Whether it is too early to report a lost quorum or leader. It can only be too early while some voters are unpolled:
+ * they have never responded, or their status script keeps failing. There are two such cases:
  * - No majority is visible, but a responding voter reports that it reaches a majority.
  * - A majority is visible but no leader is, and a responding voter names an unpolled voter as its leader.
  */
 function isTooEarlyToJudge(
-  responding: readonly Replica[],
+  respondingVoters: readonly Replica[],
   listedVoters: readonly Replica[],
   leader: Replica | null,
   hasMajority: boolean,
 ): boolean {
-  const unpolled = listedVoters.filter(
+  const unpolledVoters = listedVoters.filter(
     ({ kind, observedAt, mayVote }) => kind === 'unknown' && (observedAt === null || mayVote),
   );
-  if (unpolled.length === 0 || (hasMajority && leader !== null)) return false;
+  if (unpolledVoters.length === 0 || (hasMajority && leader !== null)) return false;
   // A server that does not report whether it is connected counts as connected if it names a leader.
-  if (!hasMajority) return responding.some((replica) => replica.connected ?? replica.leader !== null);
-  return responding.some((replica) => unpolled.some(({ node }) => node === replica.leader));
+  if (!hasMajority) return respondingVoters.some((replica) => replica.connected ?? replica.leader !== null);
+  return respondingVoters.some((replica) => unpolledVoters.some(({ node }) => node === replica.leader));
 }
 
 /**
@@ -167,16 +167,17 @@ function outranks(a: Replica, b: Replica): boolean {
  * the longest log.
  */
 function findMemberListSource(replicas: readonly Replica[], leader: Replica | null): Replica | undefined {
-  const candidates = replicas.filter((replica) => replica.servers.length > 0);
+  const replicasWithList = replicas.filter((replica) => replica.servers.length > 0);
   if (leader !== null && leader.servers.length > 0) return leader;
-  return candidates.sort(
+  return replicasWithList.sort(
     (a, b) => Number(b.connected === true) - Number(a.connected === true) || (b.index ?? 0) - (a.index ?? 0),
   )[0];
 }
 
 /**
  * Returns the replicas connected to the leader. Without a leader, returns the largest group of connected replicas,
- * because the votes of two partitions do not add up.
+ * because the votes of two partitions do not add up. A group consists of one replica, its centre, and the replicas that
+ * are linked to the centre.
  */
 function findLargestGroup(
   replicas: readonly Replica[],
@@ -188,8 +189,8 @@ function findLargestGroup(
     const neighbours = replicas.filter((replica) => replica === centre || areLinked(replica, centre));
     if (!hasCuts) return neighbours;
     if (traits.needsAllLinks === true) return findFullyConnected(neighbours, centre);
-    // Without a leader, the centre is a possible candidate. Servers with a newer log than the candidate's would not
-    // vote for it.
+    // Unless the centre is the leader, it would have to win an election. Servers whose log is newer than the centre's
+    // would not vote for it.
     return centre === leader
       ? neighbours
       : neighbours.filter(({ index }) => (index ?? 0) <= (centre.index ?? Infinity));
@@ -203,8 +204,8 @@ function findLargestGroup(
 }
 
 /**
- * Returns a subset of replicas that all reach each other. Where the links allow several, the servers' own reports show
- * which one the product has chosen.
+ * Returns a subset of replicas that all reach each other. Where the links allow several such subsets, the servers' own
+ * reports show which one the product has chosen.
  */
 function findFullyConnected(neighbours: readonly Replica[], centre: Replica): readonly Replica[] {
   // The group is built greedily: first the centre, then the servers that report that they work, then the rest.
@@ -227,8 +228,8 @@ function isNodeAttached(replica: Replica): boolean {
 }
 
 /**
- * Whether two replicas are connected. They are polled at different times, so a connection only counts as broken if both
- * report that.
+ * Whether two replicas are connected. A cut node or link always separates them. Their lists of peers are polled at
+ * different times, so the lists only separate them if each omits the other replica.
  */
 function areLinked(a: Replica, b: Replica): boolean {
   if (!isNodeAttached(a) || !isNodeAttached(b) || isCutFrom(a, b.node)) return false;

@@ -40,9 +40,13 @@ export interface NodeStatusReport extends NodePollResult<StatusLine> {
 /**
  * Combines the status lines of all nodes into the view of one database of a recipe folder. A status line is the JSON
  * that the recipe's status script prints on one node. The database has the kind `majority` (its members vote) or
- * `primary` (one server accepts writes, and standbys replicate from it).
- * Each node first becomes a replica. Then the facts about the whole database are added: the quorum size, an outage, and
- * the standbys that writes and failovers need.
+ * `primary` (one server accepts writes, and standbys replicate from it). Each node first becomes a replica. Then the
+ * facts about the whole database are added: the quorum size, an outage, and the numbers of standbys that writes and
+ * failovers need.
+ *
+ * `database.promotedBy` describes the failover manager, if there is one: `needs` names the databases whose quorum it
+ * needs in order to promote, and `choosesNewest` means that it only promotes a standby that is in sync.
+ * `database.withoutQuorum` is set if clients can still write without a quorum, although no failover takes place.
  */
 export function buildFolderDatabaseView(
   file: Pick<RecipeFile, 'databases' | 'founders'>,
@@ -51,6 +55,7 @@ export function buildFolderDatabaseView(
 ): DatabaseView {
   const { promotedBy, withoutQuorum } = database;
   const reports = database.kind === 'majority' ? treatJoiningAsCandidates(nodeReports) : nodeReports;
+  // A foreign replica is one that belongs to another cluster.
   const view = markForeignReplicas({
     ...toDatabaseInfo(database, file),
     electionTimer: null,
@@ -62,11 +67,11 @@ export function buildFolderDatabaseView(
   const statuses = reports.flatMap(({ name, answers, report }) =>
     answers && report !== null ? [{ ...report, name }] : [],
   );
-  const needed = computeQuorumSize(
+  const quorumSize = computeQuorumSize(
     statuses.flatMap((one) => one.needed ?? []),
     view,
   );
-  const withQuorumSize = needed === 0 || database.kind !== 'majority' ? view : { ...view, needed };
+  const withQuorumSize = quorumSize === 0 || database.kind !== 'majority' ? view : { ...view, needed: quorumSize };
   const { leader, voting } = getTally(withQuorumSize);
   // The servers that accept writes. The database has an outage only if all of them report one.
   const writers = statuses.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
@@ -86,16 +91,18 @@ export function buildFolderDatabaseView(
 }
 
 /**
- * Returns the quorum size from the sizes that the servers report, or 0 if none reports one.
+ * Returns the quorum size from the sizes that the servers report, or 0 if none reports one. A size is attainable if it
+ * does not exceed the number of voters.
  * - If the sizes differ, the largest attainable size counts, since the server that reports it may be the next leader.
- * - A size above the number of voters is unattainable, so a server that reports such a size can vote, but never lead.
- *   The quorum must outnumber these servers, so that it includes a server that can lead.
+ * - A server that reports an unattainable size can vote, but never lead. The quorum must outnumber such servers, so
+ *   that it includes a server that can lead.
+ * - If no size is attainable, the largest one is returned.
  */
-function computeQuorumSize(reported: readonly number[], view: DatabaseView): number {
-  const attainable = reported.filter((votes) => votes <= getTally(view).voters);
-  if (attainable.length === 0) return Math.max(0, ...reported);
-  const unattainableCount = reported.length - attainable.length;
-  return Math.max(...attainable, unattainableCount + 1);
+function computeQuorumSize(reportedSizes: readonly number[], view: DatabaseView): number {
+  const attainableSizes = reportedSizes.filter((votes) => votes <= getTally(view).voters);
+  if (attainableSizes.length === 0) return Math.max(0, ...reportedSizes);
+  const unattainableCount = reportedSizes.length - attainableSizes.length;
+  return Math.max(...attainableSizes, unattainableCount + 1);
 }
 
 /**
@@ -169,8 +176,8 @@ function buildReplica(
   const roleName = role === 'leader' || role === 'follower' ? database.words[role] : role;
   return createReplica({
     ...base,
-    // Product-independent code recognises a candidate by exactly this role name, so the product's own word goes into
-    // `status`.
+    // `word` is the product's own name for the role, and normally replaces the generic name. Product-independent code
+    // recognises a candidate by the role `candidate`, so for a candidate, `word` goes into `status` instead.
     role: role === 'candidate' ? role : (word ?? roleName),
     status: role === 'candidate' ? (word ?? null) : null,
     leads: role === 'leader' && !database.leaderless,
@@ -198,7 +205,7 @@ function describeAbsentReplica(
   reports: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { state, report: lastStatus, failure, logQuote } = nodeReport;
-  // The script's response cannot be from a working server here, so a response means that the server is stopped.
+  // `buildReplica` calls this function for a responding script only if the server is stopped or keeps crashing.
   const isStopped = nodeReport.answers || nodeReport.isCrashing;
   const kind = getAbsentKind(state, isStopped);
   // If a connected follower names this node as its leader, the node still leads, even if its own status is unknown.
@@ -237,6 +244,7 @@ function describeVoter(
   reports: readonly NodeStatusReport[],
 ) {
   const { role, members = [] } = status;
+  // A learner replicates, but has no vote. `members` is this server's own list of the cluster's members.
   const votes = role !== 'joining' && role !== 'learner';
   const servers = members.map((member): KnownServer => {
     const { address = '' } = member;
@@ -301,8 +309,8 @@ const findNodeById = (id: string | undefined, reports: readonly NodeStatusReport
 /** Finds the node that a status names as its leader, by server id or by address. */
 function findLeaderNode({ leader, members = [] }: StatusLine, reports: readonly NodeStatusReport[]): string | null {
   if (leader === undefined) return null;
-  const listed = members.find(({ id }) => id === leader);
-  return findNodeById(leader, reports) ?? findNodeByAddress(listed?.address ?? leader, reports);
+  const listedLeader = members.find(({ id }) => id === leader);
+  return findNodeById(leader, reports) ?? findNodeByAddress(listedLeader?.address ?? leader, reports);
 }
 
 /**

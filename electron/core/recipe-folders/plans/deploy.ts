@@ -21,15 +21,15 @@ import { planDiscardPartialMembers, getLeaveSettings } from './remove.ts';
 import { waitForMembersStep } from './waits.ts';
 
 /**
- * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted deploy.
- * The founders are the nodes that form the cluster with the recipe's `bootstrap` steps; the other nodes run its `join`
- * steps. A node is marked, with a marker file, once it has run all its steps, and is unfinished until then. There are
- * three cases:
+ * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted deploy. The founders are the
+ * nodes that form the cluster with the recipe's `bootstrap` steps; the other nodes run its `join` steps. A node is
+ * marked, with a marker file, once it has run all its steps, and is unfinished until then. There are four cases:
  * - No cluster is requested: the nodes are only started and prepared.
- * - No node is marked: the founders resume where they stopped. They remember which steps have succeeded, and nothing is
- *   erased.
- * - The cluster exists: each unfinished node that has begun to join leaves the cluster and is recreated. Then all
- *   unfinished nodes join.
+ * - No node is marked: the founders start or resume `bootstrap`, and the others join. The founders remember which steps
+ *   have succeeded, and nothing is erased.
+ * - Some nodes are unfinished, and the recipe has no `join` steps: the same plan as if no node were marked.
+ * - Otherwise the cluster exists: each unfinished node that has begun to join leaves the cluster and is recreated. Then
+ *   all unfinished nodes join.
  * @param image see `Recipe.image`
  * @throws LabError 'input/invalid' if the plan could lose data, or cannot make a node a member
  */
@@ -74,6 +74,8 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
     ...after,
     ...planner.prepare(unfinishedNodes, { ...members, all: nodes }),
     ...planner.join(unfinishedNodes, members),
+    // `before: null` adds no members of an earlier view to the wait. `size` is the cluster's size, for an exported
+    // script. `old` lists the nodes that were already set up, and only need to reconnect.
     waitForMembersStep('healthy', nodes, {
       before: null,
       size: nodes.length,
@@ -93,8 +95,8 @@ export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readon
     const all = [...new Set([...resources.nodes.map((one) => one.node), node])].toSorted();
     return [planner.start([node]), ...planner.prepare([node], getFoundingMembers(all))];
   }
-  // If this is a retry, the node already exists. If that node has finished its setup, only wait for it. Otherwise
-  // recreate it.
+  // If this is a retry, the node already exists. If it has finished its setup, only wait for it and for the members
+  // that work in the current view (`before`). Otherwise recreate it.
   const hasRun = resources.nodes.some((one) => one.node === node && one.state !== 'created');
   const existingNode = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
   if (existingNode !== undefined && existingNode.unfinished !== true)
@@ -106,9 +108,10 @@ export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readon
   const checks = file.join.filter(({ check }) => check);
   const leavesOnUndo = true;
   return [
-    // The checks of `join` run before the new node exists.
+    // The checks of `join` run before the new node exists, so `isNodeDown` omits those that would run on it.
     ...new FileStepPlanner(lab).plan({ id: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
     ...before,
+    // An undo first runs `leave` (see `join`), then removes the container, and finally runs `afterUndo`.
     { ...planner.start([node]), replacedNodes: nodesToRecreate, afterUndo: planner.commands('forget', node, members) },
     ...after,
     ...planner.prepare([node], withMember(members, node)),
@@ -158,13 +161,14 @@ class NodeSetupPlanner {
 
   prepare(nodes: readonly string[], members: StepMembers): readonly Step[] {
     if (nodes.length === 0) return [];
+    // With `once`, a node remembers each step that has succeeded, and skips it when the deploy is resumed.
     const steps = this.#stepPlanner.plan({ id: 'prepare', steps: this.file.prepare, nodes, members, once: 'prepare' });
     return [installScriptsStep(this.file, nodes), ...steps];
   }
 
   /**
-   * Builds the steps by which the founders form the cluster. `branch` keeps the values that they save from reaching
-   * later phases.
+   * Builds the steps by which the founders form the cluster. A recipe step can save its output in a variable for later
+   * steps. These steps are planned on a copy of the planner (`branch`), so the `join` steps do not get their variables.
    */
   bootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
@@ -191,10 +195,11 @@ class NodeSetupPlanner {
         .branch()
         .plan({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
       const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.commands('leave', node, members)] : [];
+      // `nothingToUndo` always returns false, so that every failure of an undo command is reported to the user.
       const withUndo = (step: StepOf<'commands'>) =>
         leavesOnUndo ? { ...step, undo, nothingToUndo: () => false } : step;
-      // In an existing lab, wait for the new nodes, to which the wait adds the earlier members that were working. A new
-      // lab has no view yet, and waits for all members.
+      // The wait covers `waitedFor`, plus the members that worked in the view given as `before`. In an existing lab, it
+      // is therefore enough to list the new nodes. A new lab has no view yet, so all members are listed.
       const waitedFor = this.lab.view === null ? members.all : joined;
       // The first step carries the undo of the whole join.
       return [
@@ -209,7 +214,10 @@ class NodeSetupPlanner {
     });
   }
 
-  /** Returns the recipe's `leave` or `forget` steps as a flat list of commands, for an undo. */
+  /**
+   * Returns the recipe's `leave` or `forget` steps as a flat list of commands, for an undo. `leave` runs before the
+   * node is removed, and `forget` runs on the remaining nodes afterwards.
+   */
   commands(id: 'leave' | 'forget', node: string, members: StepMembers): readonly NodeCommand[] {
     const steps = new FileStepPlanner(this.lab).plan({
       id,

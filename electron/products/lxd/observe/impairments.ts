@@ -36,8 +36,8 @@ export interface ImpairmentFacts {
 }
 
 /**
- * How late a heartbeat can be in a healthy cluster. The leader records all heartbeats of a round at its end, so a live
- * member is sometimes Offline for a moment.
+ * How late a heartbeat can be in a healthy cluster. The leader records the heartbeats of a round only when the round
+ * ends, so a live member is sometimes Offline for a moment.
  */
 const heartbeatGraceSeconds = 3;
 
@@ -53,8 +53,10 @@ const newMemberGraceMs = 2000;
  * 1. a root cause in its files and logs, such as a full disk;
  * 2. a rolling upgrade that blocks it;
  * 3. a symptom, such as a missing heartbeat.
+ *
  * A node is skipped if it is cut, has no replica (kind `none`), or belongs to another cluster (`foreign`). An
- * unresponsive node is only included if a root cause is known.
+ * unresponsive node is only included if a root cause is known. A fault's `effect` says whether the member loses its
+ * vote; see {@link applyMemberFaults}.
  */
 export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
@@ -71,9 +73,10 @@ export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<strin
       detectLostData(facts, replica, member) ??
       (evidence === undefined ? null : diagnoseMember({ ...facts, leader }, evidence));
     // During a rolling upgrade, a daemon that fails to start because of its version is reported as part of the upgrade.
-    const isOutdatedDaemon = rootCause?.cause === 'blocked' && rootCause.effect === 'now' && facts.upgrade !== null;
-    if (rootCause !== null && !isOutdatedDaemon) return [[replica.node, rootCause] as const];
-    if (!replica.answers && !isOutdatedDaemon) return [];
+    const isStartBlockedByUpgrade =
+      rootCause?.cause === 'blocked' && rootCause.effect === 'now' && facts.upgrade !== null;
+    if (rootCause !== null && !isStartBlockedByUpgrade) return [[replica.node, rootCause] as const];
+    if (!replica.answers && !isStartBlockedByUpgrade) return [];
     const statusImpairment =
       isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null;
     const linkImpairment =
@@ -81,18 +84,21 @@ export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<strin
     const symptom = statusImpairment ?? linkImpairment;
     // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade,
     // not to the network.
-    const isBehindWithSymptom =
-      (symptom !== null || isOutdatedDaemon) && facts.upgrade?.outdatedNodes.includes(replica.node) === true;
-    const impairment = detectUpgradeWait(facts, replica.node, isBehindWithSymptom) ?? symptom;
+    const isOutdatedWithSymptom =
+      (symptom !== null || isStartBlockedByUpgrade) && facts.upgrade?.outdatedNodes.includes(replica.node) === true;
+    const impairment = detectUpgradeWait(facts, replica.node, isOutdatedWithSymptom) ?? symptom;
     if (impairment === null) return [];
     // A member that is only blocked by an upgrade, and still follows the leader, keeps its vote. If the member is
     // outdated, it also serves clients (effect `none`). If it is upgraded, it refuses clients (effect `clients`).
     const followsLeader =
       linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
     const isOnlyBlockedByUpgrade =
-      followsLeader && !isOutdatedDaemon && impairment.waitsFor !== undefined && statusImpairment?.cause !== 'offline';
+      followsLeader &&
+      !isStartBlockedByUpgrade &&
+      impairment.waitsFor !== undefined &&
+      statusImpairment?.cause !== 'offline';
     if (!isOnlyBlockedByUpgrade) return [[replica.node, impairment] as const];
-    return [[replica.node, { ...impairment, effect: isBehindWithSymptom ? 'none' : 'clients' }] as const];
+    return [[replica.node, { ...impairment, effect: isOutdatedWithSymptom ? 'none' : 'clients' }] as const];
   });
   return new Map<string, MemberFault>(faultEntries);
 }
@@ -216,10 +222,13 @@ export function parseSecondsSinceHeartbeat(message: string): number | null {
  * Marks the impaired replicas in the database view, so that their votes do not count. If no member serves requests,
  * every fault takes the vote away. Otherwise the `effect` of the fault decides:
  * - `now`: the vote does not count.
- * - `clients`, `none`: the vote counts.
- * - `later`, or no effect: the voter is only suspected. A working API proves that there is a majority, so as many
- *   suspected voters keep their votes as that majority needs. A leader whose fault only takes effect `later` keeps its
- *   vote too. If the quorum is already lost or unknown, no suspected voter keeps its vote.
+ * - `clients`: the vote counts, but the member refuses clients.
+ * - `none`: the vote counts, and the replica is not marked.
+ * - `later`, or `effect` is missing: the voter is only suspected.
+ *
+ * A working API proves that there is a majority, so as many suspected voters keep their votes as that majority needs. A
+ * leader whose fault only takes effect `later` keeps its vote too. If the faults with the effect `now` already leave
+ * the quorum lost or unknown, no suspected voter keeps its vote.
  * @param isAnyMemberServing whether the product's API responds on some node
  */
 export function applyMemberFaults(
@@ -227,7 +236,8 @@ export function applyMemberFaults(
   faults: ReadonlyMap<string, MemberFault>,
   isAnyMemberServing: boolean,
 ): DatabaseView {
-  // Returns the view with those faults marked that `shouldImpair` selects.
+  // Returns a copy of the view in which the faults that `shouldImpair` selects are marked. While a member serves
+  // requests, the effects `none` and `clients` are handled first, without calling `shouldImpair`.
   const withImpairments = (
     shouldImpair: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
   ): DatabaseView => ({
@@ -245,16 +255,16 @@ export function applyMemberFaults(
   const { answering, needed, voting, leader, state } = getQuorum(withCertainFaults);
   if (!isAnyMemberServing || (state !== 'quorum' && state !== 'no-leader')) return withImpairments(() => true);
   const suspectedVoters = voting.filter((node) => faults.has(node) && !keepsVote(faults.get(node)));
-  const leaderLast = [
+  const suspectsWithLeaderLast = [
     ...suspectedVoters.filter((node) => node !== leader),
     ...suspectedVoters.filter((node) => node === leader),
   ];
-  // Only as many suspected voters are discounted as the majority can spare, the leader last.
+  // Suspected voters lose their votes in this order, but only as many as the majority can spare. The rest keep theirs.
   const spareVoteCount = answering - needed;
-  const votersNeededForMajority = new Set(leaderLast.slice(spareVoteCount));
+  const votersNeededForMajority = new Set(suspectsWithLeaderLast.slice(spareVoteCount));
   return withImpairments((node, cause, effect) => {
-    // Without a leader, a suspected voter can only keep its vote if the fault is on its disk: an election needs new
-    // connections, but no new file.
+    // Without a leader, a suspected voter can only keep its vote if its fault is that it cannot write to disk. Such a
+    // voter can still take part in an election, which needs new connections, but no new file.
     if (leader === null && cause !== 'cannot-write') return true;
     const isStillLeading = node === leader && effect === 'later';
     return !votersNeededForMajority.has(node) && !isStillLeading;

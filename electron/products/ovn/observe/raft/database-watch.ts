@@ -93,14 +93,18 @@ export class RaftDatabaseWatch {
     return this.#view;
   }
 
-  /** Whether every problem that the leader reports is confirmed, and its cause has been looked up. */
+  /**
+   * Whether every problem that the leader reports is confirmed, and no server's files are still being read to find a
+   * cause.
+   */
   get isJudged(): boolean {
     return !this.#leaderView.isUnconfirmed && this.sources.every(({ files }) => !files.reading);
   }
 
   /**
-   * Returns the warnings about servers that vote again after their disk was full but would not survive a restart, and
-   * about a leader whose disk is full.
+   * Returns two kinds of warning:
+   * - A server works, but a failed write has left its database file incomplete, so it cannot start again.
+   * - The leader's disk is full.
    */
   warnings(): readonly Warning[] {
     const { database } = this;
@@ -134,14 +138,18 @@ export class RaftDatabaseWatch {
   }
 
   /**
-   * Handles a change of one source. `row` means that a server has pushed a new role, or has started or stopped
-   * responding. `status` means that a poll shows a new role, term or leader. `same` means that a poll shows nothing
-   * new.
+   * Handles a change of one source. The kinds of change are:
+   * - `row`: the server's row in the `_Server` database shows a new role, or the server has started or stopped
+   *   responding.
+   * - `status`: a poll of `cluster/status` shows a new role, term or leader.
+   * - `same`: a poll shows nothing new.
+   * - `facts`: anything else.
    */
   #changed(change: SourceChange): void {
     this.#view = null;
     const hadNoProblems = this.#leaderView.hasNoProblems;
     this.#readLeader();
+    // `#electingSince` is null unless an election is going on.
     const isStillHealthy = hadNoProblems && this.#leaderView.hasNoProblems && this.#electingSince === null;
     if (change === 'same' && isStillHealthy) return this.options.onConfirm();
     if (change === 'row' || change === 'status') this.#followElection();
@@ -163,6 +171,7 @@ export class RaftDatabaseWatch {
     const leadersOfOwnCluster = selfDeclaredLeaders.filter(({ node }) => !foreignNodes.includes(node));
     // A leader that is cut off is ignored. It receives no messages from the followers, so it would report all of them
     // as unreachable.
+    // So is one with the status `failed`, because it cannot write.
     const workingLeaders = leadersOfOwnCluster.filter(
       (source) => source.status?.status !== 'failed' && !this.#isCut(source),
     );
@@ -175,7 +184,7 @@ export class RaftDatabaseWatch {
     }
     if (this.#electingSince === null) leader?.setPollInterval(this.#leaderView.nextPollDelayMs);
     for (const source of this.sources) {
-      // A server's response to the observer shows whether it hangs, or only cannot reach the leader.
+      // Poll a suspect at once. If it responds, it does not hang, but only cannot reach the leader.
       if (this.#isSuspectedHung(source)) void source.poll();
       // Only the log shows that a file has been rewritten after a failed write.
       const hasFailedWrite = source.status?.status === 'failed' || source.files.error?.operation === 'write';
@@ -194,7 +203,8 @@ export class RaftDatabaseWatch {
   }
 
   /**
-   * Whether the leader receives nothing from this server, and the server has not responded to the observer since then.
+   * Whether the leader has stopped receiving messages from this server, and the server has not responded to the
+   * observer since they stopped.
    */
   #isSuspectedHung({ serverId, lastAnswerAt }: DatabaseSource): boolean {
     return serverId !== null && this.#leaderView.isMissing(serverId, lastAnswerAt ?? 0);
@@ -253,7 +263,8 @@ export class RaftDatabaseWatch {
       const source = isUnjoined ? undefined : this.#sources.get(node.name);
       const isHung = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !isHung;
-      // The id `cluster` is the product's own database, to which the service `central` does not apply.
+      // The id `cluster` is the product's own database. The service `central` only covers the Northbound and the
+      // Southbound.
       const isListedAsCentral = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
       return buildRaftReplica({
         node: node.name,
@@ -266,7 +277,8 @@ export class RaftDatabaseWatch {
         lastAnswerAt: source?.lastAnswerAt ?? null,
         row: source?.row ?? null,
         status: source?.status ?? null,
-        // The database file shows whether the node should have a server. Until it is read, the list of members may.
+        // Whether the node should have a server. Its database file decides. Until the file is read, a node that the
+        // product lists as central is expected to have one; for other nodes it is unknown (null).
         isExpected: source?.files.hasDatabase ?? (isListedAsCentral ? true : null),
         impaired:
           source?.files.settled === true && node.state === 'running'

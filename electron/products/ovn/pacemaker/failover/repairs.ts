@@ -25,6 +25,7 @@ const buildNodeCause = (node: string, predicate: string): Omit<ConfigurationRepa
   subject: { node, phrase: predicate },
 });
 
+/** A repair that can also be applied to a CIB document, so that its effect can be simulated. */
 export interface CibRepair extends ConfigurationRepair {
   /** Changes the CIB document in which the difference was found, as the command would. */
   apply(): void;
@@ -40,10 +41,10 @@ const ignoredNames = [
 ];
 
 /**
- * Lists everything that has been added to a whole `<cib>` (xml/pacemaker-3.9.rng) since the deploy, each with its
- * repair. This function does not decide which differences block a failover: a simulation with each repair shows that.
- * The commands are those of pcs 0.11.
- * @param addresses the resources that have to run beside the promoted server
+ * Lists the differences between a whole `<cib>` (xml/pacemaker-3.9.rng) and that of a new lab, each with its repair.
+ * This function does not decide which differences block a failover: a simulation with each repair shows that. The
+ * commands are those of pcs 0.11.
+ * @param addresses the ids of the IP address resources, which have to run on the node of the promoted server
  */
 export function findCibRepairs(cib: Element, addresses: readonly string[]): readonly CibRepair[] {
   const configuration = xmlChild(cib, 'configuration');
@@ -77,9 +78,9 @@ export function appendXmlElement(parent: Element, name: string, attributes: Read
 
 const createRemover = (element: Element) => () => void element.parentNode?.removeChild(element);
 
-/** Lists the name-value pairs in the children of `parent` that have the tag `set`. */
-const listPairs = (parent: Element | null, set: string) =>
-  xmlChildren(parent, set)
+/** Lists the name-value pairs in the children of `parent` whose tag name is `setTag`, e.g. `meta_attributes`. */
+const listPairs = (parent: Element | null, setTag: string) =>
+  xmlChildren(parent, setTag)
     .flatMap((one) => xmlChildren(one, 'nvpair'))
     .map((element) => ({ element, name: xmlAttribute(element, 'name'), value: xmlAttribute(element, 'value') }));
 
@@ -87,13 +88,13 @@ const isUserSetting = ({ name }: { readonly name: string }) => !ignoredNames.inc
 
 /** Returns the repair that turns fencing off. Fencing is on unless it is explicitly turned off. */
 function findFencingRepairs(configuration: Element | null): readonly CibRepair[] {
-  const options = xmlChild(configuration, 'crm_config');
+  const clusterOptions = xmlChild(configuration, 'crm_config');
   const name = 'stonith-enabled';
-  const pair = listPairs(options, 'cluster_property_set').find((one) => one.name === name);
-  const set = xmlChild(options, 'cluster_property_set');
-  if (set === null || (pair !== undefined && !isTrueValue(pair.value))) return [];
+  const pair = listPairs(clusterOptions, 'cluster_property_set').find((one) => one.name === name);
+  const propertySet = xmlChild(clusterOptions, 'cluster_property_set');
+  if (propertySet === null || (pair !== undefined && !isTrueValue(pair.value))) return [];
   const apply = () =>
-    (pair?.element ?? appendXmlElement(set, 'nvpair', { id: name, name })).setAttribute('value', 'false');
+    (pair?.element ?? appendXmlElement(propertySet, 'nvpair', { id: name, name })).setAttribute('value', 'false');
   const cause = 'fencing is on (stonith-enabled), but no fence device works';
   return [{ name, cause, command: 'pcs property set stonith-enabled=false', apply }];
 }
@@ -123,7 +124,8 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
       .filter(isUserSetting)
       .map(({ element, name, value }) => {
         const id = xmlAttribute(resource, 'id');
-        // `enable` and `manage` are given the resource inside a clone, and then change both.
+        // For a clone, `pcs resource enable` and `manage` are given the resource inside it. They then change both that
+        // resource and the clone.
         const primitiveId =
           resource.tagName === 'clone' ? xmlAttribute(xmlChild(resource, 'primitive'), 'id') || id : id;
         let args = ['meta', id, `${name}=`];
@@ -133,7 +135,7 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
         return { name, cause: `${id} has ${name}=${value}`, command, apply: createRemover(element) };
       }),
   );
-  const defaults = listPairs(xmlChild(configuration, 'rsc_defaults'), 'meta_attributes').map(
+  const defaultRepairs = listPairs(xmlChild(configuration, 'rsc_defaults'), 'meta_attributes').map(
     ({ element, name, value }) => ({
       name,
       cause: `the resource defaults have ${name}=${value}`,
@@ -144,7 +146,7 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
       apply: createRemover(element),
     }),
   );
-  return [...resourceRepairs, ...defaults];
+  return [...resourceRepairs, ...defaultRepairs];
 }
 
 /**
@@ -174,7 +176,7 @@ function findNodeAttributeRepairs(configuration: Element | null): readonly CibRe
   });
 }
 
-/** Lists the state of each node, with its transient attributes, which last until it leaves the cluster. */
+/** Lists the state of each node, with its transient attributes, which exist until the node leaves the cluster. */
 const listNodeStates = (cib: Element) =>
   xmlChildren(xmlChild(cib, 'status'), 'node_state').map((state) => ({
     state,
@@ -252,8 +254,8 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
 }
 
 /**
- * Returns the command that removes the constraints left by moves and bans of a resource. The action `clear` is only
- * offered for the databases, since it clears no others.
+ * Returns the command that removes the constraints left by moves and bans of a resource. The action `clear` only clears
+ * the database resource, so it is offered as a remedy for that resource alone.
  */
 export const buildClearRepair = (resource: string): Pick<ConfigurationRepair, 'command' | 'remedy'> => ({
   command: `pcs resource clear ${resource}`,
