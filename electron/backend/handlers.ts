@@ -87,8 +87,8 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   const uploads = new Uploads(deps.engine);
   const cards = new RecipeCards(deps);
   /**
-   * Validates a request first, so that invalid input is reported as such even if there is no engine to list the
-   * existing labs.
+   * Validates a request without an engine, so that invalid input is reported as such even if no engine is reachable.
+   * `takenNames` is empty because only an engine can list the existing labs.
    */
   const requireValidRequest = (input: RequestInput): RequestInput => {
     readRequest(input, { recipes, takenNames: [] });
@@ -131,6 +131,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
         const text = decodeUserFile(Buffer.from(content, 'base64'), fileName);
         return checkFile(text, fileName, path === undefined ? recipes : withBaseDirectory(recipes, dirname(path)));
       },
+      // `afresh` uses new observers, so that the view shows what a new process would see.
       'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
         labs.inspect(lab, { timeout: inspectTimeoutMs, warnings, usage, afresh }),
       'lab.past': async ({ lab, at }) => labs.getPastView(lab, at),
@@ -170,7 +171,8 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'capture.stop': ({ lab }) => captures.stop(lab),
       'capture.discard': ({ lab }) => captures.dismiss(lab),
       'capture.packets': async ({ id, from, count }) => captures.require(id).rows(from, count),
-      'capture.sequence': async ({ id, service, ...shown }) => captures.require(id).sequence(service, shown),
+      'capture.sequence': async ({ id, service, ...diagramOptions }) =>
+        captures.require(id).sequence(service, diagramOptions),
       'capture.file': async ({ id, from }) => captures.require(id).file(from),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),

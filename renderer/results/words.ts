@@ -20,7 +20,10 @@ const writeEffects: Readonly<Record<WriteEffect, string>> = {
   unknown: 'effect unknown',
 };
 
-/** The texts of the Results page. The sentences that the command line also prints are in `shared/`. */
+/**
+ * The texts of the Results page. The sentences that the command line also prints are in `shared/`. A key `lead` is the
+ * introductory text of a result, and `figures` has the labels of its key numbers.
+ */
 export const resultWords = {
   title: 'Results',
   palette: {
@@ -82,6 +85,7 @@ export const resultWords = {
   },
   steps: 'Steps and their commands',
   failedStep: 'failed',
+  /** The table of runs of the same test. `own` labels the run whose result is open. */
   before: { title: 'The same test before', run: 'Run', differs: 'What differs', own: 'This one' },
   compare: { open: 'Compare…', back: 'Back to the result', other: 'Compare with' },
   noValue: '–',

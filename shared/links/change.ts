@@ -6,38 +6,45 @@ import { omitKeys } from '../omit-keys.ts';
 
 /**
  * Returns the link faults that result from applying `requested` to `before`.
- * - A fault replaces an earlier fault of the same direction, network and port. The exception is a timed fault, which
- *   leaves a permanent fault in place.
- * - A fault-free link repairs its port, or all ports if it names none.
+ * - A fault replaces an earlier fault of the same direction, network and port. However, a timed fault does not replace
+ *   a permanent one: both are listed.
+ * - A requested link without delay, loss or rate limit removes the faults on its port, or on all ports if it names
+ *   none.
  */
 export function applyLinkFaults(before: readonly LabLink[], requested: readonly LabLink[]): LabLink[] {
   const keyOf = ({ network, from, to }: LabLink) => JSON.stringify([network, from, to]);
-  const directions = new Map<string, readonly LabLink[]>();
-  for (const link of before) directions.set(keyOf(link), [...(directions.get(keyOf(link)) ?? []), link]);
+  const faultsByDirection = new Map<string, readonly LabLink[]>();
+  for (const link of before) faultsByDirection.set(keyOf(link), [...(faultsByDirection.get(keyOf(link)) ?? []), link]);
   for (const link of requested) {
-    const kept = (directions.get(keyOf(link)) ?? []).filter((old) => !replaces(link, old));
-    directions.set(keyOf(link), isFaultFree(link) ? kept : [...kept, link]);
+    const remainingFaults = (faultsByDirection.get(keyOf(link)) ?? []).filter(
+      (earlierFault) => !replaces(link, earlierFault),
+    );
+    faultsByDirection.set(keyOf(link), isFaultFree(link) ? remainingFaults : [...remainingFaults, link]);
   }
-  return [...directions.values()].flat();
-}
-
-/** Whether a requested link replaces an old fault of the same direction and network. A fault with `until` is timed. */
-function replaces(link: LabLink, old: LabLink): boolean {
-  if (isFaultFree(link)) return link.port === undefined || link.port === old.port;
-  return link.port === old.port && (link.until === undefined || old.until !== undefined);
+  return [...faultsByDirection.values()].flat();
 }
 
 /**
- * Returns the link faults after a partition. The partition replaces the earlier cuts in its networks, so that the lab
- * has exactly this shape. A timed partition leaves permanent cuts in place.
+ * Whether a requested link replaces an earlier fault of the same direction and network. A fault with an expiry time
+ * (`until`) is timed, and replaces only other timed faults.
+ */
+function replaces(link: LabLink, earlierFault: LabLink): boolean {
+  if (isFaultFree(link)) return link.port === undefined || link.port === earlierFault.port;
+  return link.port === earlierFault.port && (link.until === undefined || earlierFault.until !== undefined);
+}
+
+/**
+ * Returns the link faults after a partition, which consists of `cuts`. In the networks of these cuts, the earlier cuts
+ * of all ports (`isWholeCut`) are removed, so that the lab is split only as requested. A timed partition removes only
+ * timed cuts.
  */
 export function applyPartition(before: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
   const networks = new Set(cuts.map(({ network }) => network));
   const isPermanent = cuts.every(({ until }) => until === undefined);
-  const isReplaced = (old: LabLink) =>
-    isWholeCut(old) && networks.has(old.network) && (isPermanent || old.until !== undefined);
+  const isReplaced = (earlierFault: LabLink) =>
+    isWholeCut(earlierFault) && networks.has(earlierFault.network) && (isPermanent || earlierFault.until !== undefined);
   return applyLinkFaults(
-    before.filter((old) => !isReplaced(old)),
+    before.filter((earlierFault) => !isReplaced(earlierFault)),
     cuts,
   );
 }

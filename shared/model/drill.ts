@@ -134,11 +134,14 @@ export interface DrillView {
   readonly at: Millis | null;
   /** Null until the drill has ended. */
   readonly outcome: DrillOutcome | null;
-  /** When a drill ended without an outcome, because it was cancelled or failed. */
+  /** The time at which the drill was cancelled or failed. Set only if it ended without an outcome. */
   readonly stoppedAt?: Millis;
   /** The events of the drill, in chronological order. */
   readonly laps: readonly DrillEvent[];
-  /** The canary's writes. Only `lost` covers all clients. */
+  /**
+   * The canary's writes. The exception is `lost`, which also lists the lost writes of the clients on the nodes
+   * (`clients`).
+   */
   readonly writes: {
     readonly attempted: number;
     readonly acknowledged: number;
@@ -170,7 +173,10 @@ export interface DrillView {
   };
   /** Null if the lab has no suitable ports, or `ping` printed nothing. */
   readonly path: PathView | null;
-  /** Why the canary's rows could not be removed, or null. The next drill removes them, or destroying the lab. */
+  /**
+   * Why the canary's rows could not be removed, or null. Such rows stay until the next drill, or until the lab is
+   * destroyed.
+   */
   readonly left: string | null;
   /** Whether the broken node was brought back. */
   readonly restored: boolean;

@@ -46,18 +46,19 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
   const faults = descriptionCache.get(links) ?? describeFaults(lab, links.all);
   descriptionCache.set(links, faults);
   const cutDatabases = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
-  const explained = lab.warnings.filter(
+  const explainedWarnings = lab.warnings.filter(
     (warning) => isLinkSymptom(warning) && isExplainedByCut(warning, lab.databases, links),
   );
-  // Keep a server's own message about the cut, although its warning is dropped.
-  const quote = explained.find((one) => one.quote !== undefined)?.quote;
+  // The explained warnings are dropped. If one of them quotes a server's own error, that quote moves to the first
+  // warning about the faults.
+  const quote = explainedWarnings.find((one) => one.quote !== undefined)?.quote;
   const otherWarnings = lab.warnings.flatMap((warning): readonly Warning[] => {
     const { code } = warning;
     const isAboutCutDatabase = cutDatabases.some(({ id }) => id === warning.database);
     // `buildNoQuorumWarning` replaces this warning.
     if (code === 'database/no-quorum' && isAboutCutDatabase) return [];
     if (code === 'database/split' && isAboutCutDatabase) return [adviseHealingFirst(lab, warning)];
-    if (explained.includes(warning)) return [];
+    if (explainedWarnings.includes(warning)) return [];
     const mayBeCausedByLinks =
       (isLinkSymptom(warning) || code === 'client/unreachable') && hasFaultyLink(warning, links);
     return mayBeCausedByLinks ? [blameLinks(lab, warning)] : [warning];
@@ -118,8 +119,11 @@ function healAdvice({ name, databases }: WarnedLab, isTimed: boolean): Advice {
 function buildNoQuorumWarning({ name }: WarnedLab, database: DatabaseView): readonly Warning[] {
   const { state, needed, voters, members } = getTally(database);
   if (state !== 'lost') return [];
-  const down = database.replicas.filter(({ node, answers }) => !answers && members.includes(node));
-  const unresponsiveNote = down.length === 0 ? '' : ` No response from ${formatList(down.map(({ node }) => node))}.`;
+  const unresponsiveMembers = database.replicas.filter(({ node, answers }) => !answers && members.includes(node));
+  const unresponsiveNote =
+    unresponsiveMembers.length === 0
+      ? ''
+      : ` No response from ${formatList(unresponsiveMembers.map(({ node }) => node))}.`;
   const message = `${database.short} has no quorum: over these links, no leader gets ${needed} of ${voters} votes.${unresponsiveNote}`;
   return [
     {
@@ -166,9 +170,11 @@ function isExplainedByCut(
   return databases.some((database) => {
     const { replicas, traits } = database;
     const replica = replicas.find((one) => one.node === node);
-    // A manager such as Pacemaker stops everything on a node that has left its group, whichever link is missing.
+    // A failover manager such as Pacemaker stops everything on a node that has left its group, whichever link is
+    // missing.
     if (traits.needsAllLinks === true && replica?.cutFrom !== undefined) return true;
     if (!isConcerned(database)) return false;
+    // A replica has `cutFrom` if a cut separates it from a peer, and `reachedBy` if a cut keeps some clients away.
     if (node === undefined) return replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
     const isRelevantPeer = ({ node: other, leads }: (typeof replicas)[number]) =>
       peers !== undefined && peers.length > 0 ? peers.includes(other) : leads === true || other === replica?.sync?.node;

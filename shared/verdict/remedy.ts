@@ -203,7 +203,10 @@ export interface Advice {
 
 export type AdviceWithRemedy = Required<Pick<Advice, 'fix' | 'remedies'>>;
 
-/** Builds advice that consists of one remedy, e.g. "Let it follow node-1: `quorate do …`". */
+/**
+ * Builds advice that consists of one remedy, e.g. "Let it follow node-1: `quorate do …`".
+ * @param lead the text before the colon; if empty, the advice is only the command
+ */
 export const advise = (lab: string, lead: string, remedy: Remedy): AdviceWithRemedy => ({
   fix: `${lead}${lead === '' ? '' : ': '}${quoteRemedy(lab, remedy)}`,
   remedies: [remedy],

@@ -10,7 +10,8 @@ const resubscribeDelayMs = { first: 250, most: 5000 };
 const minFaultRefreshDelayMs = 50;
 
 /**
- * Which labs are listed: `all`, or with `asked` only those that were passed to `include` or `refresh`, or had an event.
+ * Which labs are listed. `all`: every lab of the engine. `asked`: only the labs that were passed to `include` or
+ * `refresh`, or that had an event.
  */
 export type InventoryScope = 'all' | 'asked';
 
@@ -32,8 +33,8 @@ export class EngineInventory {
   /** The ids of the nodes that are being refreshed. The value is true if another event arrived in the meantime. */
   readonly #refreshingNodes = new Map<string, boolean>();
   /**
-   * The labs with link faults, each with a timer for the first fault that expires. The timer is undefined if no refresh
-   * is due.
+   * The labs with link faults, each with the timer that refreshes the lab when its first fault expires. The timer is
+   * undefined if all faults are permanent, or if the last listing failed.
    */
   readonly #faultTimers = new Map<string, NodeJS.Timeout | undefined>();
   readonly #abort = new AbortController();
@@ -44,7 +45,10 @@ export class EngineInventory {
   #listTimer: NodeJS.Timeout | undefined;
   #subscribing: Promise<void> | null = null;
   #subscribed = false;
-  /** The first listing of all labs after the scope was widened, if events were already being followed. */
+  /**
+   * The listing of all labs that `ensureAllListed` started when it changed the scope to `all`. Null unless the events
+   * were already subscribed to at that time.
+   */
   #widening: Promise<void> | null = null;
 
   constructor(
@@ -108,14 +112,14 @@ export class EngineInventory {
    */
   refresh(lab: string): Promise<void> {
     if (this.scope === 'asked') this.#requestedLabs.add(lab);
-    const running = this.#refreshing.get(lab);
-    if (running !== undefined) {
+    const runningRefresh = this.#refreshing.get(lab);
+    if (runningRefresh !== undefined) {
       this.#refreshAgain.add(lab);
-      return running;
+      return runningRefresh;
     }
-    const refreshing = this.#refreshUntilCurrent(lab);
-    this.#refreshing.set(lab, refreshing);
-    return refreshing;
+    const newRefresh = this.#refreshUntilCurrent(lab);
+    this.#refreshing.set(lab, newRefresh);
+    return newRefresh;
   }
 
   close(): void {
@@ -140,9 +144,9 @@ export class EngineInventory {
 
   /**
    * Subscribes to the engine's events, and lists the scope. On failure, marks all labs as unreachable, and schedules a
-   * retry.
-   * @param restartsLeft how often to start over if the event stream ends meanwhile, which happens when another engine
-   *   was found
+   * retry. In a listing, `missing` holds the error messages of failed requests.
+   * @param restartsLeft how often to start over if the event stream ends during the listing, which happens when another
+   *   engine was found
    */
   async #follow(restartsLeft = 5): Promise<void> {
     const { signal } = this.#abort;

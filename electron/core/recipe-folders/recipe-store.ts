@@ -123,7 +123,8 @@ export class RecipeStore implements Catalogue {
     const { origin, folder } = this.#versions.describe(labVersion);
     const keepsVersionText = `This lab keeps version ${shortHash(labVersion.hash)}.`;
     const versionForNewLabs = this.#versions.findByName(name);
-    // A user's folder is not replaced by a shipped recipe that merely has the same name.
+    // A version from a user's folder does not count as replaced if the version for new labs is merely a shipped recipe
+    // with the same name.
     const hasOtherVersion = versionForNewLabs !== undefined && versionForNewLabs !== labVersion;
     const isShippedNamesake = hasOtherVersion && Boolean(folder) && this.#versions.isShipped(versionForNewLabs);
     const isReplaced = hasOtherVersion && !isShippedNamesake;

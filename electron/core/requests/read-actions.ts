@@ -41,8 +41,8 @@ const rpcCallFields: Fields = { action: actionField, node: 'node', settings: 'se
 /**
  * Validates a requested action against a recipe.
  * @param nodes the nodes that the lab has, or will have when the action runs
- * @throws LabError 'input/unknown' | 'input/invalid' with the field `actionField`, `node` or `settings.KEY`, or its
- *   name in `fields`
+ * @param fields the field names that errors use; by default those of the RPC call
+ * @throws LabError 'input/unknown' | 'input/invalid' with the field of the action, the node or a setting
  */
 export function readRequestedAction(
   recipe: RecipeInfo,
@@ -168,13 +168,13 @@ const findFreeName = (nodes: readonly string[]) => listNodeNames(nodeLimits.max)
  * @param index the index of the action in `then`
  */
 export function getAddedNodeName({ nodes, then = [] }: Pick<LabRequest, 'nodes' | 'then'>, index: number): string {
-  const before = then
+  const nodesBeforeAction = then
     .slice(0, index)
     .reduce(
       (current, followUp) => listNodesAfter(current, followUp.do, followUp.on ?? null, 'then'),
       listNodeNames(nodes),
     );
-  const node = findFreeName(before);
+  const node = findFreeName(nodesBeforeAction);
   if (node === undefined) throw new LabError('internal', `No node is left for action ${index}.`);
   return node;
 }
@@ -183,12 +183,12 @@ export function getAddedNodeName({ nodes, then = [] }: Pick<LabRequest, 'nodes' 
 function withLabFileField(error: unknown, fields: Fields): unknown {
   if (!(error instanceof LabError) || error.field === undefined) return error;
   const [first, ...rest] = error.field.split('.');
-  let renamed = error.field;
-  if (first === actionField) renamed = fields.action;
-  else if (first === 'node' || first === 'settings') renamed = fields[first];
+  let renamedField = error.field;
+  if (first === actionField) renamedField = fields.action;
+  else if (first === 'node' || first === 'settings') renamedField = fields[first];
   return new LabError(error.code, error.message, {
     ...toWireError(error),
     cause: error,
-    field: [renamed, ...rest].join('.'),
+    field: [renamedField, ...rest].join('.'),
   });
 }

@@ -182,9 +182,9 @@ export type Step =
   /** Creates networks, one after the other. */
   | (StepBase & { readonly kind: 'networks'; readonly networks: readonly NetworkSpec[] })
   /**
-   * Creates all nodes in parallel, then starts them in parallel. A node that was never started therefore shows that the
-   * lab was never fully deployed. The node `startFirst` is started before the others. Set it if the others connect to
-   * that node as soon as they run: connecting to an address that does not exist yet costs a second.
+   * Creates all nodes in parallel, then starts them in parallel. If a lab has a node that was never started, its deploy
+   * therefore did not finish. The node `startFirst` is started before the others. Set it if the others connect to that
+   * node as soon as they run: connecting to an address that does not exist yet costs a second.
    */
   | (StepBase & {
       readonly kind: 'nodes';
@@ -224,9 +224,8 @@ export type Step =
       readonly undoAtOnce?: true;
       /**
        * Marks a point of no return: earlier steps must not be undone once this one has had its effect. For example,
-       * starting the old primary after a promotion would cause a split brain. If this step has failed, earlier steps
-       * are undone only if the command `hadNoEffect` succeeds after the step's own `undo`. Without that command they
-       * are never undone.
+       * starting the old primary after a promotion would cause a split brain. If this step fails, its own `undo` runs
+       * first, and then the command `hadNoEffect`. Earlier steps are undone only if that command is given and succeeds.
        */
       readonly noWayBack?: {
         readonly hadNoEffect?: NodeCommand;
@@ -307,8 +306,9 @@ export type Step =
        */
       readonly file?: StartFile;
       /**
-       * The action that runs, without asking the user, if the run fails before the node is reconnected. `reconnect` is
-       * skipped if the node is still running.
+       * The action that undoes this step. It runs without asking the user if the run fails before the node is
+       * reconnected. An undo by `reconnect` is skipped if the node is running, because clients would reach it in its
+       * old role.
        */
       readonly undo?: 'stop' | 'pause' | 'reconnect';
     })

@@ -17,7 +17,8 @@ import {
 /**
  * Discovers the default container engine. All candidates (addresses at which an engine might listen) are probed
  * concurrently, and the first in their order that responds within 6 s is used. If none responds and Podman is installed
- * (Linux), its API service is started as a child of this process. Does not throw if there is no engine.
+ * (Linux), its API service is started as a child of this process, unless the user has chosen a specific engine or set
+ * `QUORATE_ENGINE=docker`. Does not throw if there is no engine.
  */
 export async function detectEngine(host: HostEnvironment = thisHost()): Promise<DetectedEngine> {
   const candidates = await findEngineCandidates(host);
@@ -62,10 +63,11 @@ function getTargetTitle(targetName: string): string {
 
 /**
  * Probes all candidates, and returns the first of these results that applies:
- * 1. The first engine that responds, with the other distinct engines in `others`. Several candidates can lead to the
- *    same engine, which its `identity` reveals.
+ * 1. The first engine that responds, with the other distinct engines in `otherEngines`. Several candidates can lead to
+ *    the same engine, which its `identity` reveals.
  * 2. Podman, if its service may be started and then responds.
  * 3. No engine, with a health that explains the failures.
+ *
  * `settingErrors` has one message for each of the user's settings that could not be used.
  */
 async function probeCandidates(
@@ -110,8 +112,7 @@ export function createNotReadyError(health: EngineHealth): LabError {
 }
 
 /**
- * Creates the engine client for a candidate that responded. `unsupportedFeatures` lists the engine's unsupported
- * features, and `candidate.text` is its address as users see it.
+ * Creates the engine client for a candidate that responded. `candidate.text` is the engine's address as users see it.
  * @param tried one line for each setting or candidate that failed before this one
  */
 async function createDetectedEngine(

@@ -101,7 +101,7 @@ async function followEvents(
   onEnd: () => void,
   signal: AbortSignal,
 ): Promise<void> {
-  // dockerode's `getEvents` has no type for the names of Podman's actions.
+  // This is a raw request, because the types of dockerode's `getEvents` do not allow the names of Podman's actions.
   const stream = await api.stream({
     method: 'GET',
     path: '/events',

@@ -54,9 +54,9 @@ const grants: Readonly<Record<NodeCapability, Grant>> = {
 const protectedPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sysrq-trigger'];
 
 /**
- * All folders of /proc/sys except `net`. They belong to the host, and with write access root in a node could become
- * root on the host without any capability (/proc/sys/kernel/core_pattern names a program that the host runs). So they
- * stay read-only when `net` is writable.
+ * All folders of /proc/sys except `net`. They belong to the host. With write access to them, the root user of a node
+ * could become root on the host without any capability, because /proc/sys/kernel/core_pattern names a program that the
+ * host runs. So they stay read-only when `net` is writable.
  */
 const hostSysctlFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 'user', 'vm', 'xen'].map(
   (folder) => `/proc/sys/${folder}`,
@@ -143,20 +143,22 @@ function buildPodmanMaskOptions(proc: Grant['proc']): readonly string[] {
  * Combines the grants of all needs. In the result, `unconfined` lists the options that switch off seccomp or AppArmor.
  */
 function mergeGrants(needs: readonly NodeCapability[]) {
-  const selected = needs.map((need) => grants[need]);
-  const withoutFilter = selected.some((grant) => grant.withoutFilter);
+  const selectedGrants = needs.map((need) => grants[need]);
+  const withoutFilter = selectedGrants.some((grant) => grant.withoutFilter);
   return {
-    capabilities: selected.flatMap(({ capabilities }) => capabilities),
-    devices: selected.flatMap(({ device }) => device ?? []),
-    rules: selected.flatMap(({ rules }) => rules ?? []),
+    capabilities: selectedGrants.flatMap(({ capabilities }) => capabilities),
+    devices: selectedGrants.flatMap(({ device }) => device ?? []),
+    rules: selectedGrants.flatMap(({ rules }) => rules ?? []),
     // The widest access wins.
-    proc: selected.some(({ proc }) => proc === 'all') ? ('all' as const) : selected.find(({ proc }) => proc)?.proc,
+    proc: selectedGrants.some(({ proc }) => proc === 'all')
+      ? ('all' as const)
+      : selectedGrants.find(({ proc }) => proc)?.proc,
     withoutFilter,
     unconfined: [
       ...(withoutFilter ? ['seccomp=unconfined'] : []),
-      ...(selected.some(({ disablesAppArmor }) => disablesAppArmor) ? ['apparmor=unconfined'] : []),
+      ...(selectedGrants.some(({ disablesAppArmor }) => disablesAppArmor) ? ['apparmor=unconfined'] : []),
     ],
-    sharedMemoryMiB: Math.max(0, ...selected.map(({ sharedMemoryMiB }) => sharedMemoryMiB ?? 0)),
+    sharedMemoryMiB: Math.max(0, ...selectedGrants.map(({ sharedMemoryMiB }) => sharedMemoryMiB ?? 0)),
   };
 }
 

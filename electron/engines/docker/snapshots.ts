@@ -119,7 +119,7 @@ export async function listSnapshots(
   );
   const descriptions = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
     const snapshotVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
-    const saved = images
+    const savedNodes = images
       .filter((image) => belongsToSnapshot(image, snapshot))
       .map(async (image) => {
         const node = getSavedNodeName(image) ?? '';
@@ -136,7 +136,7 @@ export async function listSnapshots(
     const markerVolume = snapshotVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
     const operationLabel = markerVolume?.Labels?.[labelKeys.underWay];
     const underWay = operationLabel === 'take' || operationLabel === 'restore' ? operationLabel : null;
-    return { ...snapshot, record: record ?? null, saved: await Promise.all(saved), underWay };
+    return { ...snapshot, record: record ?? null, saved: await Promise.all(savedNodes), underWay };
   });
   return Promise.all(descriptions);
 }
@@ -252,24 +252,24 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
  * Docker 20.10 would remove the image of a stopped node, which then could not be saved again.
  */
 async function untagImage(api: DockerApi, kind: 'docker' | 'podman', tag: string, id: string): Promise<void> {
-  const what = `remove ${tag}`;
+  const purposeText = `remove ${tag}`;
   if (kind === 'podman') {
     await api.json({
       method: 'POST',
       path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`,
-      purpose: what,
+      purpose: purposeText,
       acceptedStatuses: [404],
     });
     return;
   }
   const remove = () =>
-    api.withClient({ purpose: what, acceptedStatuses: [404] }, (docker) => docker.getImage(tag).remove());
+    api.withClient({ purpose: purposeText, acceptedStatuses: [404] }, (docker) => docker.getImage(tag).remove());
   try {
     await remove();
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
     // Docker refuses to remove the last tag of an image that is in use, so add another tag first.
-    await api.withClient({ purpose: what }, (docker) =>
+    await api.withClient({ purpose: purposeText }, (docker) =>
       docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }),
     );
     await remove();

@@ -30,8 +30,10 @@ export interface ImagesOptions {
 /**
  * Builds node images on demand and tracks their state. Tags contain a hash of the content, so an image that exists is
  * up to date.
- * Images are named, e.g. `net`. The name `base:<suite>` stands for a Debian release. Every other image is built on a
- * parent image, from a folder in `resources/images` or from a recipe folder.
+ *
+ * Images have names, e.g. `net`. The name `base:<suite>` stands for a Debian release. Every other image is built on top
+ * of a parent image, and its files are in `resources/images` or in a recipe folder.
+ *
  * `ensure` builds an image that a user waits for, and `prebuild` builds one in the background. Both go through
  * `joinBuild`, so that concurrent callers share one build. State and failures are tracked only for the default engine,
  * the one passed to the constructor.
@@ -103,7 +105,8 @@ export class Images {
    */
   async failure(name: string): Promise<WireError | null> {
     if (this.failures.size === 0) return null;
-    // Walk from the image towards the base. Failures above an image that exists or is being built no longer matter.
+    // Walk from the image towards the base. Once an image exists or is being built, the failures of its ancestors no
+    // longer matter.
     for (const ancestor of (await this.lineage(name)).toReversed()) {
       if ((await this.state(ancestor)) !== 'to-build') return null;
       const failure = this.failures.get(ancestor);

@@ -43,7 +43,7 @@ const unfinishedRun = v.object({
 });
 export type UnfinishedRun = v.InferOutput<typeof unfinishedRun>;
 
-/** The time at which a lab was deployed under a name that already had results. */
+/** The time at which a lab was deployed under a name that already had results. `deployed` is that name. */
 const deploySchema = v.object({ deployed: v.string(), at: v.number() });
 
 const kinds = resultKind.options;
@@ -74,8 +74,12 @@ export class Results {
     this.lines = Object.fromEntries(kinds.map(createLinesEntry)) as Results['lines'];
     this.unfinished = new ResultLines(file, { schema: unfinishedRun, maxCount: maxResults, keyOf: ({ run }) => run });
     // Enough for one lab per result of each kind, and per unfinished run.
-    const most = maxResults * (kinds.length + 1);
-    this.#deploys = new ResultLines(file, { schema: deploySchema, maxCount: most, keyOf: ({ deployed }) => deployed });
+    const maxDeployCount = maxResults * (kinds.length + 1);
+    this.#deploys = new ResultLines(file, {
+      schema: deploySchema,
+      maxCount: maxDeployCount,
+      keyOf: ({ deployed }) => deployed,
+    });
   }
 
   /**
@@ -85,8 +89,8 @@ export class Results {
    */
   list(): readonly ResultEntry[] {
     const unfinishedRuns = new Map(this.unfinished.list().map((run) => [run.result, run]));
-    // Keyed by result id. A run is taken out of this map below if its result has figures, which leaves the runs that
-    // have none.
+    // `unfinishedRuns` is keyed by result id. The loop over `storedResults` deletes each run whose result has figures,
+    // which leaves the runs that have none.
     const storedResults = kinds.flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[]);
     const withFigures = storedResults.map((result) => {
       const stop =

@@ -166,7 +166,10 @@ export class ShellSession {
     }
   }
 
-  /** Takes over the backend's state of the shell, attaches to its stream, and types a command that was waiting. */
+  /**
+   * Adopts the shell's state as the backend reports it, attaches to the shell's stream, and types a pending command
+   * unless that command has expired.
+   */
   #applyInfo(info: TerminalInfo): void {
     this.#info = info;
     this.#title = info.title;

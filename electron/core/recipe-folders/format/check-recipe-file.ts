@@ -215,12 +215,12 @@ function warnAboutUnusedServices(
   { services }: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  const enabled = outlines
+  const enabledServices = outlines
     .flatMap(({ commands }) => listServiceCommands(commands))
     .flatMap(({ verb, name }) => (verb === 'enable' ? name : []));
   // The list is unreliable if a service is named by a variable, or if the file has errors.
-  if (enabled.some((name) => name.includes('$')) || findings.errors.length > 0) return;
-  for (const { name } of services.filter((service) => !enabled.includes(service.name)))
+  if (enabledServices.some((name) => name.includes('$')) || findings.errors.length > 0) return;
+  for (const { name } of services.filter((service) => !enabledServices.includes(service.name)))
     findings.warn(
       ['services', name],
       [
@@ -235,14 +235,14 @@ function warnAboutUnusedServices(
  * setting.
  */
 function warnAboutConnectVariables({ connect, settings }: RecipeFile, findings: ValidationFindings): void {
-  const replaced: readonly string[] = connectVariables;
-  const unreplaced = ['host', ...variablesByScriptKind.step, ...settings.map(({ key }) => key)].filter(
-    (name) => !replaced.includes(name),
+  const substitutedVariables: readonly string[] = connectVariables;
+  const unsubstitutedVariables = ['host', ...variablesByScriptKind.step, ...settings.map(({ key }) => key)].filter(
+    (name) => !substitutedVariables.includes(name),
   );
   for (const [connectionIndex, { commands }] of connect.entries())
     for (const [commandIndex, command] of commands.entries())
       for (const { 1: name = '', index } of command.matchAll(/\$\{?(\w+)/g))
-        if (unreplaced.includes(name))
+        if (unsubstitutedVariables.includes(name))
           findings.warn(
             ['connect', connectionIndex, 'commands', commandIndex],
             [`\`$${name}\` is not replaced here.`, 'Only `$port`, `$lab` and `$node` are. The address is 127.0.0.1.'],

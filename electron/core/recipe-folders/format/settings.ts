@@ -74,8 +74,8 @@ const settingKeys = section(
 
 /** The shape of `choices`, which yields `[value, title]` pairs. In a plain list, each value is its own title. */
 function choicesShape(): YamlShape<readonly (readonly [string, string])[]> {
-  const valueList = transformShape(listShape(choiceValue, 'a list', choiceCountLimits), (all) =>
-    all.map((one) => [one, one] as const),
+  const valueList = transformShape(listShape(choiceValue, 'a list', choiceCountLimits), (choiceValues) =>
+    choiceValues.map((one) => [one, one] as const),
   );
   const titlesByValue = mapShape(choiceValue, lineShape(60), 'a list or map', choiceCountLimits);
   return {
@@ -105,26 +105,37 @@ const typesAllowingKey = {
 
 /** Converts a setting as written in `recipe.yaml` to a `Parameter`, filling in the defaults. */
 function toParameter(key: string, written: WrittenSetting): Parameter {
-  const common = { key, title: written.title ?? key, help: written.help, ...(written.rare && { rare: true as const }) };
+  const commonFields = {
+    key,
+    title: written.title ?? key,
+    help: written.help,
+    ...(written.rare && { rare: true as const }),
+  };
   const { type, default: text, min, max } = written;
   switch (type) {
     case 'integer': {
       const limits = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
       const parsed = parseAmount(text, limits);
       // An invalid default falls back to the minimum here; `checkSetting` reports it.
-      return { ...common, type, default: 'value' in parsed ? parsed.value : limits.min, ...limits };
+      return { ...commonFields, type, default: 'value' in parsed ? parsed.value : limits.min, ...limits };
     }
     case 'boolean':
-      return { ...common, type, default: parseBooleanWord(text) === true };
+      return { ...commonFields, type, default: parseBooleanWord(text) === true };
     case 'choice':
       return {
-        ...common,
+        ...commonFields,
         type,
         default: text,
         choices: (written.choices ?? []).map(([value, title]) => ({ value, title })),
       };
     case 'text':
-      return { ...common, type, default: text, max: max ?? 200, ...(written.required === true && { required: true }) };
+      return {
+        ...commonFields,
+        type,
+        default: text,
+        max: max ?? 200,
+        ...(written.required === true && { required: true }),
+      };
   }
 }
 
@@ -153,8 +164,9 @@ function checkSetting(written: WrittenSetting, { path, findings }: ValueLocation
 
 /**
  * The shape (parser and schema) of one setting. It reads the keys, parses `min` and `max` in the setting's unit, and
- * then checks the keys against each other. The second argument is the placeholder for a setting that cannot be read,
- * and `location.findings` collects the validation errors.
+ * then checks the keys against each other. The second argument of `refineShape` is the placeholder for a setting that
+ * cannot be read. `location.findings` collects the validation errors, and `wasRead` is false for a value that was
+ * replaced by a placeholder.
  */
 const setting = refineShape<typeof settingKeys.placeholder, WrittenSetting>(
   settingKeys,
@@ -178,7 +190,7 @@ const setting = refineShape<typeof settingKeys.placeholder, WrittenSetting>(
 /** The schema of the key `settings` of a recipe or an action. */
 export const settingDeclarationsShape: YamlShape<readonly Parameter[]> = transformShape(
   mapShape(variableNameShape, setting, 'settings by name', { max: 30 }),
-  (all) => all.map(([key, written]) => toParameter(key, written)),
+  (settingEntries) => settingEntries.map(([key, written]) => toParameter(key, written)),
 );
 
 /** Parses a text as the value of a setting. Returns the value, or why it is invalid and how to fix it. */

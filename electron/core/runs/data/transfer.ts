@@ -171,6 +171,7 @@ export class DataTransfer {
     this.#server = { lab, workspace, operator, signal, note };
     if (!isLoad) return;
     refuseFullDisk(this.name, this.request.bytes, [{ nodes: [writer], freeBytes: workspace.freeBytes }]);
+    // The name `.` copies into the folder `in` itself. A `D` frame without a path stands for that folder.
     this.#upload = await InboundCopy.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
     await this.#upload.send(encodeCopyFrame('D', 0o755));
   }

@@ -16,6 +16,9 @@ import type { LabImages, NodeImage } from '../node-images.ts';
  * What is left of a lab whose missing containers are to be recreated from the data in their volumes. Containers can be
  * missing because an upgrade was interrupted between removing one and creating its successor, or because a user removed
  * them.
+ *
+ * In this file, the *usual* image or version is the one that the lab was deployed with (`images.defaultImage`), and the
+ * *next* one is that of its upgrade (`images.upgradeImage`). A container in the state `created` has never run.
  */
 export interface LabRemains {
   readonly recipe: Pick<Recipe, 'deploy' | 'upgrade'>;
@@ -47,7 +50,7 @@ interface NewNode {
  */
 export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpec[] {
   const { request, found, volumes, images, members } = remains;
-  const existing = new Set(found.nodes.map(({ node }) => node));
+  const existingNodes = new Set(found.nodes.map(({ node }) => node));
   const hasAnyNodeRun = found.nodes.some(({ state }) => state !== 'created');
   const isUpgrading = images.upgradedNodes.length > 0;
   if (hasAnyNodeRun && members === null && !isUpgrading) return [];
@@ -55,15 +58,17 @@ export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpe
   const hasMemberList = hasAnyNodeRun && (members ?? []).length > 0;
   // Without a list of members, every node counts as a member.
   const isMember = (node: string) => !hasMemberList || members?.includes(node) === true;
-  const withData = specs.filter(
+  const specsWithData = specs.filter(
     ({ node, volumes: nodeVolumes = [] }) =>
-      !existing.has(node) && nodeVolumes.some(({ name }) => volumes.includes(name)) && isMember(node),
+      !existingNodes.has(node) && nodeVolumes.some(({ name }) => volumes.includes(name)) && isMember(node),
   );
-  if (withData.length === 0) return [];
+  if (specsWithData.length === 0) return [];
   // Once one container has run, a deploy assumes that missing nodes were removed on purpose, and does not create them.
   // So if none has run yet, create the nodes without data now as well.
-  const withoutData = hasAnyNodeRun ? [] : specs.slice(0, request.nodes).filter(({ node }) => !existing.has(node));
-  return [...new Set([...withoutData, ...withData])];
+  const specsWithoutData = hasAnyNodeRun
+    ? []
+    : specs.slice(0, request.nodes).filter(({ node }) => !existingNodes.has(node));
+  return [...new Set([...specsWithoutData, ...specsWithData])];
 }
 
 /**
@@ -77,9 +82,11 @@ function listPossibleNodes({ recipe, request, subnets, images }: UnqueriedRemain
     image: images.defaultImage.tag,
   });
   const specs = plan.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
-  // The label must contain the original request, not the one above with the maximum number of nodes.
-  const original = JSON.stringify(request);
-  return specs.map((spec) => withExistingData({ ...spec, labels: { ...spec.labels, [labelKeys.spec]: original } }));
+  // The label must contain the original request, not the one above, whose number of nodes was raised.
+  const originalRequestJson = JSON.stringify(request);
+  return specs.map((spec) =>
+    withExistingData({ ...spec, labels: { ...spec.labels, [labelKeys.spec]: originalRequestJson } }),
+  );
 }
 
 /** Marks a container, also in its labels, as one that takes over the volumes of an earlier container. */
@@ -123,34 +130,34 @@ export async function recreateNodes(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },
   remains: LabRemains,
 ): Promise<void> {
-  const missing = listNodesToRecreate(remains);
-  const unstarted = listUnstartedNodes(remains);
+  const missingSpecs = listNodesToRecreate(remains);
+  const unstartedNodes = listUnstartedNodes(remains);
   const idsToStart = new Set(listRecreatedNodes(remains).map(({ id }) => id));
-  if (missing.length + unstarted.length + idsToStart.size === 0) return;
+  if (missingSpecs.length + unstartedNodes.length + idsToStart.size === 0) return;
   const { signal } = new AbortController();
-  let created: readonly NewNode[] = [];
+  let createdNodes: readonly NewNode[] = [];
   const createContainers = async ({ folder, tag }: NodeImage, specs: readonly NodeSpec[]) => {
     if (specs.length === 0) return;
     await prepareImage({ engine, images }, { image: folder, vm: specs[0]?.vm }, () => undefined, signal);
     const creations = specs.map(async (spec) => {
       const id = await engine.nodes.create({ ...spec, image: tag }, signal);
-      created = [...created, { node: spec.node, spec, id }];
+      createdNodes = [...createdNodes, { node: spec.node, spec, id }];
     });
-    const failed = (await Promise.allSettled(creations)).find((one) => one.status === 'rejected');
-    if (failed !== undefined) throw failed.reason;
+    const failedCreation = (await Promise.allSettled(creations)).find((one) => one.status === 'rejected');
+    if (failedCreation !== undefined) throw failedCreation.reason;
   };
   const removeContainers = async (nodes: readonly NewNode[]) => {
     await Promise.all(nodes.map(({ id }) => engine.nodes.remove(id, { keepVolumes: true })));
-    created = created.filter((one) => !nodes.includes(one));
+    createdNodes = createdNodes.filter((one) => !nodes.includes(one));
     for (const { id } of nodes) idsToStart.delete(id);
   };
   const { defaultImage: usualImage, upgradeImage: nextImage } = remains.images;
   try {
     // Create all containers before starting any: once one has run, missing ones count as deliberately removed.
-    await createContainers(usualImage, missing);
+    await createContainers(usualImage, missingSpecs);
     // Whether a node needs the next version can only be read from its container. Replace those that do.
     const withNewerData =
-      nextImage === null ? [] : await findNodesWithNewerData(engine, remains, [...unstarted, ...created]);
+      nextImage === null ? [] : await findNodesWithNewerData(engine, remains, [...unstartedNodes, ...createdNodes]);
     if (nextImage !== null && withNewerData.length > 0) {
       await removeContainers(withNewerData);
       await createContainers(
@@ -160,10 +167,10 @@ export async function recreateNodes(
     }
   } catch (error) {
     // Report the original error. The next attempt will find any containers that could not be removed.
-    await removeContainers(created).catch(() => undefined);
+    await removeContainers(createdNodes).catch(() => undefined);
     throw error;
   }
-  await Promise.all([...idsToStart, ...created.map(({ id }) => id)].map((id) => engine.nodes.start(id)));
+  await Promise.all([...idsToStart, ...createdNodes.map(({ id }) => id)].map((id) => engine.nodes.start(id)));
 }
 
 /**
@@ -179,8 +186,8 @@ async function findNodesWithNewerData(
   nodes: readonly NewNode[],
 ): Promise<readonly NewNode[]> {
   const trace = recipe.upgrade?.trace;
-  // If the recipe has a `trace` file, the version of a container that has never run only counts as known once that file
-  // has been read. Otherwise the container's image decides.
+  // If the recipe has a `trace` file, the version of each of `nodes` is unknown until `readTrace` has read that file
+  // from its container. In all other cases, the container's image gives the version.
   const isVersionKnown = ({ node }: { readonly node: string }) =>
     trace === undefined || !nodes.some((one) => one.node === node);
   const withKnownVersion = new Set(found.nodes.filter(isVersionKnown).map(({ node }) => node));
@@ -209,10 +216,10 @@ export function reuseVolumes(
   { found, volumes }: Pick<LabInventory, 'found' | 'volumes'>,
   reused: Set<string>,
 ): readonly Step[] {
-  const existing = new Set(found.nodes.map(({ node }) => node));
+  const existingNodes = new Set(found.nodes.map(({ node }) => node));
   const reuse = (spec: NodeSpec): NodeSpec => {
     const volumeNames = (spec.volumes ?? []).map(({ name }) => name);
-    const isNewContainer = !existing.has(spec.node);
+    const isNewContainer = !existingNodes.has(spec.node);
     const existingVolumes = volumeNames.filter((name) => volumes.includes(name));
     if (isNewContainer) for (const name of existingVolumes) reused.add(name);
     return volumeNames.some((name) => reused.has(name)) ? withExistingData(spec) : spec;

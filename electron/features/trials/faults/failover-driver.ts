@@ -84,8 +84,8 @@ export class FailoverDriver {
     const rankedNodes = await stage.runStep('failover', title, (task) => this.#rankCandidates(task));
     const view = await stage.inspectLab();
     // A disconnected leader has test rows that the candidate lacks, because the leader's own client has continued to
-    // write. The guard would refuse the promotion because of those rows. `actions.run` therefore forces the promotion
-    // if only test rows are at risk, whereas `runUnchecked` never adds force.
+    // write. The guard would refuse the promotion because of those rows. In that case use `actions.run`, which forces
+    // the promotion if only test rows are at risk. `actions.runUnchecked` never adds force.
     const isLeaderCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
     for (const node of rankedNodes) {
       try {
@@ -102,8 +102,8 @@ export class FailoverDriver {
   }
 
   /**
-   * Starts the servers that a promotion has stopped, or a fault has killed. Call it before starting nodes, whose
-   * servers start by themselves.
+   * Starts the servers that a promotion has stopped, or a fault has killed. Call this method before starting any
+   * stopped node, because the server of such a node starts by itself.
    */
   async startServers(): Promise<void> {
     const { record, lab } = this.trial;
@@ -167,6 +167,7 @@ export class FailoverDriver {
       if (node === undefined) return;
       handledNodes.add(node);
       const isRival = rivals.includes(node);
+      // The second argument names the replicas that can be overwritten, so that they are checked for the user's data.
       await this.actions.run(byHand.chooseFollowAction(node, survivor, isRival), {
         nodes: isRival ? rivals : [node],
         survivor,
@@ -183,6 +184,7 @@ export class FailoverDriver {
     const view = await stage.inspectLab();
     const survivor = trial.findLeader(view);
     const rivals = trial.listLeaders(view).filter((node) => node !== survivor && trial.isClientPinned(node));
+    // A pinned client connects only to the server on its own node. The timeout of 0 means a single attempt.
     if (survivor !== null && rivals.length > 0) await trial.rows.removeFromNodes(neverCancelled, rivals, 0);
   }
 

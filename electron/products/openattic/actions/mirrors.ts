@@ -80,6 +80,7 @@ export const createMirrorAction: RecipeAction = {
         },
       );
     const minor = findFreeMinor(actionRequest.view);
+    // Despite its name, `getPostgresHost` only returns the address at which other nodes reach a node.
     const resourceConfig = [
       `resource ${mirror} {`,
       `  device /dev/drbd${minor};`,

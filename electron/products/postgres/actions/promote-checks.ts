@@ -99,7 +99,8 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
           losingChanges.flatMap((one) => (one.does === 'replace' ? (statesByNode.get(one.source) ?? []) : [])),
         ),
     });
-    // `acceptedLosses` describes what `force` has agreed to lose, and is null if nothing is lost.
+    // `acceptedLosses` above describes the losses that the user has accepted with `force`, and is null if nothing is
+    // lost.
     if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, node);
     for (const oldPrimary of oldPrimaries.filter((one) => futureFollowers.includes(one)))
       await checkReplicationLogin(operator, oldPrimary, node, getPostgresHost(actionRequest, node));
@@ -210,7 +211,7 @@ export function unblockFollowersStep({
       const replicaState = await queryWalState(operator, follower);
       const candidateState = await queryWalState(operator, node);
       const fork = computeFork(replicaState, candidateState);
-      // The standby has nothing that the new primary lacks, so it can follow without a rewind.
+      // If the standby has nothing that the new primary lacks, it can follow without a rewind.
       if (fork !== null && endsBeforeFork(replicaState, fork)) continue;
       await runGuard(operator, {
         changes: [{ does: 'replace', database, source: follower, survivor: node }],

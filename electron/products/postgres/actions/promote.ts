@@ -67,11 +67,12 @@ export const promoteAction = nodeAction({
 
 /**
  * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate (`node`), and lets the
- * other servers follow it. The other nodes fall into these groups:
+ * other servers follow it. The other nodes fall into these groups, which can overlap:
  * - `oldPrimaries` and `standbys` respond. Those that can reach the candidate are also `futureFollowers`.
  * - `unresponsive` nodes run, but their server does not respond.
- * - `partitioned` nodes are beyond a partition, and are not changed.
- * - `demotedPrimaries` nodes are the primaries that lose their role.
+ * - `partitionedNodes` are beyond a partition, and are not changed. The `partitionedStandbys` among them are compared
+ *   with the candidate.
+ * - `demotedPrimaries` lose their role, even if they are down.
  */
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
@@ -89,8 +90,8 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const host = getPostgresHost(actionRequest, node);
   const primariesToRewind = oldPrimaries.filter((one) => futureFollowers.includes(one));
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
-  const replayPaused = futureFollowers.filter((one) => findReplica(database, one)?.sync?.paused === true);
-  const awaitedFollowers = futureFollowers.filter((one) => !replayPaused.includes(one));
+  const replayPausedFollowers = futureFollowers.filter((one) => findReplica(database, one)?.sync?.paused === true);
+  const awaitedFollowers = futureFollowers.filter((one) => !replayPausedFollowers.includes(one));
   const hasNothingToCompare =
     demotedPrimaries.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0;
   return [
@@ -131,7 +132,7 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
       describeResult: (view) =>
         [
           describeResult(view, node, partitionedNodes),
-          ...replayPaused.map((one) => `${one} follows when its replay is resumed.`),
+          ...replayPausedFollowers.map((one) => `${one} follows when its replay is resumed.`),
         ].join(' '),
       script: [replicationStatusCommand(node)],
     },
@@ -189,11 +190,12 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
   assertStandbyNotBlocked(candidate);
   // With the setting `others` off, the promotion ignores all other nodes. Of a replica's kinds, `none` means that the
   // node has no data, `gone` that it is not running, `frozen` that it is paused, and `unknown` that its server hangs.
-  const others = actionRequest.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
-  if (others.length > 0) refuseIsolatedCandidate(actionRequest.request.name, database, node);
+  const otherReplicas =
+    actionRequest.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
+  if (otherReplicas.length > 0) refuseIsolatedCandidate(actionRequest.request.name, database, node);
   const beyondPartition = listNodesBeyondCut(actionRequest.view, node);
-  const sameSide = others.filter((one) => !beyondPartition.includes(one.node));
-  const partitioned = others.filter(
+  const sameSide = otherReplicas.filter((one) => !beyondPartition.includes(one.node));
+  const partitioned = otherReplicas.filter(
     (one) => beyondPartition.includes(one.node) && one.kind !== 'none' && one.kind !== 'gone',
   );
   const responding = sameSide.filter((one) => respondsWithRole(database, one.node));
@@ -210,8 +212,8 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
   const unresponsive = sameSide.filter(
     (one) => !responding.includes(one) && one.kind !== 'none' && isRunning(one.node),
   );
-  // The role of a node that was paused before the initial poll is unknown. It counts as the primary if a standby names
-  // it as its source.
+  // The role (`leads`) of a node that was paused before the initial poll is unknown. Such a node counts as the primary
+  // if no primary responds and a standby replicates from it (`sync.node`).
   const isPrimary = ({ node: name, leads }: Replica) =>
     leads ?? (oldPrimaries.length === 0 && database.replicas.some(({ sync }) => sync?.node === name));
   return {
@@ -234,8 +236,8 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     demotedPrimaries: toNodeNames(
       sameSide.filter((one) => {
         if (responding.includes(one)) return one.leads === true;
-        // If a newer primary responds, a stopped primary is not demoted here: it keeps its tables until `rejoin`
-        // compares it.
+        // A stopped primary is demoted only if no other primary responds. Otherwise it keeps its tables until the
+        // action `rejoin` compares its data.
         const isStopped = one.kind === 'gone' || one.kind === 'stopped';
         return isStopped ? oldPrimaries.length === 0 && wasPrimary(database, one) : isPrimary(one);
       }),
@@ -259,15 +261,15 @@ function dropUnresponsiveStandbys({ actionRequest, database }: PromotionParticip
 }
 
 /**
- * Describes what the promotion is still waiting for, or returns null once `node` is a primary and the `others`
+ * Describes what the promotion is still waiting for, or returns null once `node` is a primary and the `followers`
  * replicate.
  */
-function findUnmetCondition({ databases }: LabView, node: string, others: readonly string[]): string | null {
+function findUnmetCondition({ databases }: LabView, node: string, followers: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined || !getQuorum(database).leaders.includes(node)) return `${node} is still a standby`;
-  for (const other of others) {
-    const missing = missingStandby(database, other);
-    if (missing !== null) return `${other}: ${missing}`;
+  for (const follower of followers) {
+    const missing = missingStandby(database, follower);
+    if (missing !== null) return `${follower}: ${missing}`;
   }
   return null;
 }

@@ -148,6 +148,8 @@ export function parseServerReport(value: unknown, node: string): ServerReport {
   const text = Buffer.from(log ?? '', 'base64').toString();
   return {
     ...fields,
+    // `before` is null because the log line before this excerpt is unknown. `changedAt` dates lines without a full
+    // timestamp.
     ...analyseStandbyLog(parseLogLines(text, postgresServerLog, { node, before: null, changedAt: Date.now() })),
   };
 }

@@ -18,8 +18,11 @@ import { postgresMarginTroubles } from './margins.ts';
 import { asPostgresScript, restartServerScript, alterSystemScript, sqlScript, whileStopped } from './scripts.ts';
 
 /**
- * Returns the shell scripts of a test client that uses `psql`. `has` reads the replica on its own node, which only the
- * superuser can do.
+ * Returns the shell scripts of a test client that uses `psql`. The scripts get the name of a series as `$drill`, and
+ * the number of a write as `$n`. The script `has` reads the replica on its own node, which only the superuser can do.
+ * In the result, `database` is Quorate's id of the database, and `failover` is the number of seconds within which
+ * writes must work again.
+ * @param database the name of the PostgreSQL database that `has` reads
  * @param connect a script that sets libpq's variables for the client's login
  */
 export function psqlClient(database: string, connect: string): ClientScripts {
@@ -39,9 +42,12 @@ export function psqlClient(database: string, connect: string): ClientScripts {
  * Returns a builder of troubles that run one script on the primary or on a standby, and expect a warning about that
  * node. In a trouble:
  * - `stage` causes the fault, and `mend` repairs it by hand;
- * - `says` is the warning that Quorate must show;
+ * - `says` is the warning that Quorate must show: its `code`, `texts` in its message or advice, and a `quote` from the
+ *   log. With none of these, any warning about the node is enough;
  * - `expect` says whether clients can still write, and which nodes the lab can lose;
- * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
+ * - `loses` means that the repair discards writes, and `leavesNoTrace` that the next test can reuse the repaired lab;
+ * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`. With
+ *   `alone`, it is never combined with another trouble.
  */
 const troubleOn =
   (targetNode: 'leader' | 'follower', expect: ExpectedVerdict) =>

@@ -30,8 +30,8 @@ export interface SyncWatchOptions {
 }
 
 /**
- * The interval between two polls of each server: while all is well, for `fastPollingDurationMs` after a problem has
- * started, and after that.
+ * The interval between two polls of each server. `healthy`: while there is no problem. `newProblem`: during the first
+ * `fastPollingDurationMs` of a problem. `stalled`: once the problem is older than that.
  */
 const pollIntervalMs = { healthy: syncPollIntervalMs, newProblem: 100, stalled: 500 };
 const fastPollingDurationMs = 30_000;
@@ -48,7 +48,7 @@ const firstCompareDelayMs = 10;
  */
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
-  readonly #contents: NodeSources<SyncRows & { readonly asking: boolean }>;
+  readonly #rowSources: NodeSources<SyncRows & { readonly asking: boolean }>;
   /** For each backup: by how many `rows` it is behind, and how many of these have been `lagging` for too long. */
   readonly #lagByNode = new Map<string, { readonly meter: RowLagMeter; rows: number | null; lagging: number }>();
   readonly #failedWrites = new Map<string, FailedWriteDetector>();
@@ -78,8 +78,9 @@ export class SyncWatch {
       });
       return source;
     });
-    this.#contents = new NodeSources((node) =>
-      // `NodeSources` requires `asking`. Nothing waits for the rows through it, so it is always false.
+    this.#rowSources = new NodeSources((node) =>
+      // `NodeSources` requires the field `asking`. No caller waits for the first rows through that field, so it is
+      // always false.
       Object.assign(
         new SyncRows({
           sockets: sockets(node.id),
@@ -98,8 +99,8 @@ export class SyncWatch {
   }
 
   /**
-   * The servers whose rows may be shown. Impaired active servers are left out if another is healthy: a backup that
-   * cannot write reports itself as active, but its rows are stale.
+   * The sources whose rows may be shown. Impaired active servers are left out if a healthy active server exists: a
+   * backup that cannot write reports itself as active, but its rows are stale.
    */
   get readable(): readonly SyncSource[] {
     const active = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
@@ -112,7 +113,7 @@ export class SyncWatch {
   /** Sets the nodes whose servers are observed. */
   nodes(nodes: readonly WatchedNode[]): void {
     this.#sources.set(nodes);
-    this.#contents.set(nodes);
+    this.#rowSources.set(nodes);
     for (const id of this.#failedWrites.keys())
       if (!nodes.some((node) => node.id === id)) this.#failedWrites.delete(id);
     this.#changed('role');
@@ -128,7 +129,9 @@ export class SyncWatch {
     return this.#sources.asking(node);
   }
 
-  /** Discards the cached view, because other sources have changed. */
+  /**
+   * Discards the cached view. Call it when something that this class does not poll has changed, such as `isDiskFull`.
+   */
   refresh(): void {
     this.#view = null;
   }
@@ -151,11 +154,11 @@ export class SyncWatch {
     this.#cancelSlowdown();
     this.#stopCompare();
     this.#sources.close();
-    this.#contents.close();
+    this.#rowSources.close();
   }
 
   #rows(node: string): OvsdbRowDigests | null {
-    return this.#contents.get(node)?.rows ?? null;
+    return this.#rowSources.get(node)?.rows ?? null;
   }
 
   /**
@@ -247,8 +250,8 @@ export class SyncWatch {
   }
 
   /**
-   * Searches the logs of active servers for failed writes. Only they write on behalf of clients, and a backup that
-   * cannot write reports itself as active too.
+   * Searches the logs of the servers that report themselves as active for failed writes. Only an active server writes
+   * on behalf of clients. A backup that cannot write is covered too, because it also reports itself as active.
    */
   #checkWrites(): void {
     for (const { id, name, state } of this.#sources.nodes) {

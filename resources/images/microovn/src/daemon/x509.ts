@@ -23,7 +23,10 @@ export interface KeyPair {
 export interface CertificateRequest {
   readonly subject: DistinguishedName;
   readonly days: number;
-  /** Whether it can sign certificates. Others are for TLS servers and clients, because every OVN daemon is both. */
+  /**
+   * Whether the certificate can sign certificates. Any other certificate is valid both for a TLS server and for a TLS
+   * client, because every OVN daemon is both.
+   */
   readonly isCa?: boolean;
   /** DNS names and IP addresses of the subject alternative name. */
   readonly alternativeNames?: readonly string[];
