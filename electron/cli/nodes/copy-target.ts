@@ -24,10 +24,9 @@ const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\
 /**
  * The receiving side of `quorate cp` out of a node: writes the frames of a copy (messages with a type letter, a number
  * and content) to this computer, as `cp -r` does. Files are written to temporary paths, called drafts, and moved into
- * place at the end.
- * The node is not trusted, so it does not choose the name of the copy. An entry is only accepted inside a folder that
- * the node has sent before, and therefore never through a link.
- * `resources/node-programs/receive-files.pl` applies the same rules when a node is the target.
+ * place at the end. The node is not trusted, so it does not choose the name of the copy. An entry is only accepted
+ * inside a folder that the node has sent before, so nothing is ever written through a symbolic link that the node has
+ * sent. `resources/node-programs/receive-files.pl` applies the same rules when a node is the target.
  */
 export class LocalCopyTarget {
   readonly #drafts = new FileDrafts();

@@ -37,7 +37,7 @@ export interface LabWatcher {
 /** What views need to know about a run that begins or ends. */
 export interface RunFacts {
   readonly isDeploy?: boolean;
-  /** The nodes that the run has removed. The listing without them can arrive later. */
+  /** The nodes that the run has removed. The engine's listing may still contain them for a moment. */
   readonly removed?: readonly string[];
 }
 
@@ -65,8 +65,9 @@ const lingerMs = 5000;
 
 /**
  * Manages the observation of one lab: runs its observers while it has watchers (subscribers), builds its views, and
- * sends them to the watchers. A new listing of the engine, a run or an observer reports a change. After a throttling
- * delay, `#push` builds a view, records it, and sends it.
+ * sends them to the watchers. Three things count as a change: a new listing from the engine, the start or end of a run,
+ * and a report from an observer. After a change and a throttling delay, `#push` builds a view, records it, and sends
+ * it.
  */
 export class LabWatch {
   readonly #watchers = new Set<LabWatcher>();
@@ -107,7 +108,8 @@ export class LabWatch {
   }
 
   /**
-   * The last observation. Once the observers have closed, the parts that the engine's listing has outdated are dropped.
+   * The part of the last observed view that the list of labs shows. Once the observers have closed, it leaves out
+   * whatever the engine's current listing shows to be outdated.
    */
   get lastSeen(): LastSeen | null {
     return this.#lastSeen === null || this.#observers !== null
@@ -130,7 +132,7 @@ export class LabWatch {
     return this.#observations()?.warnings ?? [];
   }
 
-  /** True while a warning that the last view lacks may still come. */
+  /** True while a warning that is not in the last view may still appear. */
   get awaitsWarnings(): boolean {
     return this.#observers?.product.awaitsWarnings?.() === true || this.#debouncer.waiting;
   }
@@ -142,12 +144,14 @@ export class LabWatch {
     this.#isDeploy = isDeploy;
     this.#resources.expectRemoval(removed);
     this.#resources.forgetLostNodes();
+    // `null`: no other process is changing the lab, so views need not wait for the initial poll for such changes.
     this.#observers?.followOpenRuns(runId, /* assumed warning */ null);
     this.#changed();
   }
 
   /** Takes the engine's latest listing of the lab's containers and networks. */
   setFound(found: FoundResources): void {
+    // While the lab is watched and has no run, a node that vanishes from the listing stays in views, as `gone`.
     this.#resources.update(found, { keepsLostNodes: this.#runId === null && this.isWatched });
     this.#hasExisted ||= !this.#resources.isEmpty;
     this.#observers?.openRuns?.poll();
@@ -225,8 +229,8 @@ export class LabWatch {
   }
 
   /**
-   * Applies the post-processing that all recipes share: adds missing warnings, drops failed repairs, and masks a
-   * snapshot's pause.
+   * Applies the post-processing that all recipes share. It adds the general warnings that the product has not given,
+   * stops offering repairs that have failed, and hides that nodes are paused for a snapshot.
    */
   #postProcess(view: LabView): LabView {
     const isProductSettled = this.#observers?.product.settled() === true;
@@ -243,8 +247,9 @@ export class LabWatch {
   }
 
   /**
-   * Returns the product's observations with stable quotes, with the roles in which stopped servers would start, and
-   * with initial outages marked. Returns null while the lab is not observed.
+   * Returns the product's observations with three adjustments: quoted errors do not change with each poll, stopped
+   * servers have the role in which they would start, and an outage is marked as expected if the database has never been
+   * writable. Returns null while the lab is not observed.
    */
   #observations(): Observations | null {
     const observations = this.#observers?.product.current() ?? null;
@@ -285,8 +290,10 @@ export class LabWatch {
   }
 
   /**
-   * How urgently the watchers need the next view, which decides how it is throttled: `awaited` at once, `shown` at the
-   * usual rate, `unused` rarely.
+   * How urgently the watchers need the next view, which decides how it is throttled:
+   * - `awaited` (at once): all watchers need only one view, and one of them is ready for it.
+   * - `unused` (rarely): all watchers need only one view, none is ready, and the lab has not settled.
+   * - `shown` (the usual rate): all other cases.
    */
   #getViewDemand(): ViewDemand {
     const watchers = [...this.#watchers];

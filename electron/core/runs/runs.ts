@@ -45,8 +45,8 @@ import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.
  * `LiveRuns` manages the runs once they have started.
  *
  * A run starts through the inherited `begin`, which locks the lab and creates the plan, or through `change`, which adds
- * the checks for an existing lab. `asRemedy` describes a run in the form in which a warning would offer it.
- * `trials.announceRun` tells the clients of Keep writing that a run is coming.
+ * the checks for an existing lab. A run's `equivalentRemedy` is the same change in the form in which a warning would
+ * offer it. `trials.announceRun` tells the clients of Keep writing that a run is coming.
  */
 export class Runs extends LiveRuns {
   /**
@@ -88,22 +88,23 @@ export class Runs extends LiveRuns {
    *   whether to repeat it
    */
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
-    // A lab that an interrupted trial has created for itself is only left to be destroyed.
+    // If the lab only existed for a trial that was interrupted, all that remains to do is to destroy it.
     if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announceRun(deps, lab, 'finish');
       const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
-      // First removes any rows that Keep writing has left behind. The run then continues with the plan from `becomes`.
+      // First removes any rows that Keep writing has left behind, and then continues with `planNext`. A retry repeats
+      // the same step (`replan` gives null), and no terminals are closed.
       const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
         const rowRemoval = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
-        const becomes = () => plans.finish(lab, from);
-        if (rowRemoval === null) return becomes();
+        const planFinish = () => plans.finish(lab, from);
+        if (rowRemoval === null) return planFinish();
         return {
           ...runIdentity,
           steps: [rowRemoval],
           replan: () => Promise.resolve(null),
-          planNext: becomes,
+          planNext: planFinish,
           closeTerminals: () => 0,
         };
       };
@@ -112,8 +113,8 @@ export class Runs extends LiveRuns {
         (await planSnapshotRollback(deps, lab)) ??
         (await planRestOfChange(deps, plans, lab)) ??
         planFinishAfterRowRemoval();
-      const planned = await planWhenIdle(deps, runIdentity, chooseFinishPlan);
-      return { ...planned, equivalentRemedy: { do: 'finish' } };
+      const runPlan = await planWhenIdle(deps, runIdentity, chooseFinishPlan);
+      return { ...runPlan, equivalentRemedy: { do: 'finish' } };
     });
     return { runId };
   }
@@ -149,10 +150,10 @@ export class Runs extends LiveRuns {
     if (!hasContainer && !listMembersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
       throw unknownNode(lab, node, found.nodes);
     const plan = (plans: RunPlanner) => plans.removeMember(lab, { node, force });
-    const asRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
+    const remedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
       runId: await this.change(
-        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy: asRemedy },
+        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy: remedy },
         plan,
       ),
     };
@@ -166,7 +167,7 @@ export class Runs extends LiveRuns {
   }
 
   /**
-   * Returns the warning to confirm before an action, or null; see `RecipeAction.caution`.
+   * Returns the caution that the user must confirm before an action, or null if there is none.
    * @throws LabError 'input/*'
    */
   async caution(lab: string, input: ActionInput): Promise<string | null> {
@@ -176,9 +177,9 @@ export class Runs extends LiveRuns {
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
   async action(lab: string, input: ActionInput): Promise<{ readonly runId: string }> {
     const { title } = await (await this.#getPlans(lab)).readAction(lab, input);
-    const asRemedy = actionRemedy(input.action, input.node ?? undefined);
+    const remedy = actionRemedy(input.action, input.node ?? undefined);
     return {
-      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy: asRemedy }, (plans) =>
+      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy: remedy }, (plans) =>
         plans.action(lab, input),
       ),
     };
@@ -191,14 +192,14 @@ export class Runs extends LiveRuns {
 
   /** Removes everything that carries the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
-    const ended = async () => {
+    const cleanUpAfterDestroy = async () => {
       await this.deps.trials?.afterDestroy(lab);
       await this.deps.openChanges?.forget(lab);
       await this.deps.onDestroyed?.(lab);
     };
     const plan: PreparePlan = async (plans, deps) => {
       await this.deps.trials?.announceRun(deps, lab, 'destroy');
-      return { ...(await plans.destroy(lab, keepSnapshots)), onDone: ended };
+      return { ...(await plans.destroy(lab, keepSnapshots)), onDone: cleanUpAfterDestroy };
     };
     // A destroy starts even while another process holds the lab's lock.
     return { runId: await this.begin(lab, plan, { ignoresLock: true }) };
@@ -233,9 +234,9 @@ export class Runs extends LiveRuns {
    */
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
     const plan: PreparePlan = async (_plans, deps) => {
-      const planned = await planRestore(deps, lab, name);
+      const runPlan = await planRestore(deps, lab, name);
       await this.deps.trials?.announceRun(deps, lab, 'restore-snapshot');
-      return planned;
+      return runPlan;
     };
     return { runId: await this.begin(lab, plan) };
   }
@@ -260,13 +261,19 @@ export class Runs extends LiveRuns {
     return { runId: await this.change(run, plan) };
   }
 
-  /** Checks a node action for data loss; see {@link guardStop} and {@link guardNodeReturn}. */
+  /**
+   * Refuses a node action that would lose data: a stop ({@link guardStop}), or an action that brings nodes back
+   * ({@link guardNodeReturn}).
+   */
   async guardNodes(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
     const deps = await this.getLabDeps(lab);
     await (action === 'stop' ? guardStop(deps, lab, nodes) : guardNodeReturn(deps, lab, action, nodes));
   }
 
-  /** Checks a change of link faults for data loss; see {@link guardLinks}. */
+  /**
+   * Refuses a change of link faults that would lose data.
+   * @returns whether there is a timed fault whose expiry must be checked again when it is due
+   */
   async guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
     return guardLinks(await this.getLabDeps(lab), lab, edit, howToForce);
   }
@@ -299,11 +306,11 @@ export class Runs extends LiveRuns {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
       await this.deps.trials?.announceRun(deps, lab, run.kind);
-      const planned = await planWhenIdle(deps, run, () => plan(plans, deps));
+      const runPlan = await planWhenIdle(deps, run, () => plan(plans, deps));
       await clearRestoreMarker(deps.engine, lab);
       await this.deps.trials?.beforeChange(deps, lab);
-      await recordOpenChange(deps, lab, planned);
-      return equivalentRemedy === undefined ? planned : { ...planned, equivalentRemedy };
+      await recordOpenChange(deps, lab, runPlan);
+      return equivalentRemedy === undefined ? runPlan : { ...runPlan, equivalentRemedy };
     });
   }
 

@@ -17,7 +17,10 @@ export interface NodeSocket extends TextStream {
   onListening(listener: () => void): void;
   /** Fires if nothing listens on the path yet. The relay retries until something does. */
   onAbsent(listener: () => void): void;
-  /** @param listener `at`: for `peer:` paths, when the text arrived in the node; otherwise null */
+  /**
+   * @param listener gets each text, and in `at` the time at which it arrived in the node. `at` is null except for
+   *   `peer:` paths
+   */
   onText(listener: (text: string, at?: Millis | null) => void): void;
 }
 
@@ -27,7 +30,10 @@ export interface NodeSocket extends TextStream {
  */
 export interface RequestOnDisconnect {
   readonly text: string;
-  /** The `peer:` paths to which the request is sent in turn, until a response contains `done` and not `refused`. */
+  /**
+   * The `peer:` paths to which the request is sent in turn, until a response contains the text `done` and does not
+   * contain the text `refused` (the two fields below).
+   */
   readonly paths: readonly string[];
   readonly done: string;
   readonly refused: string;
@@ -227,7 +233,10 @@ export class NodeSockets {
     for (const connection of [...this.#connections.values()]) connection.close(reason);
   }
 
-  /** Sends a frame: `O` open, `D` data, `C` close, `H` hello, `W` set the request that is sent on disconnect. */
+  /**
+   * Sends a frame: `O` open, `D` data, `C` close, `H` hello, `W` set the request that is sent on disconnect. `H` and
+   * `W` belong to no connection, and have the id 0.
+   */
   #send(type: 'O' | 'D' | 'C' | 'H' | 'W', id: number, bytes: Uint8Array): void {
     this.#relay?.write(encodeFrame(type, id, bytes));
   }

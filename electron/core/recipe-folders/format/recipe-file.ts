@@ -38,9 +38,9 @@ export interface RecipeFile {
   readonly databases: readonly FileDatabase[];
   /** Client commands for the shell of the user's own machine. Quorate only displays them. */
   readonly connect: readonly ConnectionTemplate[];
-  /** The names of ports in packet captures, apart from the ports of databases. */
+  /** The names that packet captures show for ports. The ports of databases are not listed here. */
   readonly ports: readonly FilePort[];
-  /** The log files, apart from the output of services. */
+  /** The log files. The output of each service is a log too, but is not listed here. */
   readonly logs: readonly FileLog[];
   /** The names of the product's programs: letters, digits, `_`, `.` and `-`. */
   readonly programs: readonly string[];
@@ -62,6 +62,7 @@ export interface RecipeFile {
   readonly data: FileData | null;
   /** The test client. If it is null, the recipe has no drills, proofs or experiments. */
   readonly canary: FileCanary | null;
+  /** The commands that the side panel suggests. */
   readonly console: readonly string[];
   readonly tests: readonly FileTest[];
   readonly causes: readonly FileCause[];
@@ -112,7 +113,7 @@ export interface FileDatabase {
   readonly kill: BashScript | null;
   /** The data folder, and the user who owns it. */
   readonly data: { readonly path: string; readonly user: string | null } | null;
-  /** The program that writes the data; see `DiskPart.writtenBy`. Set only together with `data`. */
+  /** The program that writes the data. Set only together with `data`. */
   readonly writtenBy: string | null;
   readonly words: ProductRoleNames;
   /** The TCP ports for peers and for clients, which can be the same. */
@@ -141,12 +142,16 @@ export interface FileDatabase {
   /** Only for `primary`: prints a line for each part of a node's data that is not replicated. */
   readonly unreplicated: BashScript | null;
   /**
-   * Only for `primary`: file paths, each with the first words of a line that the file contains if persistence is on.
+   * Only for `primary`: how to tell whether the server stores its data on disk. Each pair is the path of a file, and
+   * the start of a line that the file contains if it does, e.g. `/etc/server.conf` and `persist yes`.
    */
   readonly onDisk: readonly (readonly [string, string])[] | null;
   /** Only for `primary`: succeeds if the server on a node holds no data. */
   readonly empty: BashScript | null;
-  /** Prints why the failover manager intends to replace the primary on this node although it is running. */
+  /**
+   * Runs on the primary. If the failover manager intends to replace that primary although it is running, the script
+   * prints the reason.
+   */
   readonly givenUp: BashScript | null;
   /** The unit of `index` in the status line. */
   readonly indexCounts: 'bytes' | null;
@@ -218,6 +223,7 @@ export interface FileAction {
   readonly help: string;
   readonly group: string;
   readonly on: 'lab' | 'node';
+  /** Tells the user which node to choose, e.g. `The replica to promote.` */
   readonly whichNode: string | null;
   /**
    * The action's settings, which its steps get as variables. Their names differ from those of the recipe's settings.
@@ -228,8 +234,8 @@ export interface FileAction {
   /** Describes the data that the action erases, for the confirmation prompt. */
   readonly loses: string | null;
   /**
-   * The problem that the action repairs. At most one action has each value, and it has `on: node`. With `old primary`,
-   * its node follows `$leader` afterwards.
+   * The problem that the action repairs. At most one action has each value, and it has `on: node`. After the action for
+   * `old primary`, the node on which it ran replicates from `$leader`.
    */
   readonly repairs: 'server' | 'old primary' | 'quorum' | null;
   readonly onlyReads: boolean;
@@ -244,7 +250,7 @@ export interface FileAction {
  * usual image.
  */
 export interface FileUpgrade {
-  /** The prefix of `version` in the status line before the upgrade. `to` is the prefix afterwards. */
+  /** How `version` in the status line starts before the upgrade. `to` is how it starts afterwards. */
   readonly from: string;
   readonly to: string;
   readonly install: BashScript;
@@ -257,13 +263,18 @@ export interface FileUpgrade {
 export interface FileRecovery {
   readonly steps: readonly FileStep[];
   /**
-   * How to read the log of the main database, if that is of the kind `majority`. If it is null, the replicas cannot be
-   * compared.
+   * How to read the log of the main database, if that database is of the kind `majority`. `lastWrite` prints the index
+   * of the last write in a copy of the log's `folder`. If `log` is null, the replicas cannot be compared.
    */
   readonly log: { readonly folder: string; readonly lastWrite: BashScript } | null;
 }
 
-/** The key `data`: the scripts that save and load the main database. See `DataScripts`. */
+/**
+ * The key `data`: the scripts that save the main database to a file, and load such a file. `check` tests whether a file
+ * can be loaded, `prepare` does the slow part of a load without clients seeing it, and `load` replaces the data. If
+ * there are `switch` steps, `load` runs on every member, and those steps then make the members use the new data.
+ * `discard` always runs last, and removes what the other scripts have left.
+ */
 export interface FileData {
   readonly accepts: readonly DataFeature[];
   readonly save: BashScript;
@@ -271,7 +282,7 @@ export interface FileData {
   readonly prepare: BashScript | null;
   readonly load: BashScript;
   readonly discard: BashScript | null;
-  /** The helper programs that an older image lacks, by name. This is not a key of the file. */
+  /** The helper programs that an older image does not contain, by name. This is not a key of the file. */
   readonly programs?: ReadonlyMap<string, string>;
   readonly switch: readonly FileStep[];
   readonly user: string | null;

@@ -58,13 +58,13 @@ export function listFolderDatabaseWarnings(
 }
 
 /**
- * Describes the consequence of a database having no quorum. `withoutQuorum` is set if writes continue and only
- * promotions stop. That is either declared by the recipe, or due to the failover manager's failsafe mode.
+ * Describes the consequence of a database having no quorum. `view.withoutQuorum` is set if writes continue and only
+ * promotions stop. Either the recipe declares that behaviour, or the failover manager is in its failsafe mode.
  */
 function describeQuorumLoss({ file, view }: DatabaseWarningFacts): string {
   if (view.withoutQuorum === undefined) return 'Writes fail.';
-  const alwaysFreezes = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
-  return `${alwaysFreezes ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
+  const isDeclaredByRecipe = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
+  return `${isDeclaredByRecipe ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
 }
 
 /**
@@ -78,13 +78,13 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
   const { short } = view;
   const warnings: Warning[] = [];
   if (state === 'lost' && hasPersisted('lost', warningDelaysMs.role)) {
-    const countedPhrase =
+    const votingPhrase =
       view.traits.leaderless === true
         ? `${plural(answering, 'is', 'are')} in a group`
         : plural(answering, 'votes', 'vote');
     warnings.push({
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${countedPhrase}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
+      message: `${short} has no quorum. ${answering} of ${voters} ${votingPhrase}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
       ...quorumAdvice(facts, describeMissingVoterRepairs(view, quorum)),
     });
   }
@@ -129,14 +129,14 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
 function quorumAdvice({ lab, file, view }: DatabaseWarningFacts, returnAdvice: string): Advice {
   const action = file.actions.find(({ repairs }) => repairs === 'quorum');
   const replicas = view.replicas.filter(({ kind }) => kind !== 'none');
-  const running = replicas.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
-  const [newest] = running.toSorted((a, b) => (b.index ?? -1) - (a.index ?? -1));
-  if (action === undefined || newest === undefined) return returnAdvice === '' ? {} : { fix: returnAdvice };
-  const remedy = { do: 'action', action: action.id, node: newest.node } as const;
+  const runningReplicas = replicas.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
+  const [newestReplica] = runningReplicas.toSorted((a, b) => (b.index ?? -1) - (a.index ?? -1));
+  if (action === undefined || newestReplica === undefined) return returnAdvice === '' ? {} : { fix: returnAdvice };
+  const remedy = { do: 'action', action: action.id, node: newestReplica.node } as const;
   const nodesWithoutIndex = replicas.filter(({ index }) => index === null).map(({ node }) => node);
   if (nodesWithoutIndex.length === 0)
-    return advise(lab, `No copy is newer than that on ${newest.node}. ${action.title}`, remedy);
-  const caution = `The position of ${formatList(nodesWithoutIndex)} is not known. Writes that ${newest.node} lacks would be lost.`;
+    return advise(lab, `No copy is newer than that on ${newestReplica.node}. ${action.title}`, remedy);
+  const caution = `The position of ${formatList(nodesWithoutIndex)} is not known. Writes that ${newestReplica.node} lacks would be lost.`;
   const prefix = returnAdvice === '' ? '' : `${returnAdvice}. Otherwise: `;
   return advise(lab, `${prefix}${action.title}`, {
     ...remedy,
@@ -167,7 +167,7 @@ function listPrimaryWarnings(
   if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) {
     const demoteActionId = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     // A failover manager may already have chosen a side. The losing primary then names the demoting action in its
-    // status line, and the action is offered only for that node.
+    // status line, and the action is offered only for that node. Otherwise it is offered for each primary.
     const losers = leaders.filter((node) =>
       reports.some(({ name, report }) => name === node && report?.repair === demoteActionId),
     );
@@ -219,10 +219,10 @@ function listPrimaryWarnings(
 function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
   const { reports, causeMatcher } = facts;
   return (['outage', 'warning'] as const).flatMap((field) => {
-    const reporting = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
-    return [...new Set(reporting.map(({ report }) => report?.[field]))].map((sentence): Warning => {
-      const withSameSentence = reporting.filter(({ report }) => report?.[field] === sentence);
-      const node = withSameSentence[0]?.name ?? '';
+    const reportsWithField = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
+    return [...new Set(reportsWithField.map(({ report }) => report?.[field]))].map((sentence): Warning => {
+      const reportsWithSentence = reportsWithField.filter(({ report }) => report?.[field] === sentence);
+      const node = reportsWithSentence[0]?.name ?? '';
       const adviceFromLog = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
       const adviceFromSentence = causeMatcher.findAdviceForText(sentence ?? '', node);
       // Prefer the advice from the log, which includes a quote, unless the reported sentence points to a different
@@ -231,13 +231,13 @@ function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
         adviceFromSentence === null || adviceFromSentence.fix === adviceFromLog?.fix
           ? adviceFromLog
           : adviceFromSentence;
-      const repairAdvice = causeMatcher.findRepairAdvice(withSameSentence[0]?.report?.repair, node);
+      const repairAdvice = causeMatcher.findRepairAdvice(reportsWithSentence[0]?.report?.repair, node);
       // A cause that matches the sentence takes priority over the repair that the status line names.
       return {
         code: `status/${field}`,
-        message: `${formatList(withSameSentence.map(({ name }) => name))}: ${sentence}.`,
+        message: `${formatList(reportsWithSentence.map(({ name }) => name))}: ${sentence}.`,
         ...(adviceFromSentence === null ? (repairAdvice ?? knownAdvice) : knownAdvice),
-        ...(withSameSentence.length === 1 ? { node } : {}),
+        ...(reportsWithSentence.length === 1 ? { node } : {}),
       };
     });
   });

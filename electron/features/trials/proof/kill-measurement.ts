@@ -50,7 +50,7 @@ type TaskProgress = Pick<StepTaskContext, 'signal' | 'note'>;
 export class KillMeasurement {
   #writer: SeriesWriter | undefined;
   readonly #unwatch: () => void;
-  #before: LabView;
+  #viewBeforeKill: LabView;
   #latestView: LabView;
   /** The writes that were acknowledged by this time must survive the kill. */
   #writtenAt: Millis = 0;
@@ -65,10 +65,10 @@ export class KillMeasurement {
     readonly node: string,
     private readonly writing: ClientsWithRows,
   ) {
-    this.#before = this.#latestView = lab.view;
+    this.#viewBeforeKill = this.#latestView = lab.view;
     const onView = (view: LabView) => {
       this.#latestView = view;
-      if (this.isKilled) this.#persistentChange ??= describePersistentChange(this.#before, view);
+      if (this.isKilled) this.#persistentChange ??= describePersistentChange(this.#viewBeforeKill, view);
     };
     this.#unwatch = subscribeToLabViews(deps, lab.request.name, onView, () => undefined);
   }
@@ -80,7 +80,7 @@ export class KillMeasurement {
 
   /** The lab just before the kill. */
   get viewBeforeKill(): LabView {
-    return this.#before;
+    return this.#viewBeforeKill;
   }
 
   /** The client that writes while the node is killed. */
@@ -99,8 +99,8 @@ export class KillMeasurement {
 
   /**
    * Tries up to `maxWriterNodes` nodes until one can write. That writer writes the rows that must survive the kill,
-   * pauses until the headline is stable (the view for the prediction), and then resumes. If no node can write even
-   * before the kill, that failure may become the result.
+   * pauses until the headline is stable, and then resumes. The prediction is later taken from that stable headline. If
+   * no node can write even before the kill, that failure may become the result.
    * @returns whether the node can be killed
    * @throws LabError 'cancelled'
    */
@@ -121,7 +121,7 @@ export class KillMeasurement {
       writer.stop();
       if (why === null) {
         this.#writtenAt = Date.now();
-        this.#before = await waitForStableHeadline(this.deps, request.name, {
+        this.#viewBeforeKill = await waitForStableHeadline(this.deps, request.name, {
           signal: task.signal,
           steady: durationsMs.steady,
         });
@@ -169,12 +169,13 @@ export class KillMeasurement {
     const { clients } = writing;
     const killedAt = this.#killedAt;
     if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
-    const prediction = predictWrites(this.#before, this.node);
+    const prediction = predictWrites(this.#viewBeforeKill, this.node);
     const { predicted } = prediction;
-    const { hold: holdMs, failover: failoverMs } = getObservationTimes(this.#before);
+    const { hold: holdMs, failover: failoverMs } = getObservationTimes(this.#viewBeforeKill);
     const waitForWritesMs = predicted ? recoverySeconds * 1000 : Math.min(failoverMs, recoverySeconds * 1000);
     const timeoutMs = clients.scaleTimeout(Math.max(holdMs, waitForWritesMs));
-    // 1. Wait until writes work, the hold time has passed, and no other outage remains.
+    // 1. Wait until writes work, the hold time (during which a successful write proves nothing) has passed, and no
+    //    other outage remains.
     let lastWorkedAt = 0;
     const isRecovered = () => {
       const now = Date.now();
@@ -193,10 +194,10 @@ export class KillMeasurement {
     const failure = workedUntilEnd
       ? await this.#confirmWritesFromFollower(writer, task, firstWriteTimeoutMs)
       : describeWriteFailure(writer);
-    const read =
+    const readBack =
       failure === null ? await countLostWritesUntil(writing, writer, this.#writtenAt, task) : { why: failure };
     // 3. Compare the outcome with the prediction.
-    const [happened, why] = classifyOutcome(read, outage);
+    const [happened, why] = classifyOutcome(readBack, outage);
     if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
     this.#result = {
       node: this.node,
@@ -247,8 +248,9 @@ export class KillMeasurement {
   }
 
   /**
-   * Returns the headline if it is red for an outage that the test client would not notice, or null. An outage of the
-   * written database is ignored, because the client's own result is the better evidence.
+   * Returns the headline's text if it is red although the written database has its quorum, which means an outage that
+   * the test client would not notice. Otherwise returns null. An outage of the written database is ignored, because the
+   * client's own result is the better evidence.
    */
   #describeOtherOutage(): string | null {
     const { ground, text, detail } = getIdleHeadline(this.#latestView);
@@ -264,14 +266,14 @@ const secondsSince = (since: Millis) => Math.round((Date.now() - since) / 100) /
 
 /**
  * Returns what happened after the kill, and an explanation.
- * @param read has `why` if no write works, or the rows could not be read
+ * @param readBack the number of `lost` writes, or `why` if no write works or the rows could not be read
  */
 function classifyOutcome(
-  read: Awaited<ReturnType<typeof countLostWritesUntil>>,
+  readBack: Awaited<ReturnType<typeof countLostWritesUntil>>,
   outage: string | null,
 ): readonly [ProofOutcome, string | null] {
-  if ('why' in read) return ['no-writes', read.why];
-  const { lost } = read;
+  if ('why' in readBack) return ['no-writes', readBack.why];
+  const { lost } = readBack;
   if (lost > 0)
     return [
       'lost-writes',

@@ -120,7 +120,7 @@ function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarni
  * allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0).
  */
 function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning[] {
-  // A report that is not `about` another node is one of clock skew.
+  // A report names the node whose heartbeat failed (`failedNode`). One that names no node reports clock skew.
   return evidence.reports
     .filter(({ node, failedNode }) => failedNode === null && evidence.members.some((member) => member.node === node))
     .map(({ node, text }) => ({
@@ -213,6 +213,7 @@ function stuckWarnings({ stuck, members, sources }: LxdWarningFacts): readonly W
     message: `${sources.product}'s API hangs on ${quote.node}, although the database has a leader.`,
     fix: `It may still wait for ${formatList(stuck.hanging)}. Use another member, or resume or kill ${formatList(stuck.hanging)}.`,
     node: quote.node,
+    // An empty list stands for the leader: the warning is left out while this node's link to the leader is cut.
     peers: [],
     quote,
   }));
@@ -221,7 +222,8 @@ function stuckWarnings({ stuck, members, sources }: LxdWarningFacts): readonly W
 const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'removed';
 
 /**
- * Warns of impaired members. Duplicates are removed, because all members in a rolling upgrade have the same message.
+ * Warns of impaired members: those that respond, but cannot vote. Duplicates are removed, because all members in a
+ * rolling upgrade have the same message.
  */
 function impairmentWarnings({ database, impairments: faults }: LxdWarningFacts): readonly Warning[] {
   const warnings = listImpairmentWarnings(applyMemberFaults(database, faults, /* isAnyMemberServing */ false));
@@ -286,9 +288,9 @@ function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: Lx
 }
 
 /**
- * Chooses the member to suggest for a quorum recovery: the responding voter with the newest term, or else such a
- * stand-by. This is only a suggestion, because the recovery action compares the replicas itself.
- * Returns null if an impaired voter still responds, because that voter may have newer writes.
+ * Chooses the member to suggest for a quorum recovery: the responding voter with the newest term. If no voter responds,
+ * it is the responding stand-by with the newest term. This is only a suggestion, because the recovery action compares
+ * the replicas itself. Returns null if an impaired voter still responds, because that voter may have newer writes.
  */
 function chooseSurvivor({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
   const respondingVoters = replicas.filter(({ node, answers }) => answers && members.includes(node));

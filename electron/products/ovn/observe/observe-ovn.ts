@@ -35,8 +35,10 @@ export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
 /**
  * Owns the parts of the observer. `react` drops the cached observations after each change, and `current` rebuilds them.
  *
- * The helpers `#debouncer`, `#quotes` and `#delays` work in rounds: `round` runs one evaluation, and passes it a
- * function that says whether a problem has persisted, finds a log line, or says whether a warning is due, respectively.
+ * Three helpers have a method `round`, which runs one evaluation and passes a function to it:
+ * - `#debouncer` passes `hasPersisted`, which says whether a problem has existed for a given time.
+ * - `#quotes` passes `findQuote`, which finds a log line.
+ * - `#delays` passes `isDue`, which says whether a problem of some nodes has existed long enough for a warning.
  */
 class OvnWatch implements ProductWatch {
   readonly #databases: OvnDatabases;
@@ -115,7 +117,9 @@ class OvnWatch implements ProductWatch {
       this.#quotes.round((findQuote) => this.#build(hasPersisted, findQuote)),
     );
     const [nbGlobalRow] = this.#northbound.tables.table('NB_Global').values();
-    // Unfinished members are added outside the cache, because they also depend on the current time.
+    // A member is unfinished if its workload port was never connected. That check depends on the current time, so it is
+    // not cached. It is skipped if the Northbound was loaded from a user's file, which could look like an interrupted
+    // deploy.
     return this.sources.hasWorkloads === true && !hasLoadedMarker(nbGlobalRow)
       ? addUnfinishedMembers(this.#cachedObservations, this.lab)
       : this.#cachedObservations;
@@ -212,7 +216,10 @@ class OvnWatch implements ProductWatch {
     };
   }
 
-  /** Returns the setting with the addresses of a database that the clients on a node use, if there is one. */
+  /**
+   * Returns a node's *remotes* for a database: the Open vSwitch setting that lists the server addresses which the
+   * node's clients use. Undefined if there is no such setting.
+   */
   #getRemotesSetting(node: string, id: 'nb' | 'sb'): string | undefined {
     if (id === 'nb' && this.sources.clients?.usesOvnNb !== true) return undefined;
     return this.#chassis?.switches.get(node)?.settings?.get(remoteKeys[id]);

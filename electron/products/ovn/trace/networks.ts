@@ -26,8 +26,8 @@ import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.t
 const timeoutsMs = { observe: 10_000, command: 60_000 };
 
 /**
- * How long to observe a lab before using its state. `warnings` waits for the lab's warnings as well, and `once`
- * observes the lab a single time (see `SettleOptions`).
+ * How to observe a lab before using its state. `warnings` waits for the lab's warnings as well. `once` says that no
+ * further view is needed, so that the observers close at once unless somebody else watches the lab.
  */
 interface ObserveOptions {
   readonly warnings?: true;
@@ -85,23 +85,23 @@ export class Networks {
     const onlyRules = input.rules === true;
     if (onlyRules && input.send === true)
       throw new LabError('input/invalid', 'A trace of only the rules cannot send a real packet.', { field: 'rules' });
-    // Observing the lab for longer would be costly: a large Southbound does not respond while ovn-trace reads it, so
-    // the observers would load the whole database again from another server. A trace of the rules alone does not need
-    // the lab's warnings, and so observes the lab only once.
+    // A trace of the rules alone needs no warnings, so it does not wait for them, and closes the observers at once.
+    // Open observers are costly: a large Southbound does not respond while ovn-trace reads it, so they would load the
+    // whole database again from another server.
     const labState = await this.#observe(lab, onlyRules ? { once: true } : { warnings: true });
     const probe = buildTraceProbe(labState.network, input);
-    let { passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal);
+    let { passages, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (input.send === true) {
-      const arrival = await this.#send(labState, probe, simulated.hops, signal);
-      // If the trace stopped at a router's ARP request, the real packet has now made that router learn the MAC address.
-      // So the trace is repeated.
+      const arrival = await this.#send(labState, probe, simulatedTrace.hops, signal);
+      // `passages` lists the packet's traversals of switches and routers. If one of them stopped at a router's ARP
+      // request, the real packet has now made that router learn the MAC address, so the trace is repeated.
       if (passages.some(needsMacResolution))
-        ({ passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal));
+        ({ passages, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal));
       sent =
         typeof arrival === 'object' && 'why' in arrival
           ? describeUnsentPacket(arrival.why)
-          : describeSentPacket(labState.network, simulated.hops, probe, arrival);
+          : describeSentPacket(labState.network, simulatedTrace.hops, probe, arrival);
     }
     const { protocol, port, source, destination } = probe;
     return {
@@ -112,7 +112,7 @@ export class Networks {
       protocol,
       port,
       onlyRules,
-      ...simulated,
+      ...simulatedTrace,
       at: Date.now(),
       sent,
     };
@@ -135,8 +135,8 @@ export class Networks {
 
   /**
    * Traces a packet and its reply. ovn-trace spends most of its time reading all flows, so a second node traces the
-   * likely reply in parallel. The result of that speculative run is used if the trace later needs a run with the same
-   * arguments. Otherwise the run is aborted.
+   * likely reply in parallel. If the trace later needs to run ovn-trace with the same arguments, it uses the result of
+   * that speculative run. Otherwise the speculative run is aborted.
    */
   async #tracePacket(
     labState: LabState,
@@ -198,8 +198,8 @@ export class Networks {
   }
 
   /**
-   * Runs one of OVN's programs against a Southbound server, by default the one that the network is read from, whether
-   * it is the leader or not.
+   * Runs one of OVN's programs against a Southbound server, which need not be the leader. By default, that is the
+   * server from which the logical network is read.
    */
   async #querySouthbound(
     { network, running }: LabState,

@@ -138,7 +138,7 @@ export interface MemberServices {
   readonly services: readonly MicroOvnService[];
 }
 
-/** Response to enabling or disabling a service. The command prints warnings based on it. */
+/** Response to enabling or disabling a service. The command derives its warnings from this response. */
 export interface ServiceChange {
   /** Number of members with `central` after the change. */
   readonly centrals: number;
@@ -321,7 +321,10 @@ export interface MicroOvnApi {
     response: { readonly version: string };
   };
 
-  /** Schema versions that the members expect, by name. A member that does not respond is included with its problem. */
+  /**
+   * Schema versions that the members expect, by member name. A member that does not respond is included with its
+   * problem.
+   */
   'GET /1.0/ovsdb/schema/:database/expected/all': {
     params: { database: OvnDatabase };
     query: NoParameters;

@@ -43,8 +43,10 @@ function defineStepKind<K extends SectionDefinition['keys']>(
     location: ValueLocation,
   ) => ParsedStep,
 ): YamlShape<ParsedStep> {
+  // `null` is the placeholder for a step that cannot be read.
   return refineShape(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, location) => {
     const refuse: ReportError = (key, message, fix) => {
+      // The offset 0 places the error at the start of the value's text.
       location.findings.refuse([...location.path, key], [message, fix], 0);
       return null;
     };
@@ -56,6 +58,7 @@ function defineStepKind<K extends SectionDefinition['keys']>(
   });
 }
 
+/** A node's name, role or alias. The argument of `phraseShape` is the maximum length of the text. */
 const nodeShape: YamlShape<string> = {
   ...phraseShape(63),
   description: 'node',
@@ -70,6 +73,7 @@ const nodeListShape = shortOrLong(
   transformShape(listShape(phraseShape(200), 'a list of nodes'), (all) => all.flatMap(splitNodeNames)),
 );
 
+/** The key `as`, which gives a step's node an alias. The second argument of `optional` is the key's default value. */
 const as = optional(
   phraseShape(63),
   null,
@@ -231,7 +235,7 @@ const diskStep = defineStepKind(
   },
 );
 
-/** The steps that take nothing but a node and an alias: each step's key, and the action on the node. */
+/** The steps that take nothing but a node and an alias. Maps each step's key to its action on the node. */
 const nodeSteps: Readonly<Record<string, NodeAction>> = {
   stop: 'stop',
   pause: 'pause',

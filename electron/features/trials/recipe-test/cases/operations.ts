@@ -52,10 +52,10 @@ export function operationCases({
   ];
 }
 
-const replace = (lab: TestedLab, node: string) =>
+const replaceMember = (lab: TestedLab, node: string) =>
   lab.perform((client) => client.call('member.replace', { lab: lab.name, node }));
 
-/** Kills nodes, and forgets the fault, so that no later repair starts them again. */
+/** Kills nodes, and removes the kill from the lab's recorded faults, so that no later repair starts them again. */
 async function killPermanently({ lab, timeoutMs }: CanaryClient, nodes: readonly string[]): Promise<void> {
   await lab.act('kill', nodes);
   lab.forgetFaults();
@@ -77,14 +77,15 @@ async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
 async function tryReplace(caseContext: CaseContext): Promise<void> {
   const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab, roles } = client;
-  // Where only one node has a replica and the others share it, there is no follower. Any other member is taken then.
+  // If only one node has a replica and the others share it, there is no follower. The case then takes a member other
+  // than the leader.
   const node = roles.followers.at(-1) ?? lab.members.findLast((one) => one !== roles.leader) ?? '';
   caseContext.note(`kill ${node}, and replace it`);
   await killPermanently(client, [node]);
   // The killed node may have led another database, so wait until all have a quorum again.
   await lab.waitUntil(client.timeoutMs, () => lab.view.databases.every((one) => getTally(one).state === 'quorum'));
   // The guard may refuse because a dead node's replica cannot always be compared. Force the replacement then.
-  const refusal = await catchRefusal(replace(lab, node));
+  const refusal = await catchRefusal(replaceMember(lab, node));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (refusal !== null)
     await lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
@@ -92,12 +93,13 @@ async function tryReplace(caseContext: CaseContext): Promise<void> {
 }
 
 /**
- * Kills all nodes but one, recovers the quorum on that survivor, and replaces the others. The guard may refuse the
- * recovery, which is then forced, unless the refusal is what the case expects.
+ * Kills all nodes but one, recovers the quorum on that survivor, and replaces the others. If the guard refuses the
+ * recovery, it is repeated with force. The exception is a `stale` survivor: that case only checks that the guard
+ * refuses, and ends there.
  * @param survivorIs the survivor's state.
  * - `current`: it has all writes.
  * - `restarted`: it is killed too, and started again.
- * - `stale`: it is disconnected during a write, so the recovery must be refused.
+ * - `stale`: it is disconnected during a write, so it does not have that write.
  */
 async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
   const isStale = survivorIs === 'stale';
@@ -145,7 +147,7 @@ async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 're
   }
   if (refusal !== null) await recover(true);
   note(`replace ${formatList(lostNodes)}`);
-  for (const node of lostNodes) await replace(lab, node);
+  for (const node of lostNodes) await replaceMember(lab, node);
   await checkLabAfterChange(
     caseContext,
     client,
@@ -222,8 +224,8 @@ async function tryData(caseContext: CaseContext): Promise<void> {
     );
   };
   note('saving the data');
-  const saved = await save();
-  const { content } = saved;
+  const savedData = await save();
+  const { content } = savedData;
   const laterWrite = await client.write();
   if (laterWrite === null) throw new LabError('command/failed', 'No write works after the save.');
   const invalidFiles = {
@@ -240,7 +242,7 @@ async function tryData(caseContext: CaseContext): Promise<void> {
   }
   note('loading the data');
   await load(content);
-  const [countsBefore, countsAfter] = [saved.has, (await save()).has].map(formatDataCounts);
+  const [countsBefore, countsAfter] = [savedData.has, (await save()).has].map(formatDataCounts);
   const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.members)).length > 0;
   const countFailure = countsBefore === countsAfter ? null : `it had ${countsBefore}, and has ${countsAfter}`;
   const failure = hasLaterWrite ? 'a later write is still there' : countFailure;

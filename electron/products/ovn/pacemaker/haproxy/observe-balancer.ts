@@ -39,7 +39,7 @@ export function watchBalancer(
     current: (hasPersisted) => {
       const cluster = observeCluster();
       const balancer = collectFacts(node, sources);
-      const observed = toObserved('show stat of HAProxy', balancer);
+      const balancerObserved = toObserved('show stat of HAProxy', balancer);
       const databases = cluster.databases.map((database) => {
         const backend = backends.find((one) => one.database === database.id);
         const outage =
@@ -50,15 +50,19 @@ export function watchBalancer(
       return {
         ...cluster,
         databases,
-        entities: mergeEntities(cluster.entities ?? null, observed, buildBackendEntities(balancer, backends)),
+        entities: mergeEntities(cluster.entities ?? null, balancerObserved, buildBackendEntities(balancer, backends)),
         services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
-        answers: new Map([...cluster.answers, [node, observed]]),
+        answers: new Map([...cluster.answers, [node, balancerObserved]]),
         warnings: [...listBalancerWarnings({ balancer, backends, promoted }, hasPersisted), ...cluster.warnings],
       };
     },
   };
 }
 
+/**
+ * Collects the state of the balancer's container from the engine, and that of HAProxy from its source. `absent` means
+ * that the node responds, but HAProxy does not run on it. A `late` response is overdue, but HAProxy may only be slow.
+ */
 function collectFacts(node: string, sources: NodeSources<BalancerSource>): BalancerFacts {
   const [balancerNode] = sources.nodes;
   const source = sources.get(node);
@@ -78,8 +82,8 @@ function collectFacts(node: string, sources: NodeSources<BalancerSource>): Balan
 /** Lists the nodes on which Pacemaker has promoted the resource, or returns null while that is unknown. */
 function promotedNodes({ entities }: Observations, resource: string): readonly string[] | null {
   if (entities?.answers !== true) return null;
-  const places = entities.entities.find(({ name }) => name === resource)?.on ?? [];
-  return places.filter(({ state }) => state === 'Promoted').map(({ node }) => node);
+  const placements = entities.entities.find(({ name }) => name === resource)?.on ?? [];
+  return placements.filter(({ state }) => state === 'Promoted').map(({ node }) => node);
 }
 
 /**
@@ -108,8 +112,9 @@ function mergeEntities(
 
 /**
  * Diagnoses why clients cannot write to a database through the balancer, although a server is active. Returns null if
- * HAProxy sends all of them to that server, or if its state is unknown, which has a warning of its own.
- * @param active the node with the active server; null if there is none
+ * HAProxy sends all clients to the active server. It also returns null if HAProxy is unresponsive or cut, which has a
+ * warning of its own, or if HAProxy does not report this backend.
+ * @param active the node with the active server; null if there is none, and then the result is null too
  */
 export function diagnoseBalancerOutage(
   facts: BalancerFacts,
