@@ -52,7 +52,8 @@ export interface LabRowFacts {
   readonly actions?: readonly ActionInfo[] | undefined;
   readonly engineAnswers: boolean;
   /**
-   * Whether this row is observing its lab. If not, a response that was missing at the last observation will not arrive.
+   * Whether this row is observing its lab. If not, the row shows the last observation, and gets no further responses
+   * from the servers.
    */
   readonly isWatched: boolean;
   /** The name of the snapshot to which the lab is only partly restored, if any. */
@@ -88,12 +89,12 @@ export function buildLastKnownLabRow(
  */
 function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   const { run, databases, engineAnswers, isWatched, restoring } = facts;
-  const open: SuggestedLabAction = { do: 'open', title: words.row.open };
+  const openAction: SuggestedLabAction = { do: 'open', title: words.row.open };
   const runningCount = lab.nodes.filter((node) => node.state === 'running').length;
   const total = lab.nodes.length;
   const nodes =
     runningCount === total || runningCount === 0 ? words.home.nodes(total) : words.row.someRunning(runningCount, total);
-  const base = { nodes, isObserved: false, note: '', tone: 'plain', help: open } as const;
+  const base = { nodes, isObserved: false, note: '', tone: 'plain', help: openAction } as const;
 
   if (!engineAnswers)
     return { ...base, mark: 'todo', group: 'stopped', headline: words.row.unknown, note: words.row.engineAway };
@@ -120,27 +121,27 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
     };
   if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incompleteContent(lab) };
 
-  // From here on the headline (`verdict`) decides, unless nodes that are down say more about the lab.
+  // From here on, the row is based on the lab's own headline (`verdict`) and on the nodes that are down.
   const verdictInput = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
   const verdict = computeVerdict(verdictInput, 0);
   const severity = getVerdictSeverity(verdict);
   const actions = facts.actions ?? [];
   const [remedy] = listRepairs(verdictInput, actions);
   const help: SuggestedLabAction =
-    remedy === undefined ? open : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
+    remedy === undefined ? openAction : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
   const quorums = databases.map(getQuorum);
   const detailSentence = verdict.detail === '' ? '' : `${verdict.detail}.`;
-  const observed = { ...base, isObserved: true, headline: verdict.text, note: detailSentence };
-  const downNodes = describeDownNodes(lab);
+  const observedRow = { ...base, isObserved: true, headline: verdict.text, note: detailSentence };
+  const downNodesSummary = describeDownNodes(lab);
   if (runningCount > 0 && severity === 'danger')
-    return { ...observed, ...needsAttention, mark: 'danger', tone: 'danger', help };
+    return { ...observedRow, ...needsAttention, mark: 'danger', tone: 'danger', help };
   // Whether the quorum of any database is known. If none is, only the states of the nodes can be reported.
   const isQuorumKnown = quorums.some(({ state }) => state !== 'unknown');
   const hasNeverStartedNode = lab.nodes.some(({ state }) => state === 'created');
-  const hasNothingElseToReport = downNodes === null && !isQuorumKnown;
+  const hasNothingElseToReport = downNodesSummary === null && !isQuorumKnown;
   if (lab.state === 'incomplete' && (hasNeverStartedNode || hasNothingElseToReport))
     return { ...base, ...incompleteContent(lab) };
-  if (runningCount === 0 && downNodes !== null && downNodes.isAtRest) {
+  if (runningCount === 0 && downNodesSummary !== null && downNodesSummary.isAtRest) {
     const start: SuggestedLabAction = { do: 'start-all', title: words.row.start };
     return {
       ...base,
@@ -151,8 +152,8 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
       help: start,
     };
   }
-  // Some nodes are down: the headline names them, and the verdict moves to the note.
-  if (downNodes !== null) {
+  // Some nodes are down: the row's headline names them, and the text of the verdict moves to the note.
+  if (downNodesSummary !== null) {
     const areAllUnreachable = lab.nodes.every(({ state }) => state === 'unreachable');
     const noteWithoutQuorum = areAllUnreachable ? words.row.mayRun : words.row.others(runningCount, total);
     // The pattern adds a full stop, unless the text ends in an ellipsis.
@@ -162,7 +163,7 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
       ...base,
       ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
       isObserved: isQuorumKnown,
-      headline: downNodes.headline,
+      headline: downNodesSummary.headline,
       note,
       help,
     };
@@ -172,20 +173,20 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   if (databases.length > 0 && databases.every(hasNoReplicas))
     return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
   // All nodes are running. Without a usable observation, a watched row is still checking, and any other is unknown.
-  const unobserved = isWatched
+  const unobservedRow = isWatched
     ? ({ ...base, mark: 'run', group: 'running', headline: words.row.checking } as const)
     : ({ ...base, mark: 'todo', group: 'running', headline: words.row.unknown } as const);
   if (databases.length === 0) {
     const [warning] = lab.warnings;
     if (warning !== undefined)
-      return { ...unobserved, mark: 'warn', headline: words.row.unknown, note: warning.message };
-    return { ...unobserved, note: isWatched ? '' : words.row.neverChecked };
+      return { ...unobservedRow, mark: 'warn', headline: words.row.unknown, note: warning.message };
+    return { ...unobservedRow, note: isWatched ? '' : words.row.neverChecked };
   }
-  if (!isQuorumKnown) return { ...unobserved, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
-  if (severity === 'warn') return { ...observed, ...needsAttention, help };
+  if (!isQuorumKnown) return { ...unobservedRow, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
+  if (severity === 'warn') return { ...observedRow, ...needsAttention, help };
   // The verdict is still waiting for responses, but they will not arrive while the lab is not watched.
-  if (verdict.mark === 'run' && !isWatched) return { ...unobserved, note: words.row.noResponse };
-  return { ...observed, mark: verdict.mark, group: 'running' };
+  if (verdict.mark === 'run' && !isWatched) return { ...unobservedRow, note: words.row.noResponse };
+  return { ...observedRow, mark: verdict.mark, group: 'running' };
 }
 
 /**

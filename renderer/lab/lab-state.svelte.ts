@@ -32,8 +32,8 @@ interface LayoutSizes {
 
 /**
  * The state that all components of a lab screen share: the observed lab, the selection and the layout. `view` and
- * `cards` are what is displayed, which can be a past view from the flight recorder. `live` is always the present, and
- * actions use it.
+ * `cards` are what is displayed, which can be a past view from the flight recorder. `liveView` is always the present,
+ * and actions use it.
  */
 export class LabState {
   #live = $state.raw<LabView | null>(null);
@@ -44,7 +44,7 @@ export class LabState {
   #commandTemplates = $state.raw<NodeCommandTemplates | null>(null);
   /**
    * The engine's CLI (such as `docker`) for which `#commandTemplates` was requested, or null if the templates must be
-   * requested again.
+   * requested again. The identity of this object also tells the newest request from older ones.
    */
   #commandTemplatesRequest: Pick<LabView, 'cli'> | null = null;
   /**
@@ -104,6 +104,7 @@ export class LabState {
         this.name,
         (view) => this.#applyView(view),
         (error) => (this.#end = { error }),
+        // The screen does not need the logical ports that are not bound to a node.
         { boundPortsOnly: true },
       ),
       this.client.subscribe('events', { lab: this.name }, (batch) => this.#appendEvents(batch)),
@@ -192,7 +193,10 @@ export class LabState {
   get faults(): LinkOverview {
     return this.#shownFaults;
   }
-  /** Non-null once the lab has been destroyed, or if no lab has this name. */
+  /**
+   * Non-null once the lab has been destroyed, or if no lab has this name. `error` is the error with which the
+   * subscription to the lab ended, if any.
+   */
   get end(): { readonly error: WireError | null } | null {
     return this.#end;
   }

@@ -66,12 +66,15 @@ const maxUngroupedNodes = 3;
  * - An *effect* (`effectCodes`) can follow from any fault, e.g. a lost quorum.
  * - A *symptom* (`isLinkSymptom`) is what servers report about each other, e.g. that a peer is unreachable.
  * - Any other warning is a *cause*.
+ *
  * First, the nodes that are down and the faulty links become faults. Then the warnings that these faults explain are
- * set aside. The root causes among the other warnings become faults too.
- * @param events the lab's events, oldest first. They only supply times
+ * set aside. The root causes among the other warnings become faults too. The result's `effects` has the explained
+ * warnings of all three kinds.
+ * @param events the lab's events, oldest first. They supply the times of faults, and show which primary of a split
+ *   brain is the new one
  */
 export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
-  // A snapshot pauses the nodes, which is no fault.
+  // While a snapshot pauses the nodes (`saving`), use their states from before it, because that pause is no fault.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
   const pastEvents = events.filter((event) => getEventTime(event) <= lab.at);
   const faultsOfNodes = nodeFaults(nodes, lab.warnings, (name) => {
@@ -84,7 +87,7 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
   const nodeAndLinkFaults = [...faultsOfNodes, ...faultsOfLinks];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
   // `node/away` only repeats that a node is down.
-  const remaining = lab.warnings.filter(
+  const unassignedWarnings = lab.warnings.filter(
     (warning) => warning.code !== 'node/away' && !nodeAndLinkFaults.some(({ causes }) => causes.includes(warning)),
   );
   const isAboutDownNode = ({ node, peers = [] }: Warning) =>
@@ -95,20 +98,20 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
     !['database/split', 'disk/fault'].includes(warning.code) &&
     (isAboutDownNode(warning) ||
       (nodeAndLinkFaults.length > 0 && (isLinkSymptom(warning) || isStoppedByManager(warning))));
-  const candidates = remaining.filter((warning) => !isEffectOfKnownFault(warning));
-  const roots = rootCauses(candidates, nodeAndLinkFaults.length > 0);
+  const unexplainedWarnings = unassignedWarnings.filter((warning) => !isEffectOfKnownFault(warning));
+  const roots = rootCauses(unexplainedWarnings, nodeAndLinkFaults.length > 0);
   return {
     faults: [...nodeAndLinkFaults, ...warningFaults(roots, lab, pastEvents)].toSorted(
       // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
-    effects: remaining.filter((warning) => !roots.includes(warning)),
+    effects: unassignedWarnings.filter((warning) => !roots.includes(warning)),
   };
 }
 
 /**
- * Whether this is the membership of a cluster manager (Pacemaker) that has lost its quorum, and therefore stops the
- * servers that it runs.
+ * Whether this "database" is the membership of a failover manager (Pacemaker) that has lost its quorum, and therefore
+ * stops the servers that it runs.
  */
 const stopsAllServers = (group: DatabaseView): boolean =>
   group.traits.needsAllLinks === true && group.withoutQuorum === undefined && getTally(group).state === 'lost';
@@ -145,8 +148,9 @@ export const isAftermath = ({ kind, causes }: IncidentFault): boolean =>
   kind === 'warning' && causes.every((warning) => isLinkSymptom(warning) || effectCodes.includes(warning.code));
 
 /**
- * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`), for `count` nodes.
- * Null if nothing is.
+ * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`). Returns null if
+ * nothing is wrong, or if the node is not a member (`outside`).
+ * @param count the number of nodes that the phrases are about, for singular or plural
  */
 function describeNodeFault(
   { state, cut, outside, ended }: NodeView,
@@ -263,9 +267,9 @@ function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pic
   const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
   // The attribute `was` lists the leaders before the event.
   const earlierLeaders = event?.attributes['was']?.split(', ') ?? [];
-  const added = leaders.filter((node) => !earlierLeaders.includes(node));
-  if (added.length !== 1 || leaders.length !== 2) return { happened: phrases.areActive(leaders), at: null };
-  return { happened: `${formatList(added)} became a second ${phrases.missing}`, at: findOnsetTime(event, events) };
+  const newLeaders = leaders.filter((node) => !earlierLeaders.includes(node));
+  if (newLeaders.length !== 1 || leaders.length !== 2) return { happened: phrases.areActive(leaders), at: null };
+  return { happened: `${formatList(newLeaders)} became a second ${phrases.missing}`, at: findOnsetTime(event, events) };
 }
 
 function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (readonly [T, ...T[]])[] {

@@ -3,12 +3,12 @@ import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
 /**
- * How a database replicates and chooses its leader, and the product's terms for that. Quorate's verdict depends only on
- * these traits, not on the product.
+ * How a database replicates and chooses its leader, and the product's terms for that. The headline (`verdict`) depends
+ * only on these traits, not on the product.
  */
 export interface ReplicationTraits {
   /**
-   * `majority`: voters elect a leader. `promotion`: one replica accepts writes, and an administrator or a cluster
+   * `majority`: voters elect a leader. `promotion`: one replica accepts writes, and an administrator or a failover
    * manager promotes another.
    */
   readonly decides: 'majority' | 'promotion';
@@ -21,11 +21,14 @@ export interface ReplicationTraits {
    * replicas that vote are counted.
    */
   readonly listsVoters?: true;
-  /** Set if every voter of the majority accepts writes, and none leads. A `candidate` is then outside the group. */
+  /**
+   * Set if every voter of the majority accepts writes, and none leads. A replica of the kind `candidate` is then one
+   * that is outside that majority.
+   */
   readonly leaderless?: true;
   /**
-   * Set if the voters are configured before the first election. Otherwise a second voter proves that there was a
-   * leader.
+   * Set if all voters are configured before the first election. Without this trait, a cluster starts with one voter, so
+   * a second voter proves that there has been a leader.
    */
   readonly startsWithAllVoters?: true;
   /**
@@ -41,11 +44,15 @@ export interface ReplicationTraits {
    */
   readonly needsAllLinks?: true;
   /**
-   * The range in milliseconds of the random time that is added to the election timer. A candidate starts again if the
-   * votes take longer.
+   * The range in milliseconds of the random time that is added to the election timer; by default, as long as the timer
+   * itself. A candidate starts a new election if collecting the votes takes longer than the timer plus that random
+   * time.
    */
   readonly electionSpread?: number;
-  /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
+  /**
+   * Only set if the "database" is the membership of a cluster (see `DatabaseInfo`): the failover manager that acts on
+   * its quorum, e.g. `Pacemaker`.
+   */
   readonly manager?: string;
   /** Where `sync.behind` or `sync.lag` of a replica comes from, e.g. `compared row by row`. */
   readonly lagSource?: string;
@@ -55,7 +62,7 @@ export interface ReplicationTraits {
 export interface ProductRoleNames {
   /** The replica that accepts writes: `leader`, `primary`, `active`. */
   readonly leader: string;
-  /** The plural of `leader`. Missing if that is an adjective. */
+  /** The plural of `leader`. Missing if `leader` is an adjective, such as `active`. */
   readonly leaders?: string;
   /** Any other replica: `follower`, `standby`, `backup`. Its plural ends with an s. */
   readonly follower: string;
@@ -84,7 +91,10 @@ export interface Replication {
   readonly traits: ReplicationTraits;
 }
 
-/** What is known of a database before it runs. The membership of a cluster counts as one if it has votes. */
+/**
+ * What is known of a database before it runs. The membership of a cluster, such as that of Corosync, is also modelled
+ * as a database if its members vote.
+ */
 export interface DatabaseInfo extends Replication {
   /** E.g. `cluster`, `nb`, `sb`. Databases have the same order everywhere. */
   readonly id: string;
@@ -155,7 +165,7 @@ export interface DatabaseOutage {
   readonly why: string;
   /** Only some writes fail. */
   readonly partly?: true;
-  /** A run is still setting up what clients connect to: they could never write so far. */
+  /** Set if clients have never been able to write, because a run is still setting up what they connect to. */
   readonly initial?: true;
 }
 
@@ -212,8 +222,8 @@ export interface Replica extends Observed {
    */
   readonly foreign?: true;
   /**
-   * The engine has disconnected the node from the network of this address, so no peer can reach it, even if
-   * nobody has noticed yet.
+   * Set if the engine has disconnected the node from the network of the replica's `address`. No peer can then reach it,
+   * even if none has noticed yet.
    */
   readonly cut?: true;
   /**
@@ -223,7 +233,10 @@ export interface Replica extends Observed {
   readonly cutFrom?: readonly string[];
   /** The voters to which its link is so slow or lossy that an election may not succeed. Missing if there are none. */
   readonly farFrom?: readonly string[];
-  /** The other running nodes whose clients can reach it. Missing if no cut link keeps any client away. */
+  /**
+   * The other running nodes whose clients can reach this replica. Missing unless a cut link separates it from some
+   * client.
+   */
   readonly reachedBy?: readonly string[];
   /**
    * Set if this is one of several active replicas (primaries), but acknowledges no write, because too few backups
@@ -383,8 +396,9 @@ export interface DatabaseView extends DatabaseInfo {
   /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */
   readonly needed?: number;
   /**
-   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as before.
-   * `freezes`: it keeps what runs, but promotes no other replica. Missing if it stops the databases.
+   * For the membership of a cluster: what the failover manager does without a quorum. `continues`: everything as
+   * before. `freezes`: the running servers continue, but no other replica is promoted. Missing if the manager stops the
+   * databases, so that clients cannot write.
    */
   readonly withoutQuorum?: 'continues' | 'freezes';
   /**

@@ -6,8 +6,8 @@ import { formatJsonOutput } from '../json/outputs.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
 
 /**
- * Whether the run has reached a final state. `failed` is not final: the user still chooses whether to undo the run or
- * keep it.
+ * Whether the run has reached a final state. `failed` does not count, because the backend then waits for the decision
+ * to undo the run or keep it.
  */
 const isOver = (run: RunView) => run.state !== 'running' && run.state !== 'undoing' && run.state !== 'failed';
 
@@ -62,7 +62,8 @@ export async function followRun(
       (view) => {
         if (view.state === 'failed') failureCause ??= view.error;
         reporter(view, failureCause);
-        // A run that is still `failed` after the decision has nothing left to wait for.
+        // A run can be `failed` even after the decision, e.g. if its undo has failed too. No second decision is sent,
+        // so stop following it.
         if (isOver(view) || (view.state === 'failed' && hasDecided)) stopFollowing(() => resolve(view));
         else if (view.state === 'failed') sendDecision(options.keep ? 'run.keep' : 'run.undo', reject);
       },
@@ -82,8 +83,8 @@ export async function followRun(
 }
 
 /**
- * Describes the state that a cancelled run has left. If a drill could not remove the canary's rows, `drill.left`
- * reports that.
+ * Describes the state after a cancelled run. `drill.left` is a message that is set if a drill could not remove the
+ * canary's rows.
  */
 const describeCancellation = ({ kind, drill }: RunView): string =>
   drill?.left == null ? cancellationMessages[kind] : `Cancelled; the broken node was brought back. ${drill.left}`;

@@ -42,9 +42,11 @@ import { endReplacements } from './snapshots/replaced-disks.ts';
  *
  * Besides its steps, a plan has hooks that the run calls:
  * - `replan` plans the remaining steps again, for a retry or after a subnet conflict.
- * - `nodesMade` is called as soon as new nodes are running, to store records on them.
+ * - `onNodesRunning` is called as soon as new nodes are running, to store records on them.
  * - `onDone` is called when all steps are done.
  * - `closeTerminals` closes the terminals that the run makes unusable, and returns their number.
+ *
+ * A plan's `found` lists the lab's nodes and networks at the time of planning.
  */
 export class RunPlanner {
   constructor(
@@ -62,6 +64,7 @@ export class RunPlanner {
     const recipe = getLabRecipe(this.deps.recipes, request);
     const subnetsToAvoid: string[] = [];
     const roles = listNetworkRoles(recipe, request);
+    // `planFinishSteps` collects the existing volumes that it reuses here, so that a later retry does not empty them.
     const reusedVolumes = new Set<string>();
     const planWithFreeSubnets = async () => {
       const [subnets, tags] = await Promise.all([
@@ -75,8 +78,8 @@ export class RunPlanner {
       const previousSubnets = this.subnets.getReserved(lab);
       if (subnetConflict !== null && previousSubnets.length > 0) await this.subnets.waitUntilListed(previousSubnets);
       if (!(await this.#isEmpty(lab))) {
-        // This run has undone its own objects, so what exists belongs to another backend that is deploying a lab with
-        // the same name.
+        // After a subnet conflict, this run has undone its own objects. So what exists then belongs to another backend
+        // that is deploying a lab with the same name.
         if (subnetConflict !== null)
           throw new LabError('input/taken', `A lab named ${lab} already exists.`, { field: 'name' });
         return planFinishSteps(this.deps, this.subnets, lab, reusedVolumes);
@@ -129,7 +132,7 @@ export class RunPlanner {
     return (await readFollowUps(this.deps, lab)).actions;
   }
 
-  /** Builds the fields of a plan that run the follow-up actions (`then`), starting at the index `from`. */
+  /** Builds the fields of a plan that run the follow-up actions (`then`), starting at the zero-based index `from`. */
   #buildFollowUpFields(
     request: LabRequest,
     from: number,
@@ -231,7 +234,7 @@ export class RunPlanner {
       await recreateMissingNodes(this.deps, lab);
       return (await planNow({ isRetry: true })).steps;
     };
-    const nodesMade = await this.#preserveRecords(lab, steps);
+    const writeRecords = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
     const plan: RunPlan = {
       kind: 'action',
@@ -239,7 +242,7 @@ export class RunPlanner {
       title,
       steps,
       replan,
-      onNodesRunning: nodesMade,
+      onNodesRunning: writeRecords,
       closeTerminals: () => 0,
     };
     // Only a recovery has `gaveUp`, the list of the nodes that it deletes.
@@ -288,7 +291,10 @@ export class RunPlanner {
     };
   }
 
-  /** Reads everything that the plan of an action depends on, apart from the user's input. */
+  /**
+   * Reads everything that the plan of an action depends on, apart from the user's input. If the recipe has an image to
+   * upgrade to, the result includes its tag (`nextImage`) and the nodes that have been upgraded.
+   */
   async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const labState = await readLab(this.deps, lab);
     const { upgradeImage: nextImage, upgradedNodes } = await getLabImages(this.deps, labState.recipe, labState);
@@ -326,17 +332,18 @@ export class RunPlanner {
       const inventory = await takeInventory(engine, lab);
       return keepSnapshots ? { ...inventory, snapshots: [] } : inventory;
     };
-    const before = await readInventory();
+    const initialInventory = await readInventory();
     // If the engine has nothing of the lab, `find` throws the error for an unknown lab.
-    if (before.found.nodes.length + before.found.networks.length === 0) await this.deps.labs.find(lab);
+    if (initialInventory.found.nodes.length + initialInventory.found.networks.length === 0)
+      await this.deps.labs.find(lab);
     return {
       kind: 'destroy',
       lab,
       title: `Destroy ${lab}`,
-      steps: buildDestroySteps(engine, lab, before),
+      steps: buildDestroySteps(engine, lab, initialInventory),
       replan: async () => buildDestroySteps(engine, lab, await readInventory()),
-      found: before.found,
-      objectsToRemove: before,
+      found: initialInventory.found,
+      objectsToRemove: initialInventory,
       ...(keepSnapshots ? { keepsSnapshots: true } : {}),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };

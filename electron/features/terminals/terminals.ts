@@ -37,9 +37,10 @@ type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
 
 /**
  * The registry of the terminals in all labs. A terminal is `waiting` while it has no shell, `open` while it has one,
- * and finally `closed`. It survives closed pages of the user interface, and restarts of its node: it then waits, and
- * the engine's start event gives it a new shell. It is closed on request, when the user exits its shell, or when its
- * node is removed.
+ * and finally `closed`. It survives when a page of the user interface is closed. It also survives a restart of its
+ * node: the terminal waits until the engine's start event gives it a new shell. It is closed on request, when the user
+ * exits its shell, or when its node is removed. `Terminal.close` takes the error to report, or null for none.
+ *
  * In an engine's listing, a non-empty `missing` means that the engine did not respond.
  */
 export class Terminals {
@@ -205,6 +206,7 @@ export class Terminals {
   /**
    * Handles the exit of a shell: closes the terminal if the user ended the shell or the node is gone, and otherwise
    * waits for the node to start again.
+   * @param startedAt the node's `since` at the time when the shell was started
    */
   async #onShellExit(terminal: Terminal, startedAt: number | null, exitCode: number | null): Promise<void> {
     const { nodes, missing } = await this.#engine.list(terminal.lab);

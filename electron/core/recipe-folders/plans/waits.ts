@@ -81,11 +81,11 @@ export function waitForRoleStep(database: FileDatabase, node: string, role: 'lea
     node,
     timeout: clusterFormTimeoutMs,
     unmet: ({ databases }) => {
-      const current = databases.find(({ id }) => id === database.id);
-      const replica = findReplica(current, node);
-      if (current === undefined || replica?.answers !== true) return replica?.status ?? 'no response yet';
+      const observedDatabase = databases.find(({ id }) => id === database.id);
+      const replica = findReplica(observedDatabase, node);
+      if (observedDatabase === undefined || replica?.answers !== true) return replica?.status ?? 'no response yet';
       if (replica.leads !== (role === 'leader')) return `${node} is still ${replica.role ?? replica.kind}`;
-      return role === 'leader' ? null : explainNotWorking(current, node);
+      return role === 'leader' ? null : explainNotWorking(observedDatabase, node);
     },
     script: [],
   };
@@ -147,15 +147,15 @@ export function createCrashCheck(
  * not merely slow to start.
  */
 function findInvalidStatus({ databases }: LabView, nodes: readonly string[]) {
-  const invalid = databases
+  const invalidReplica = databases
     .flatMap(({ replicas }) => replicas)
     .find(({ node, hasInvalidStatus }) => nodes.includes(node) && hasInvalidStatus === true);
-  return invalid === undefined ? null : { message: `On ${invalid.node}, ${invalid.status}` };
+  return invalidReplica === undefined ? null : { message: `On ${invalidReplica.node}, ${invalidReplica.status}` };
 }
 
 /** Finds a follower that runs beside a primary without replicating from it. */
 function findNonReplicatingFollower({ databases }: LabView, nodes: readonly string[]) {
-  const [broken] = databases
+  const [firstProblem] = databases
     .filter((database) => getTally(database).leader !== null)
     .flatMap((database) =>
       database.replicas.flatMap((replica) => {
@@ -168,13 +168,14 @@ function findNonReplicatingFollower({ databases }: LabView, nodes: readonly stri
         };
       }),
     );
-  return broken ?? null;
+  return firstProblem ?? null;
 }
 
 /**
  * The step that waits until these nodes work in every database, and are marked as set up. It fails early if a status
  * line stays invalid, a server keeps crashing, or a node in `old` does not resume replication.
- * @param before the view before the change. The members that worked in that view are waited for too
+ * @param before the view before the change, or null if there is none. The members that worked in that view are waited
+ *   for too
  * @param size the size of the cluster, for the shell commands that stand for this wait in an exported script
  * @param old those of `nodes` that were set up before this plan. They have their data, and only need to reconnect
  */
@@ -201,13 +202,13 @@ export function waitForMembersStep(
       failIfCrashing(view);
       failIfNotReplicating(view.at, findNonReplicatingFollower(view, old));
       for (const database of view.databases) {
-        const missing = describeUnformedDatabase(database, [
+        const unmetReason = describeUnformedDatabase(database, [
           ...new Set([...nodes, ...listAwaitedMembers(before, database.id)]),
         ]);
-        if (missing !== null) return missing;
+        if (unmetReason !== null) return unmetReason;
       }
-      const unmarked = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
-      return unmarked === undefined ? null : `${unmarked.name} is not marked as a member yet`;
+      const unmarkedNode = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
+      return unmarkedNode === undefined ? null : `${unmarkedNode.name} is not marked as a member yet`;
     },
     script: nodes.map((node) =>
       on(node, 'timeout', String(clusterFormTimeoutMs / 1000), 'node-status', '--wait', String(size)),

@@ -25,7 +25,10 @@ export interface RecipePermissions {
    * explicitly allowed.
    */
   readonly allowedNeeds: readonly string[];
-  /** Whether the version must be stored again: it is new in a trusted folder, or its folder has moved. */
+  /**
+   * Whether an approval has to be stored for this version, because the version is new in a trusted folder, or its
+   * folder has moved.
+   */
   readonly isUnrecorded?: boolean;
 }
 
@@ -106,8 +109,8 @@ export class RecipeApprovals {
         'Pass its path to the command line.',
       );
     const files = this.versions.files(version);
-    // Without the files, only a partial approval is possible. That is not enough to add a recipe, or if its folder was
-    // read earlier.
+    // Without the files, only a partial approval is possible. It is refused if the recipe is to be added, or if this
+    // process has read the files earlier, since the user then has to review them.
     if (files === null && (add === true || this.versions.wasRead(version)))
       throw refuse(
         'hash',
@@ -166,7 +169,7 @@ export class RecipeApprovals {
     const version = this.versions.getLabVersion(request.recipe, hash, labNetworks);
     const { extent, allowedNeeds, isUnrecorded } = this.getPermissions(version);
     if (extent === 'nothing') throw unapprovedError(version);
-    // A virtual machine has its own kernel, so its privileges cannot affect the host.
+    // Ignore the needs of virtual machines: each has its own kernel, so its privileges cannot affect the host.
     const isVirtual = (node: NodeSpec) => usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);
     const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
     const unallowedNeeds = [...new Set(needs)].filter(

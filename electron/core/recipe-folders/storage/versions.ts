@@ -43,7 +43,10 @@ export class RecipeFolderVersions {
   /** The folder in which this process last saw each version, by hash. */
   readonly #foldersByHash = new Map<string, string>();
   readonly #uploads = new Map<string, readonly TarFile[]>();
-  /** The cached hash of each folder. A screen polls it repeatedly, and a folder can be large. */
+  /**
+   * The cached hash of each folder, with the fingerprint (`stamp`) for which it is valid. A screen polls the hash
+   * repeatedly, and a folder can be large.
+   */
   readonly #hashesByFolder = new Map<string, { readonly stamp: string; readonly hash: string }>();
   #shippedNames: readonly string[] | undefined;
 
@@ -171,7 +174,7 @@ export class RecipeFolderVersions {
     // Delete first, so that a repeated upload moves to the end of the map, where the newest are.
     this.#uploads.delete(compiled.version.hash);
     this.#uploads.set(compiled.version.hash, upload.files);
-    for (const old of [...this.#uploads.keys()].slice(0, -maxPendingUploads)) this.#uploads.delete(old);
+    for (const oldestHash of [...this.#uploads.keys()].slice(0, -maxPendingUploads)) this.#uploads.delete(oldestHash);
     return compiled;
   }
 
@@ -211,8 +214,9 @@ export class RecipeFolderVersions {
   }
 
   /**
-   * Describes the result of a version's last test, and its origin: `shipped`, `added` to the catalogue by the user,
-   * read from a `folder`, or only known from the labels of a `lab`.
+   * Describes a version: the result of its last test, and its origin. The origin is `shipped`, `added` to the catalogue
+   * by the user, read from a `folder`, or only known from the labels of a `lab`. A `partial` approval is one that was
+   * given without the files.
    */
   describe(version: CompiledVersion): RecipeVersion {
     const { hash } = version;
@@ -229,17 +233,21 @@ export class RecipeFolderVersions {
   }
 
   /**
-   * Chooses how to read a version's recipe.yaml. A superseded version is a released version of a shipped recipe whose
-   * scripts can lose data. Its labs get the current scripts, adapted to their old image.
+   * Chooses the function that parses a version's recipe.yaml. This is the usual parser unless the version is
+   * superseded, i.e. a released version of a shipped recipe whose scripts can lose data. The labs of such a version get
+   * the current scripts instead, adapted to their old image.
    */
   #chooseReader(name: string, manifest: RecipeManifest): RecipeTextReader {
     const { resources } = this;
     const current = supersededVersionHashes.includes(computeVersionHash(manifest)) ? this.findShipped(name) : undefined;
     if (current === undefined || resources === null) return readRecipeCached;
     return (text) => {
-      const old = readRecipeCached(text);
+      const supersededResult = readRecipeCached(text);
       const programs = readHelperPrograms(name, resources);
-      return { ...old, recipe: old.recipe && adaptRecipeToOldImage(current.file, old.recipe, programs) };
+      return {
+        ...supersededResult,
+        recipe: supersededResult.recipe && adaptRecipeToOldImage(current.file, supersededResult.recipe, programs),
+      };
     };
   }
 

@@ -15,7 +15,7 @@ import { formatNodeCommands, type PlannedFault } from './planned-fault.ts';
 import type { DrillSubject } from './subject.ts';
 import { waitUntilSafeToEndFaults } from '../faults/guard.ts';
 
-/** The time that a repaired node has to work again. */
+/** How long a repaired node may take to work again. */
 const recoveryTimeoutMs = 60_000;
 
 /**
@@ -52,8 +52,8 @@ export interface DrillRunDependencies {
  */
 export class DrillRun implements TrialConductor {
   /**
-   * The outcome of the attempt to bring the node back. After the guard has refused, the node keeps its data and its
-   * role.
+   * The outcome of the attempt to bring the node back. `refused` means that the guard has stopped the repair, so the
+   * node still has its data and its role.
    */
   #repairState: 'untried' | 'failed' | 'refused' | 'done' = 'untried';
 
@@ -80,10 +80,12 @@ export class DrillRun implements TrialConductor {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage).finally(() => measurement.stopClock()),
         undo: (attempt, isComplete) => this.#undo(stage, attempt, isComplete),
+        // Rows of the canary that cannot be removed need no `quorate finish`, because the next trial removes them.
         mayLeaveRows: () => true,
       });
     } catch (error) {
-      // A 'cancelled' error implies that the lab was rolled back, so report a failed rollback instead.
+      // A 'cancelled' error tells the user that the lab was rolled back. So if the rollback has failed, throw that
+      // failure instead.
       const rollbackFailure = trial.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval !== true);
       throw rollbackFailure !== undefined && toWireError(error).code === 'cancelled'
         ? fromWireError(rollbackFailure.error)
@@ -104,7 +106,8 @@ export class DrillRun implements TrialConductor {
     this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, open);
     await runTrial(stage, this.trial, {
       schedule: () => this.#bringBackAndWait(stage),
-      // Only a failed repair leaves faults for `quorate finish`.
+      // There is nothing to undo. Resolving to false reports that a failed repair has left the fault for
+      // `quorate finish` to end.
       undo: () => Promise.resolve(this.#repairState !== 'failed'),
       shouldRemoveRows: () => false,
     });

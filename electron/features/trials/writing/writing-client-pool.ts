@@ -13,13 +13,14 @@ import { createWriteScore, type WriteLedger } from './write-ledger.ts';
 import { planClientPlacements, type ClientPlacement } from './placement.ts';
 import { SideClient } from './side-client.ts';
 
-/** A count of 0 is only shown if the check behind it is younger than this. */
+/** A count of 0 lost or at-risk writes is only shown if the last check for such writes is younger than this. */
 const maxCheckAgeMs = 10_000;
 
 /**
  * Manages the clients of Keep writing as the lab changes. One writing client (a `SideClient`, or *side* for short) runs
  * on each side of a partition, always on a node that is up. Without a partition there is one. A *placement* says on
- * which nodes such a client can run. The sides are built from one shared `TrialClients`, which knows the lab's servers.
+ * which nodes such a client can run; `placement.side` lists the nodes on its side of the partition, and is null without
+ * a partition. All clients are built from one shared `TrialClients`, which knows the lab's servers.
  *
  * Their results go to the write ledger, which counts the writes and tracks those that can still be lost.
  */
@@ -70,9 +71,9 @@ export class WritingClientPool {
 
   /**
    * Returns the status of each client, for the view.
-   * @param known which counts of 0 may be shown; the others are null
+   * @param freshCounts which counts are backed by a recent check. Any other count is reported as null while it is 0
    */
-  clients(known: WritingClientPool['freshCounts']): readonly WritingClient[] {
+  clients(freshCounts: WritingClientPool['freshCounts']): readonly WritingClient[] {
     const byLane = this.#sides.toSorted((a, b) => a.placement.lane - b.placement.lane);
     return byLane.map((side) => {
       const { node, placement, score, last, writer } = side;
@@ -81,8 +82,8 @@ export class WritingClientPool {
         node,
         side: placement.side,
         ...score,
-        lost: known.lost || score.lost > 0 ? score.lost : null,
-        atRisk: known.atRisk || atRisk > 0 ? atRisk : null,
+        lost: freshCounts.lost || score.lost > 0 ? score.lost : null,
+        atRisk: freshCounts.atRisk || atRisk > 0 ? atRisk : null,
         ...last,
         pace: writer.history.pace,
         ...this.#checker.getReadStatus(side),
@@ -161,7 +162,8 @@ export class WritingClientPool {
    * may be in flight.
    */
   async clear(): Promise<void> {
-    // With no replicas to wait for and an infinite time, every listed write that is not at risk is dropped.
+    // The arguments are the replicas to wait for (none) and the time (infinite), so the ledger drops every tracked
+    // write that is not at risk.
     this.ledger.settle([], Infinity);
     if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
   }
@@ -184,8 +186,8 @@ export class WritingClientPool {
 
   /**
    * Passes a side's results to the ledger. The first side is the largest, and its pauses count as the lab's downtime.
-   * @param end set if the side is closing: `runs` if its node is still up, and `away` if not, so that its failures do
-   *   not count
+   * @param end only set if the side is closing. `runs`: its node is still up. `away`: its node is not, so the side's
+   *   failed writes do not count
    */
   #flushSide(side: SideClient, end?: 'runs' | 'away'): void {
     const leaders = this.#latest === null ? [] : getTally(this.#latest.database).leaders;

@@ -46,8 +46,9 @@ export function parseCheckboxList({ children }: List, context: ParseContext): re
 
 /**
  * Splits the items into the lists that the author meant, because Markdown merges lists that are only separated by an
- * empty line. Without an `[x]` there is no question, and so nothing to split. Otherwise, it first separates checks from
- * other items. It then splits at empty lines, but only if each part is a complete question.
+ * empty line. Without an `[x]` there is no question, and so nothing to split. Otherwise, the checks are first separated
+ * from the other items. Each resulting group is then split at its empty lines, but only if every part is a complete
+ * question: at least two choices, with an `[x]` among them.
  */
 function splitIntoGroups(items: readonly ListItem[]): readonly (readonly ListItem[])[] {
   if (!items.some(({ checked }) => checked === true)) return [items];
@@ -76,8 +77,11 @@ function splitIntoRuns<T>(
   return runs;
 }
 
-/** Returns the inline content of an item, without a full stop or an HTML comment after the code at its end. */
-function getPhrases({ children: [first] }: ListItem): readonly PhrasingContent[] {
+/**
+ * Returns the inline nodes of an item's first paragraph. If only a full stop or an HTML comment follows the last code
+ * span, that is dropped, so that the code span is the last node.
+ */
+function getInlineNodes({ children: [first] }: ListItem): readonly PhrasingContent[] {
   if (first?.type !== 'paragraph') return [];
   const isFiller = (node: PhrasingContent) =>
     (node.type === 'text' && /^[\s.]*$/.test(node.value)) || (node.type === 'html' && node.value.startsWith('<!--'));
@@ -90,7 +94,7 @@ function getPhrases({ children: [first] }: ListItem): readonly PhrasingContent[]
  * choices of a question: a condition without text, and a condition in the explanation after a colon.
  */
 function endsInCondition(item: ListItem): boolean {
-  const phrases = getPhrases(item);
+  const phrases = getInlineNodes(item);
   const last = phrases.at(-1);
   const hasExplanation = phrases.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
   return phrases.length > 1 && !hasExplanation && last?.type === 'inlineCode' && looksLikeCondition(last.value);
@@ -117,7 +121,7 @@ function readChoice(item: ListItem, context: ParseContext): QuestionChoice {
   const [first] = item.children;
   const content = parseInlineContent(first?.type === 'paragraph' ? first.children : [], context);
   const right = item.checked === true;
-  const last = getPhrases(item).at(-1);
+  const last = getInlineNodes(item).at(-1);
   if (last?.type === 'inlineCode' && content.length > 1 && looksLikeCondition(last.value))
     context.problems.warn(
       item.position?.start,
@@ -147,7 +151,7 @@ function capitalised([first, ...rest]: readonly WalkthroughInline[]): readonly W
 function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughCheck[] {
   const { problems } = context;
   requireSingleParagraph(item, context);
-  const phrases = getPhrases(item);
+  const phrases = getInlineNodes(item);
   const itemPosition = item.position?.start;
   const last = phrases.at(-1);
   if (last?.type !== 'inlineCode') {

@@ -26,15 +26,16 @@ import { tryRead } from '../../../core/recipes/losses.ts';
 /**
  * The intervals and timeouts for polling a daemon.
  * - `interval`: between two polls.
- * - `steadyInterval`: the longer interval while the daemon serves requests and its dqlite server follows a leader. The
- *   frequent polls of that server reveal a hang.
+ * - `steadyInterval`: the longer interval while the daemon serves requests and its dqlite server has a stable leader.
+ *   That server is polled frequently on its own, which reveals a hang.
  * - `standaloneInterval`: the shorter interval for a daemon without a dqlite server. With `standaloneResponse`, it
  *   detects a hang in less than 2 s.
  * - `nodeResponse`: the timeout for the first response of the node itself, so that a busy engine is not mistaken for a
  *   daemon that hangs.
  * - `firstResponse`: the timeout for the daemon's first response.
  * - `response`, `standaloneResponse`: the timeout for later responses, with and without a dqlite server.
- * - `file`, `command`: the timeouts for reading a file and for running a command.
+ * - `file`: the timeout for reading a file, and for the request of the version.
+ * - `command`: the timeout for running a command.
  */
 const timingMs = {
   interval: 1000,
@@ -51,8 +52,8 @@ const timingMs = {
 const startupGraceMs = 5000;
 
 /**
- * A daemon that cannot report its version, e.g. without quorum, lets that request time out. So until the version is
- * known, only one in this many polls requests it.
+ * Without quorum, for example, a request for the daemon's version only times out. So until the version is known, only
+ * one in this many polls requests it.
  */
 const pollsPerVersionRequest = 20;
 const serverInfoSchema = v.object({ environment: v.object({ server_version: v.string() }) });
@@ -72,11 +73,17 @@ export interface DaemonSourceOptions extends SourceOptions {
 
 /**
  * Polls the LXD or Incus daemon of one node for everything that it reports without quorum.
- * A daemon has two databases. The local database is an SQLite file on this node, which lists the Raft servers. The
- * global database is replicated by the daemon's dqlite server, whose term and vote are in its Raft metadata files.
+ *
+ * A daemon has two databases:
+ * - The local database is an SQLite file on this node, which lists the Raft servers.
+ * - The global database is replicated by the daemon's dqlite server, whose term and vote are in its Raft metadata
+ *   files.
+ *
  * Each poll queries the local database, checks whether the daemon is ready, and reads the Raft metadata. If the daemon
- * does not respond, the local database is read once from its file. Afterwards, the connections to the dqlite server and
- * to the event stream are opened or closed as needed. When either connection is lost, the daemon is polled immediately.
+ * does not respond, the local database is read once from its file. After each poll, the connections to the dqlite
+ * server and to the event stream are opened or closed as needed. When either connection is lost, the daemon is polled
+ * immediately.
+ *
  * Inherited members: `answers` is true if the daemon responds, `asking` while the initial poll is pending, and `open`
  * while the source is neither paused nor closed.
  */
@@ -108,8 +115,14 @@ export class DaemonSource extends PolledSource {
   constructor(private readonly options: DaemonSourceOptions) {
     const { sockets, sources, now, onEvent } = options;
     super(now);
-    const onTrouble = () => void this.poll();
-    this.#dqlite = new DqliteSource({ sockets, sources, now, onChange: () => void this.#dqliteChanged(), onTrouble });
+    const pollNow = () => void this.poll();
+    this.#dqlite = new DqliteSource({
+      sockets,
+      sources,
+      now,
+      onChange: () => void this.#dqliteChanged(),
+      onTrouble: pollNow,
+    });
     const onLifecycleEvent = (action: string | null) => {
       // A server that has just become a member sends an event. Poll at once, or it would look unclustered until the
       // next poll.
@@ -120,7 +133,7 @@ export class DaemonSource extends PolledSource {
       sockets,
       socket: sources.socket,
       onEvent: onLifecycleEvent,
-      onEnd: onTrouble,
+      onEnd: pollNow,
     });
     void this.poll();
   }
@@ -161,7 +174,7 @@ export class DaemonSource extends PolledSource {
   }
 
   /**
-   * The address at which other members reach it, as the node itself reports it, e.g. `172.28.31.12:8443`; null while
+   * The address at which other members reach this daemon, from its local database, e.g. `172.28.31.12:8443`. Null while
    * unknown.
    */
   get address(): string | null {
@@ -179,9 +192,9 @@ export class DaemonSource extends PolledSource {
   }
 
   /**
-   * The Raft servers according to this node: those of its dqlite server, or else those in its local database. Empty if
-   * the node is not clustered, null while unknown. The dqlite server of a spare receives no log and does not list
-   * itself, but LXD's heartbeats update the local database.
+   * The Raft servers according to this node. Empty if the node is not clustered, null while unknown. The list of the
+   * dqlite server is used if it includes this node, and otherwise the list in the local database. A spare needs that
+   * fallback: its dqlite server receives no log, but LXD's heartbeats still update its local database.
    */
   get raft(): readonly RaftNode[] | null {
     const servers = this.#dqlite.status?.servers;

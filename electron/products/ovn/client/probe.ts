@@ -58,7 +58,7 @@ export interface OvsdbAttempt {
 
 /**
  * Rate-limits probes over TLS by remembering their last success. A handshake takes 30 times the processor time of a
- * request on an open socket, which an idle lab must not spend every few seconds for each server.
+ * request on an open socket. That is too much for an idle lab to spend on each server every few seconds.
  */
 export class TlsProbeThrottle {
   readonly #lastSuccess = new Map<string, { readonly at: Millis; readonly state: string }>();
@@ -93,8 +93,8 @@ export function getOvsdbClientAddress(
 }
 
 /**
- * Formats the addresses of all servers of a database as a list like that in `ovn-remote`. Returns null if clients do
- * not use the servers' own addresses.
+ * Formats the addresses of all servers of a database as a list like that in `ovn-remote`.
+ * @param clients undefined if clients do not use the servers' own addresses; the result is then null
  */
 export function formatAllRemotes(
   lab: ObservedLab,
@@ -109,11 +109,14 @@ export function formatAllRemotes(
 
 /**
  * Creates the probe with which `probeClients` checks that clients can use the servers of the Northbound or the
- * Southbound. `attempt` tries a write that is aborted, and `explain` turns a failure into advice. It uses OVN's default
- * port on the management network; override `getAddress` if clients use another address.
- * In an attempt, `node` has the server and `from` the client. `acceptsWrites` is true if the server accepts writes.
- * `configuredOn` lists the nodes that have configured this address, if it is not the default one. `loginOf` is the node
- * whose client certificate is tested, if the attempt is not about the server.
+ * Southbound. `attempt` tries a write that is aborted, and `explain` turns a failure into advice. The probe uses OVN's
+ * default port on the management network; override `getAddress` if clients use another address.
+ *
+ * The fields of an attempt or a failure:
+ * - `node` has the server, and `from` has the client.
+ * - `acceptsWrites` is true if the server accepts writes.
+ * - `configuredOn` lists the nodes that have configured this address, if it is not the default one.
+ * - `loginOf` is the node whose client certificate is tested. It is missing if the attempt tests the server.
  * @param getRemotes returns a node's list of server addresses (see {@link remoteKeys}), if the node's clients use it
  */
 export function createOvsdbProbe(
@@ -129,8 +132,8 @@ export function createOvsdbProbe(
   const throttle = new TlsProbeThrottle(lab.now);
   /**
    * Returns the fingerprint for `TlsProbeThrottle`: the server's address, its node's id and start time, and its
-   * listeners and certificate. The last two are not read for the server that accepts writes, because that server is
-   * probed often anyway.
+   * listeners and certificate. The listeners and the certificate are not read for the server that accepts writes,
+   * because that server is probed often anyway.
    */
   const readFingerprint = async ({ node, address, acceptsWrites }: ClientTarget) => {
     const { id: nodeId = '', since } = lab.nodes.findByName(node) ?? {};
@@ -145,7 +148,9 @@ export function createOvsdbProbe(
   return {
     getAddress: ({ node }) => getAddress(node),
     getConfiguredAddress: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
+    // Whether each node's client has a certificate of its own, which then has to be tested separately.
     hasOwnLogin: clients.serverCertificate !== undefined,
+    // The probe of the Northbound already tests these client certificates.
     sharesLogins: id === 'sb',
     attempt: async (attempt) => {
       const { node, address, from, acceptsWrites, loginOf, sockets } = attempt;

@@ -60,14 +60,14 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
     ...buildRaftMemberChain(request, labNode, servers, lab.view, startedNodes.has(labNode.node)),
     ...(demo && labNode === labNodes[0] ? demoCommands(labNode, labNodes, lab.view === null) : []),
   ]);
-  const withoutCertificate = labNodes.filter(({ node }) => !hasCertificate(lab, node));
-  const needsAuthority = withoutCertificate.length === labNodes.length;
-  const health = ovnRaftHealthStep(request, labNodes);
+  const nodesWithoutCertificate = labNodes.filter(({ node }) => !hasCertificate(lab, node));
+  const needsAuthority = nodesWithoutCertificate.length === labNodes.length;
+  const healthStep = ovnRaftHealthStep(request, labNodes);
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn', ovnNode(request, image)),
     nodesStep(request, labNodes, ovnNode(request, image)),
-    ...(transport === 'ssl' && withoutCertificate.length > 0
-      ? certificateSteps(withoutCertificate, needsAuthority)
+    ...(transport === 'ssl' && nodesWithoutCertificate.length > 0
+      ? certificateSteps(nodesWithoutCertificate, needsAuthority)
       : []),
     commandsStep(
       'form',
@@ -85,7 +85,7 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
             { timeout: 180_000 },
           ),
         ]),
-    ...healthAndPacketSteps(lab, labNodes, demo, health),
+    ...healthAndPacketSteps(lab, labNodes, demo, healthStep),
     ...exampleNetworkSteps(lab, '', labNodes),
   ];
 }
@@ -167,8 +167,8 @@ function chassisChain(
 }
 
 /**
- * Chooses the node through whose server another one joins: the leader, otherwise any member, otherwise the first node.
- * Returns null for the first node of a new cluster.
+ * Chooses the node whose server the server of `labNode` joins: the leader, otherwise any responding member, otherwise
+ * the first of `labNodes`. Returns null if that is `labNode` itself, which then has to create the cluster.
  */
 function chooseServerToJoin(
   view: LabView | null,
@@ -209,8 +209,8 @@ function findReplica(views: readonly DatabaseView[], id: string, node: string): 
 }
 
 /**
- * Whether a node has its certificate. It must have one if a server of it responds or its chassis is registered, since
- * these use TLS.
+ * Whether a node is known to have its certificate. A server that responds or a chassis that is registered proves that
+ * it does, since both use TLS.
  */
 function hasCertificate(lab: OvnLab, node: string): boolean {
   if (!hasRaftServers(lab.request, node)) return lab.view !== null && describeMissingChassis(lab.view, [node]) === null;
@@ -244,8 +244,9 @@ function demoCommands(
 }
 
 /**
- * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports
- * exist. After a join this only checks the new node, since a problem of another node does not make the join fail.
+ * Builds the step that waits until the servers of these nodes are connected, each database has a leader, and the
+ * chassis and workload ports exist. After a join, callers pass only the new node, so that a problem of another node
+ * does not make the join fail. `script` has the commands that stand for this wait in an exported script.
  */
 export function ovnRaftHealthStep(request: LabRequest, labNodes: readonly OvnNodeAddresses[]): StepOf<'wait'> {
   const { demo } = readOvnRaftSettings(request);

@@ -191,15 +191,15 @@ function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
     return `The older servers on ${formatList(olderServers)} cannot read the conversion, and crash at each start until they are upgraded.`;
   if (upgradesCentral && !convertsSchemas && olderServers.length === 0)
     return 'Without the conversion, the newer ovn-northd cannot commit, so no change takes effect.';
-  const outdatedChassis = olderControllers.filter((one) => !olderServers.includes(one));
-  if (!upgradesCentral || pinsControllers || outdatedChassis.length === 0) return null;
-  return `OVN documents another order. The older ovn-controller on ${formatList(outdatedChassis)} cannot parse some flows of the newer ovn-northd, so ${plural(outdatedChassis.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
+  const nodesWithOnlyOldController = olderControllers.filter((one) => !olderServers.includes(one));
+  if (!upgradesCentral || pinsControllers || nodesWithOnlyOldController.length === 0) return null;
+  return `OVN documents another order. The older ovn-controller on ${formatList(nodesWithOnlyOldController)} cannot parse some flows of the newer ovn-northd, so ${plural(nodesWithOnlyOldController.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
 }
 
 /**
- * Describes the rolling upgrade of the Raft recipe. 23.03 to 25.03 skips a long-term release, for which OVN only
- * supports its fail-safe order: pin the controllers, upgrade the central part, then the controllers (OVN 25.03, "OVN
- * Upgrades").
+ * Describes the rolling upgrade of the Raft recipe. The upgrade from 23.03 to 25.03 skips a long-term release. For such
+ * an upgrade, OVN only supports its fail-safe order: pin the controllers, upgrade the central part, then the
+ * controllers (OVN 25.03, "OVN Upgrades").
  */
 export const ovnRaftVersions: ProductVersions = {
   product: 'OVN',
@@ -218,9 +218,9 @@ export const ovnRaftVersions: ProductVersions = {
   steps: planUpgradeSteps,
   // Orders the upgrades of a whole lab: all central parts, then all chassis. If only the schemas are still old, the
   // central part of one server is selected again, which converts them.
-  order: (actionRequest, older) => {
+  order: (actionRequest, outdatedNodes) => {
     const listUpgrades = (part: Part) =>
-      older
+      outdatedNodes
         .filter((node) => listOutdatedNodes(actionRequest, part).includes(node))
         .map((node) => ({ node, settings: { part } }));
     const server = actionRequest.view?.nodes.find(({ name }) => hasRaftServers(actionRequest.request, name))?.name;
