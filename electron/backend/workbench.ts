@@ -107,8 +107,9 @@ export interface Workbench {
  * 4. Create the walkthroughs, challenges and background jobs, and then the RPC handlers over all services.
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
+  // The caller's recipes replace both the built-in recipes and the shipped recipe folders.
   const recipes = createRecipeStore(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
-  // If the caller passes an engine, no others are used.
+  // If the caller passes `targets` or `watch`, the user's own engine targets are not used.
   const targets =
     options.targets ??
     (options.watch === undefined ? createUserEngineTargets() : new EngineTargets({ main: options.watch }));
@@ -139,6 +140,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     scope: options.scope,
     keepsPast: options.keepsPast,
+    // Returns the warning about a trial or change that has not finished, or null.
     openRun: async (lab) => (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
     beingTaken: async (lab) => findSnapshotInProgress(await engine.getForLab(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
@@ -184,7 +186,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     if (challenges.isConcealed(incident.lab)) return;
     await results.lines.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
   });
-  const writings = new KeepWritingService(runs, writingCoordinator, results);
+  const keepWritingService = new KeepWritingService(runs, writingCoordinator, results);
   const health = {
     // A caller that passes in `targets` has just checked them, so only the engines that were not ready are checked
     // again.
@@ -206,6 +208,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     await targets.whenReady(closing.signal);
     await buildImagesInOrder(
       listPrebuiltImages(recipes),
+      // The empty callback discards the build's output.
       (name) => images.prebuild(name, () => {}, closing.signal),
       closing.signal,
     );
@@ -223,10 +226,10 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     if (job === 'notice-challenge')
       return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, closing.signal));
     const connect = () => targets.checkAll().then(() => runs.getLabDeps(lab));
-    return guardTimedLinks(connect, lab, () => actions.keepLinks(lab, closing.signal), closing.signal);
+    return guardTimedLinks(connect, lab, () => directChanges.keepLinks(lab, closing.signal), closing.signal);
   };
   const createJobStarter = (job: JobName) => (lab: string) => startJob(getStateFolder(thisHost()), job, lab);
-  const actions = new DirectChanges({ engine, labs, images }, history, {
+  const directChanges = new DirectChanges({ engine, labs, images }, history, {
     refuseDuringTrial: (lab) => runs.refuseDuringTrial(lab),
     guardLinks: (...args) => runs.guardLinks(...args),
     guardEnd: createJobStarter('guard-timed-links'),
@@ -251,12 +254,12 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     labs,
     runs,
     transfers: new DataTransfers(runs, getStateFolder(thisHost())),
-    actions,
+    actions: directChanges,
     terminals,
     captures,
     captureResults,
     ...(options.keepsIncidents === true && { incidents }),
-    keepWriting: writings,
+    keepWriting: keepWritingService,
     trials: new Trials(runs, { open: openTrials, results }),
     results,
     history,
@@ -278,7 +281,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await walkthroughs.close();
       await terminals.dispose();
       await captures.close();
-      await writings.close();
+      await keepWritingService.close();
       await history.flush();
       await runResults.flush();
       await incidents.flush();

@@ -29,22 +29,24 @@ export function getReplicationStatus(
   const { sync } = replica;
   if (sync === undefined) return { state: 'unknown', why: '' };
   const outOfSync = (why: string): ReplicationStatus => ({ state: 'outOfSync', why });
-  const active = replicas.filter((one) => one.answers && one.leads === true && one.cut !== true);
+  const activeReplicas = replicas.filter((one) => one.answers && one.leads === true && one.cut !== true);
   const source = replicas.find(({ node }) => node === sync.node);
   if (sync.node === replica.node) return outOfSync('it copies from itself');
   if (replica.cut === true) return outOfSync('it is disconnected');
   if (sync.unset === true) return outOfSync('it has no source');
   // The server that really sends the data: the named source, or else the only active server.
-  const sender = source ?? (active.length === 1 ? active[0] : undefined);
+  const sender = source ?? (activeReplicas.length === 1 ? activeReplicas[0] : undefined);
   if (sender !== undefined && isCutFrom(replica, sender.node)) return outOfSync(`its link to ${sender.node} is cut`);
   // If the source is not a node, it is a virtual IP address, which the active server holds. So exactly one server must
   // be active. The backup's connection proves nothing, since a connection to a dead server stays listed for minutes.
-  if (source === undefined && active.length !== 1) {
+  if (source === undefined && activeReplicas.length !== 1) {
     if (replicas.some(({ asking }) => asking === true)) return { state: 'unknown', why: 'waiting for other servers' };
-    const unresponsive = active.length === 0 ? replicas.find(mayBeActive) : undefined;
-    if (unresponsive !== undefined) return outOfSync(`${unresponsive.node} does not respond`);
+    const unresponsiveActive = activeReplicas.length === 0 ? replicas.find(mayBeActive) : undefined;
+    if (unresponsiveActive !== undefined) return outOfSync(`${unresponsiveActive.node} does not respond`);
     return outOfSync(
-      active.length === 0 ? 'no server is active' : `${active.map(({ node }) => node).join(' and ')} are active`,
+      activeReplicas.length === 0
+        ? 'no server is active'
+        : `${activeReplicas.map(({ node }) => node).join(' and ')} are active`,
     );
   }
   if (source !== undefined) {
@@ -145,8 +147,9 @@ export function explainUnfitCandidate(replica: Replica, database: DatabaseView):
 
 /**
  * Computes the equivalent of a quorum for a database without votes: the state is `quorum` if exactly one replica is
- * active (the primary). A disconnected replica that claims to be active counts too, because it still accepts writes
- * from its own node. Nodes of the kinds `none` and `spare` have no data, and are ignored.
+ * active (the primary). A disconnected replica that claims to be active counts towards a split, because it still
+ * accepts writes from its own node. If it is the only active one while connected replicas respond, the state is
+ * `no-leader`. Nodes of the kinds `none` and `spare` have no data, and are ignored.
  */
 export function tallyActiveReplicas(database: DatabaseView): Tally {
   const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'spare');
@@ -154,32 +157,34 @@ export function tallyActiveReplicas(database: DatabaseView): Tally {
   const claimingActive = responding.filter(({ leads }) => leads === true);
   // A backup that cannot write stops replicating and calls itself active, but accepts no writes.
   const writable = claimingActive.filter(({ impaired }) => impaired?.cause !== 'cannot-write');
-  const active = writable.length > 0 ? writable : claimingActive;
-  const [firstActive] = active;
+  const activeReplicas = writable.length > 0 ? writable : claimingActive;
+  const [firstActive] = activeReplicas;
   const asking = dataReplicas.some((replica) => replica.asking === true);
   const kinds = dataReplicas.map(({ kind }) => kind);
   // The state is also known without any response, if a server is stopped on a running node and no server is merely
   // unresponsive (`unknown`).
   const isKnown = responding.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
   const mayHaveUnseenActive = asking || !isKnown || dataReplicas.some(mayBeActive);
-  const state = deriveState(responding, active, mayHaveUnseenActive);
-  const waiting = active.filter(({ commitsWait }) => commitsWait === true).map(({ node }) => node);
+  const state = deriveState(responding, activeReplicas, mayHaveUnseenActive);
+  const nodesWithWaitingCommits = activeReplicas
+    .filter(({ commitsWait }) => commitsWait === true)
+    .map(({ node }) => node);
   return {
-    ...(state === 'split' && waiting.length > 0 ? { waiting } : {}),
+    ...(state === 'split' && nodesWithWaitingCommits.length > 0 ? { waiting: nodesWithWaitingCommits } : {}),
     state,
     votes: false,
     voters: 0,
     needed: 0,
     answering: responding.length,
     leader: state === 'quorum' ? (firstActive?.node ?? null) : null,
-    leaders: active.map(({ node }) => node),
+    leaders: activeReplicas.map(({ node }) => node),
     term: null,
     voting: responding.map(({ node }) => node),
     impaired:
       state === 'quorum' ? database.replicas.flatMap((replica) => explainUnfitCandidate(replica, database) ?? []) : [],
     members: dataReplicas.map(({ node }) => node),
     asking,
-    disagreeing: state === 'split' ? active.map(({ node }) => node) : [],
+    disagreeing: state === 'split' ? activeReplicas.map(({ node }) => node) : [],
     disagreement: null,
   };
 }

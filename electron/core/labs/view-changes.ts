@@ -116,19 +116,23 @@ export class ViewChanges {
     members: ReadonlySet<string>,
     createEvent: (action: string, attributes: Record<string, string>) => EventDraft,
   ): readonly EventDraft[] {
-    const before = this.#voters.get(id);
+    const previousMembers = this.#voters.get(id);
     this.#voters.set(id, members);
-    if (before === undefined) return [];
+    if (previousMembers === undefined) return [];
     return [
-      ...[...members].filter((node) => !before.has(node)).map((node) => createEvent('replica-added', { node })),
-      ...[...before].filter((node) => !members.has(node)).map((node) => createEvent('replica-removed', { node })),
+      ...[...members]
+        .filter((node) => !previousMembers.has(node))
+        .map((node) => createEvent('replica-added', { node })),
+      ...[...previousMembers]
+        .filter((node) => !members.has(node))
+        .map((node) => createEvent('replica-removed', { node })),
     ];
   }
 
   /** Returns events for members that were added or removed, or whose role or status has changed. */
   #diffMembers(view: LabView): readonly EventDraft[] {
     if (!view.members.some((member) => member.answers)) return [];
-    const before = this.#members;
+    const previousRoles = this.#members;
     const roles = new Map(view.members.map((member) => [member.name, member.role]));
     this.#members = roles;
     const createEvent = (action: string, name: string, attributes: Record<string, string>): EventDraft => ({
@@ -145,14 +149,14 @@ export class ViewChanges {
         ? []
         : [createEvent('status', member.name, { was, is: member.status })];
     });
-    if (before === null) return statusEvents;
+    if (previousRoles === null) return statusEvents;
     return [
       ...[...roles].flatMap(([name, is]) => {
-        const was = before.get(name);
+        const was = previousRoles.get(name);
         if (was === undefined) return [createEvent('added', name, { is })];
         return was === is ? [] : [createEvent('role', name, { was, is })];
       }),
-      ...[...before.keys()].filter((name) => !roles.has(name)).map((name) => createEvent('removed', name, {})),
+      ...[...previousRoles.keys()].filter((name) => !roles.has(name)).map((name) => createEvent('removed', name, {})),
       ...statusEvents,
     ];
   }
@@ -163,24 +167,24 @@ export class ViewChanges {
    */
   #diffEntities({ entities }: LabView): readonly EventDraft[] {
     if (entities?.answers !== true) return [];
-    const before = this.#lastEntities;
+    const previousEntities = this.#lastEntities;
     const currentEntities = new Map(
       entities.entities.map((entity) => {
         const key = `${entity.kind} ${entity.name}`;
         // An unknown state is not a change.
-        return [key, { ...entity, state: entity.state ?? before?.get(key)?.state ?? null }];
+        return [key, { ...entity, state: entity.state ?? previousEntities?.get(key)?.state ?? null }];
       }),
     );
     this.#lastEntities = currentEntities;
     const eventIfChanged = (action: string, key: string, was: string, is: string) =>
       was === is ? [] : [createEntityEvent(action, key, { was, is })];
-    if (before === null) {
+    if (previousEntities === null) {
       const addresses = [...currentEntities].filter(([, { kind }]) => kind === 'address');
       return addresses.map(([key, entity]) => createEntityEvent('on', key, { was: '', is: formatHolders(entity) }));
     }
     return [
       ...[...currentEntities].flatMap(([key, entity]) => {
-        const was = before.get(key);
+        const was = previousEntities.get(key);
         if (was === undefined)
           return [createEntityEvent('added', key, { is: entity.state ?? '', on: formatHolders(entity) })];
         return [
@@ -188,7 +192,7 @@ export class ViewChanges {
           ...eventIfChanged('on', key, formatHolders(was), formatHolders(entity)),
         ];
       }),
-      ...[...before.keys()]
+      ...[...previousEntities.keys()]
         .filter((key) => !currentEntities.has(key))
         .map((key) => createEntityEvent('removed', key, {})),
     ];
@@ -197,13 +201,13 @@ export class ViewChanges {
   /** Returns events for OVN gateways that have moved or were removed. Both OVN databases must respond. */
   #diffGateways({ logical }: LabView): readonly EventDraft[] {
     if (!logical.nb.answers || !logical.sb.answers) return [];
-    const before = this.#gateways;
+    const previousGateways = this.#gateways;
     const currentGateways = new Map(logical.gateways?.map(({ port, node }) => [`gateway ${port}`, node ?? '']));
     this.#gateways = currentGateways;
-    const moved = [...currentGateways].filter(([key, is]) => is !== (before.get(key) ?? ''));
+    const movedGateways = [...currentGateways].filter(([key, is]) => is !== (previousGateways.get(key) ?? ''));
     return [
-      ...moved.map(([key, is]) => createEntityEvent('on', key, { was: before.get(key) ?? '', is })),
-      ...[...before.keys()]
+      ...movedGateways.map(([key, is]) => createEntityEvent('on', key, { was: previousGateways.get(key) ?? '', is })),
+      ...[...previousGateways.keys()]
         .filter((key) => !currentGateways.has(key))
         .map((key) => createEntityEvent('removed', key, {})),
     ];
@@ -222,9 +226,9 @@ export class ViewChanges {
 
   /** Stores a value, and returns the previous one for this key. */
   #replaceLastValue(key: string, value: string): string | undefined {
-    const before = this.#lastValues.get(key);
+    const previousValue = this.#lastValues.get(key);
     this.#lastValues.set(key, value);
-    return before;
+    return previousValue;
   }
 }
 

@@ -53,6 +53,7 @@ export interface ClientFailure extends ClientTarget {
 export interface ClientProbe {
   /**
    * Returns the address by which clients reach this server. Null if they do not connect to it in this role, or not yet.
+   * @param writes whether the server is the leader or primary
    */
   getAddress(replica: Replica, writes: boolean): string | null;
   /**
@@ -88,8 +89,8 @@ export interface ProbedDatabase {
 
 /**
  * Starts checking that clients can connect to each working server of a database.
- * @returns a function to call in every `current()`: it takes the database as its servers report it, and adds the
- *   clients' results
+ * @returns a function for the observer to call whenever it builds a view, in its `current()`. The function takes the
+ *   database as its servers report it, and adds the clients' results
  */
 export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: DatabaseView) => ProbedDatabase {
   const paths = lab.add(new ClientPaths(lab, probe));
@@ -256,15 +257,16 @@ class ClientPaths implements ObserverPart {
 
   /**
    * Opens a path for each new target, and closes the paths that are no longer needed. A result is only valid until the
-   * server restarts, changes its role, or has other links cut. These facts are therefore part of a path's key, so that
-   * a change opens a new path.
+   * server's node restarts, the server changes its role, or the set of nodes that can reach it changes. These facts are
+   * therefore part of a path's key, so that a change opens a new path.
    */
   #updatePaths(targets: readonly ClientTarget[]): readonly ProbedPath[] {
     const entries = targets.map((target) => {
       const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
       // `isLocal` is true while only the server's own node can run a client, e.g. because no other has responded yet.
       const isLocal = this.#listPreferredClients(target.node).includes(target.node);
-      // The key leaves out which clients use a wrong address: repairing one must not reset the result for the others.
+      // The key leaves out which clients are configured with the address: reconfiguring one of them must not reset the
+      // result for the others.
       const identity = { ...target, configuredOn: target.configuredOn !== undefined };
       const key = JSON.stringify([identity, id, since, this.#reachedBy(target.node), isLocal]);
       return { key, target, path: this.#paths.get(key) ?? this.#open(key, target) };
@@ -338,6 +340,7 @@ class ClientPaths implements ObserverPart {
       database: id,
       quote,
       ...this.probe.explain(failure),
+      // An `unfinished` warning is hidden while the cluster is being formed.
       ...(this.#hasEverWorked ? {} : { unfinished: true }),
     };
   }

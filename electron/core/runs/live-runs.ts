@@ -123,27 +123,28 @@ export class LiveRuns {
 
   /**
    * Locks the lab, creates a plan and starts a run for it. If planning fails, no run is created.
-   * @param options.at the engine of a new lab
-   * @param options.always starts the run even while another process holds the lab's lock. A destroy must always work. A
-   *   deploy needs no lock, because the engine itself refuses a second lab with the same name
+   * @param options.engine the engine of a new lab. By default, the engine that already hosts the lab
+   * @param options.ignoresLock starts the run even while another process holds the lab's lock. A destroy must always
+   *   work. A deploy needs no lock, because the engine itself refuses a second lab with the same name
    * @returns the id of the run
    * @throws LabError 'lab/busy'
    */
   protected async begin(
     lab: string,
     prepare: PreparePlan,
-    { engine: at, ignoresLock }: { engine?: Promise<Engine>; ignoresLock?: true } = {},
+    { engine: newLabEngine, ignoresLock }: { engine?: Promise<Engine>; ignoresLock?: true } = {},
   ): Promise<string> {
     this.refuseBusy(lab);
     this.#preparing.add(lab);
     let unlock = () => {};
     try {
-      const deps = { ...this.deps, engine: await (at ?? this.deps.engine.getForLab(lab)) };
+      const deps = { ...this.deps, engine: await (newLabEngine ?? this.deps.engine.getForLab(lab)) };
       unlock = await this.#lock(deps, lab, ignoresLock);
       const plan = await prepare(new RunPlanner(deps, this.subnets), deps);
       const approve = (steps: readonly Step[]) =>
         refuseUnapprovedSteps(deps.recipes, steps, () => deps.engine.list(lab));
-      // The run checks the approval again itself. Checking here first means that a refusal leaves no failed run behind.
+      // `approve` throws if the steps need an approval that the user has not given. The run calls it too, but calling
+      // it here first means that a refusal leaves no failed run behind.
       await approve(plan.steps);
       // Once another run changes the lab, an earlier failed run cannot safely be retried or undone, so mark it as kept.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
@@ -172,11 +173,11 @@ export class LiveRuns {
   }
 
   /** Takes the lab's cross-process lock. @returns a function that releases it @throws LabError 'lab/busy' */
-  async #lock(deps: RunsDeps, lab: string, always = false): Promise<() => void> {
+  async #lock(deps: RunsDeps, lab: string, ignoresLock = false): Promise<() => void> {
     const unlock = await this.deps.lockLab?.(deps.engine, lab);
     // Null means that another process holds the lock. Undefined means that this backend uses no locks.
     const isLockedElsewhere = unlock === null;
-    if (!isLockedElsewhere || always) return unlock ?? (() => {});
+    if (!isLockedElsewhere || ignoresLock) return unlock ?? (() => {});
     // Prefer the more specific errors, which say what the other process is doing.
     await refuseDuringProof(deps.engine, lab);
     await this.deps.trials?.refuseWhileRunning(deps, lab);
@@ -250,9 +251,9 @@ export class LiveRuns {
 
   /** Refuses if the lab is busy. @throws LabError 'lab/busy' while a run of this backend changes the lab */
   refuseBusy(lab: string): void {
-    const busy = [...this.#runs.values()].find((run) => run.lab === lab && run.isBusy);
-    if (busy === undefined && !this.#preparing.has(lab)) return;
-    throw new LabError('lab/busy', `${lab} is being changed: ${busy?.view().title ?? 'a run is starting'}.`, {
+    const busyRun = [...this.#runs.values()].find((run) => run.lab === lab && run.isBusy);
+    if (busyRun === undefined && !this.#preparing.has(lab)) return;
+    throw new LabError('lab/busy', `${lab} is being changed: ${busyRun?.view().title ?? 'a run is starting'}.`, {
       fix: 'Wait until this has ended, or cancel it.',
     });
   }
@@ -281,13 +282,13 @@ export class LiveRuns {
 
   #notifyWatchers(): void {
     if (this.#listeners.size === 0) return;
-    const open = this.listOpenRuns();
-    for (const listener of this.#listeners) listener(open);
+    const openRuns = this.listOpenRuns();
+    for (const listener of this.#listeners) listener(openRuns);
   }
 
   /** Drops the oldest ended runs beyond `maxEndedRuns`. Failed runs stay, since they await the user's decision. */
   #forgetOld(): void {
-    const ended = [...this.#runs.values()].filter((run) => !run.isBusy && run.state !== 'failed');
-    for (const run of ended.slice(0, Math.max(0, ended.length - maxEndedRuns))) this.#runs.delete(run.id);
+    const endedRuns = [...this.#runs.values()].filter((run) => !run.isBusy && run.state !== 'failed');
+    for (const run of endedRuns.slice(0, Math.max(0, endedRuns.length - maxEndedRuns))) this.#runs.delete(run.id);
   }
 }

@@ -100,13 +100,16 @@ export class Challenges {
     const { client, recipes, records, results } = this.parts;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
     const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
-    const solved = results.lines.challenge.list().filter((one) => one.recipe === recipe && one.outcome === 'solved');
+    const solvedResults = results.lines.challenge
+      .list()
+      .filter((one) => one.recipe === recipe && one.outcome === 'solved');
     const { level, seed, tasks } = chooseChallenge(
       recipe,
       challengeRecipe?.troubles ?? [],
       { level: requestedLevel, seed: requestedSeed },
-      new Set(solved.map(({ causes }) => getTaskKey(causes))),
+      new Set(solvedResults.map(({ causes }) => getTaskKey(causes))),
     );
+    // `challengeRecipe` is null if the recipe has no test client, without which a repair cannot be judged.
     if (challengeRecipe === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);
     // The first task is the chosen one, and the others are fallbacks. All their troubles need the same lab.
     const [chosenTask] = tasks;
@@ -159,10 +162,11 @@ export class Challenges {
         field: 'lab',
         fix: `Restore one instead, or remove them first: \`quorate snapshot list ${lab}\``,
       });
-    const found = await engine.list(lab);
-    if (found.nodes.length + found.networks.length > 0) {
+    const labResources = await engine.list(lab);
+    if (labResources.nodes.length + labResources.networks.length > 0) {
       await this.storeTypedCommands(lab);
       const { runId } = await client.call('lab.destroy', { lab });
+      // Null stands for the recipe folder's file, which is not needed to wait for a run.
       await waitForRunSteps(createRecipeTestBackend(null, this.parts), runId, signal);
     }
     await this.leave(lab);
@@ -176,8 +180,9 @@ export class Challenges {
   }
 
   /**
-   * Waits until Quorate has detected the staged trouble, if it has not yet. Otherwise a check could pass only because
-   * nothing has been noticed so far.
+   * Waits until the lab shows the warning of the staged trouble, and stores the hints from that warning. Without this
+   * wait, a check of the goals could pass only because the warning is not due yet. Returns at once if an earlier call
+   * has finished the wait.
    * @throws LabError as {@link checkChallengeGoals}
    */
   async waitUntilNoticed(lab: string, signal: AbortSignal): Promise<void> {
@@ -330,10 +335,10 @@ export class Challenges {
     await this.storeTypedCommands(lab);
     const record = this.#store.require(lab);
     if (record.state !== 'running') return;
-    const ended = { ...record, state, endedAt: Date.now() };
+    const endedRecord = { ...record, state, endedAt: Date.now() };
     // Store the result first: if the process is killed in between, the challenge is still running and can end again.
-    await this.parts.results.store('challenge', buildChallengeResult(ended, state), { typed: ended.typed });
-    await this.#store.update(record, () => ended);
+    await this.parts.results.store('challenge', buildChallengeResult(endedRecord, state), { typed: endedRecord.typed });
+    await this.#store.update(record, () => endedRecord);
   }
 
   /**

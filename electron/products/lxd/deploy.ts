@@ -56,6 +56,7 @@ export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonl
     ...imageAndNetworkSteps(request, subnets, dialect.kind, nodeKind),
     nodesStep(request, nodeAddresses, nodeKind),
   ];
+  // With `form=false`, the daemons start but do not form a cluster.
   if (!settings.form) return [...infrastructureSteps, daemonsReadyStep(dialect, nodeAddresses)];
   const members = listLxdMemberNodes(lab);
   // The node that the others contact: a member of the existing cluster, or else the node that will bootstrap it.
@@ -96,9 +97,9 @@ export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonl
 function readySteps(
   dialect: LxdDialect,
   nonMembers: readonly LxdNode[],
-  wereReset: readonly LxdNode[],
+  resetNodes: readonly LxdNode[],
 ): readonly Step[] {
-  const nodeAddresses = nonMembers.filter((addresses) => !wereReset.includes(addresses));
+  const nodeAddresses = nonMembers.filter((addresses) => !resetNodes.includes(addresses));
   return nodeAddresses.length === 0 ? [] : [daemonsReadyStep(dialect, nodeAddresses)];
 }
 
@@ -108,6 +109,7 @@ export function daemonsReadyStep(dialect: LxdDialect, nodeAddresses: readonly Lx
   return commandsStep(
     `ready${idSuffix}`,
     'Wait for the daemons',
+    // One chain for each node, with a timeout of 40 seconds.
     nodeAddresses.map(({ node }) => [waitReadyCommand(dialect, node, 40)]),
     { explainFailure: createLxdErrorExplainer(dialect) },
   );
@@ -138,6 +140,7 @@ function bootstrapStep(
     explainFailure: createLxdErrorExplainer(dialect, 'bootstrap'),
     // Each node has one chain, which waits for its daemon. The chain of the first node then bootstraps.
     chains: readyStep.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...bootstrapCommands] : chain)),
+    // Each chain starts as soon as its node runs, without waiting for the other nodes.
     asNodesStart: true,
   };
 }
@@ -237,6 +240,7 @@ export function resetUnjoinedStep(dialect: LxdDialect, nodeAddresses: readonly L
     ]),
     {
       explainFailure: createLxdErrorExplainer(dialect),
+      // If the run fails, start the daemons again without asking the user.
       undo: names.map((node) => on(node, 'sv', 'up', dialect.service)),
       undoAtOnce: true,
     },
@@ -257,13 +261,15 @@ export function listLxdMemberNodes({ found, view }: CurrentLabState): ReadonlySe
   if (listedNames.length > 0) return new Set(listedNames);
   const startedBefore = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
   const replicas = view.databases.find(({ id }) => id === 'dqlite')?.replicas ?? [];
-  const unresponsive = startedBefore.filter((name) => replicas.find(({ node }) => node === name)?.answers !== true);
-  if (unresponsive.length > 0) {
+  const unresponsiveNodes = startedBefore.filter(
+    (name) => replicas.find(({ node }) => node === name)?.answers !== true,
+  );
+  if (unresponsiveNodes.length > 0) {
     throw new LabError(
       'source/silent',
-      `${unresponsive.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
+      `${unresponsiveNodes.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
       {
-        fix: `Restart ${unresponsive.join(', ')}, then finish the lab.`,
+        fix: `Restart ${unresponsiveNodes.join(', ')}, then finish the lab.`,
       },
     );
   }
@@ -281,16 +287,16 @@ export function choosePeerMember(
   members: ReadonlySet<string>,
   excluded?: string,
 ): string | null {
-  const running = found.nodes
+  const runningNodes = found.nodes
     .filter(({ state, node }) => state === 'running' && node !== excluded)
     .map(({ node }) => node);
   const candidates = sortByConnectivity(
     view,
-    running.filter((node) => members.has(node)),
+    runningNodes.filter((node) => members.has(node)),
   );
-  const responsive = candidates.filter((node) => listNodesServingApi(view).includes(node));
+  const responsiveCandidates = candidates.filter((node) => listNodesServingApi(view).includes(node));
   const leader = view === null ? null : findLeader(view);
-  return responsive.find((node) => node === leader) ?? responsive[0] ?? candidates[0] ?? null;
+  return responsiveCandidates.find((node) => node === leader) ?? responsiveCandidates[0] ?? candidates[0] ?? null;
 }
 
 function findLeader(view: LabView): string | null {

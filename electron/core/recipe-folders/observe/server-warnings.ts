@@ -85,13 +85,15 @@ function diagnoseMembership(
   const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
   if (replica.foreign === true) {
     const { code, message, ...advice } = foreignWarning(lab, view, replica);
+    // The node belongs to another cluster. Without `join` commands in the recipe, the user has to repair it by hand.
     return { code, message, ...(file.join.length === 0 ? manualAdvice : advice) };
   }
+  // A node whose setup is known to be unfinished may not have joined yet, so it does not count as removed.
   if (isMarked !== false && isRemoved(view, replica) && hasPersisted(`removed ${node}`, warningDelaysMs.server))
     return { code: 'node/removed', message: `${view.short} no longer counts ${node} as a member.`, ...replaceAdvice };
   const hasLostReplica = isMarked === true && replica.kind === 'none';
   if (!hasLostReplica) return null;
-  // This comes before the delay is checked, because `symptom` starts polling the node's logs.
+  // This comes before the delay is checked, because `collectSymptom` starts polling the node's logs.
   const knownAdvice = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
   if (!hasPersisted(`none ${node}`, warningDelaysMs.server)) return null;
   return {

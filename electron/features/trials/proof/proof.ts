@@ -41,9 +41,11 @@ import { KillMeasurement } from './kill-measurement.ts';
 import { buildProofConsent, previewProof, readLabWithWarnings } from './preview.ts';
 
 /**
- * `steady`: how long a headline must be unchanged.
- * `started`, `restored`: the time for the lab to work as before, after a node's start and after a restore.
- * `reconnected`: the time for the lab's daemons to reconnect. `pollInterval`: how often that is checked.
+ * The durations of a proof:
+ * - `steady`: how long a headline must be unchanged to count as stable.
+ * - `started`: the timeout for the lab to recover after the killed node is started.
+ * - `restored`: the timeout for the lab to recover after the snapshot is restored.
+ * - `reconnected`: the timeout for the lab's daemons to reconnect at the end, checked every `pollInterval`.
  */
 const durationsMs = {
   steady: 2000,
@@ -139,12 +141,12 @@ class ProofRun implements TrialConductor {
    * restarts them.
    */
   #buildGuardSteps(lab: TrialLab) {
-    const killed = this.view.nodes;
+    const nodesToKill = this.view.nodes;
     return buildFaultGuardSteps(
       lab,
       {
         canPromote: (one) =>
-          one.promotedBy !== undefined && getTally(one).leaders.some((node) => killed.includes(node)),
+          one.promotedBy !== undefined && getTally(one).leaders.some((node) => nodesToKill.includes(node)),
         crashesServers: true,
       },
       buildProofConsent(this.view.lab, this.parameters.force === true),
@@ -164,7 +166,8 @@ class ProofRun implements TrialConductor {
       const view = await waitForStableHeadline(deps, stage.lab, { signal, steady: 0 });
       return { ...(await readLabWithWarnings(deps, stage.lab)), view };
     });
-    // The record lists clients on the nodes only so that `quorate finish` can remove the rows through them.
+    // The trial's record is stored so that `quorate finish` can clean up after an interruption. Its `clients` are the
+    // nodes through which the test rows can then be removed, and `hasBegun` means that faults may have been injected.
     const record = { ...createTrialRecord('proof', lab.found, { clients: listServingNodes(lab) }), hasBegun: true };
     const trial = new Trial(deps, lab, record, this.stores.open);
     const measurement = new KillMeasurement(deps, lab, node, trial);
@@ -269,11 +272,14 @@ class ProofRun implements TrialConductor {
     await stage.run([removeProofSnapshotStep(stage.deps.engine, this.#snapshot)]);
     this.#isRolledBack = true;
     await stage.runStep('compare', 'Compare the lab with how it began', async (task) => {
-      const isTouched = restarted.length + restores.length > 0;
-      const initial = this.#initialState;
-      if (isTouched && initial !== null) await waitUntilReconnected(stage, task, initial.afresh);
+      const wasAnyNodeRestarted = restarted.length + restores.length > 0;
+      const initialState = this.#initialState;
+      if (wasAnyNodeRestarted && initialState !== null) await waitUntilReconnected(stage, task, initialState.afresh);
       this.#updateView({
-        changes: isTouched && initial !== null ? listLabDifferences(initial, await observeLab(stage, task)) : [],
+        changes:
+          wasAnyNodeRestarted && initialState !== null
+            ? listLabDifferences(initialState, await observeLab(stage, task))
+            : [],
       });
       await this.stores.results.storeProof(this.view, metadata).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
@@ -290,7 +296,7 @@ class ProofRun implements TrialConductor {
   }
 }
 
-/** Returns the lab's view once its headline is stable, and the daemons that are stopped or paused (`held`). */
+/** Returns the lab's view once its headline is stable, and the daemons that are stopped or paused (`heldDaemons`). */
 async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext): Promise<ObservedLabState> {
   const view = await waitForStableHeadline(deps, lab, { signal, steady: durationsMs.steady });
   return { view, heldDaemons: await findHeldDaemons(deps.engine, await deps.labs.find(lab)) };

@@ -44,8 +44,8 @@ const getReaderNode = ({ node, placement }: SideClient) =>
  * only such sides are listed if there are any. Waiting for the other sides would only delay the round.
  */
 function selectSidesToList({ database, sides }: CheckRound): readonly SideClient[] {
-  const writing = sides.filter(({ last }) => last.writes === 'acknowledged');
-  return hasVotes(database) && writing.length > 0 ? writing : sides;
+  const writingSides = sides.filter(({ last }) => last.writes === 'acknowledged');
+  return hasVotes(database) && writingSides.length > 0 ? writingSides : sides;
 }
 
 /**
@@ -58,8 +58,8 @@ function selectSidesToList({ database, sides }: CheckRound): readonly SideClient
  */
 export class LedgerChecker {
   /**
-   * The start of the last round that could tell which writes are lost, and of the last that could tell which are at
-   * risk.
+   * When the latest conclusive round started, separately for lost writes and for writes at risk. Null until there has
+   * been such a round.
    */
   readonly checkedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
   /**
@@ -109,8 +109,8 @@ export class LedgerChecker {
     );
     // A different map means that {@link disconnect} was called meanwhile, so this round's data is out of date.
     if (readersAtStart !== this.#readers) return;
-    const running = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
-    await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...running], writesToPoll);
+    const runningNodes = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
+    await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...runningNodes], writesToPoll);
     if (readersAtStart !== this.#readers) return;
     const wasRead = ({ node }: Replica) => this.#readers.get(node)?.lastError === null;
     const primaries = replicas.filter(mayAcceptWrites);
@@ -128,6 +128,7 @@ export class LedgerChecker {
       for (const write of writesToPoll) write.isAtRisk = isWriteAtRisk(write, replicas, round.groups);
       checkedAt.atRisk = startedAt;
     }
+    // Stop tracking the old writes that are safe.
     ledger.settle(
       replicas.map(({ node }) => node),
       startedAt,
@@ -138,6 +139,7 @@ export class LedgerChecker {
    * Removes a few obsolete series among those that the last check listed. After a failure, the next round tries again.
    */
   async sweep({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
+    // A busy series can contain writes that the ledger does not know yet.
     const busySeriesOfAllSides = sides.flatMap(({ busySeries }) => busySeries);
     const neededSeries = new Set([...busySeriesOfAllSides, ...this.ledger.tracked.map(({ series }) => series)]);
     for (const side of sides.filter(({ last }) => last.writes === 'acknowledged')) {
@@ -156,8 +158,10 @@ export class LedgerChecker {
   async clear({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
     const neededSeries = new Set(this.ledger.tracked.map(({ series }) => series));
     for (const side of sides) {
-      const listed = [...(this.#lastLists.get(side)?.keys() ?? [])];
-      const obsoleteSeries = listed.filter((series) => getSeriesOwner(series) === id && !neededSeries.has(series));
+      const listedSeries = [...(this.#lastLists.get(side)?.keys() ?? [])];
+      const obsoleteSeries = listedSeries.filter(
+        (series) => getSeriesOwner(series) === id && !neededSeries.has(series),
+      );
       if (obsoleteSeries.length > 0)
         await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
     }
@@ -240,8 +244,10 @@ export function isWriteAtRisk(
   const hasAtMostOneCopy = replicas.length - replicasWithout.length <= 1;
   if (hasAtMostOneCopy) return replicas.length > 1;
   // If no responding primary has the write, the user can promote any replica.
-  const isOnPrimary = replicas.some(({ node, answers, leads }) => answers && leads === true && replicaNodes.has(node));
-  if (!isOnPrimary && replicasWithout.some(({ answers }) => answers)) return true;
+  const isOnRespondingPrimary = replicas.some(
+    ({ node, answers, leads }) => answers && leads === true && replicaNodes.has(node),
+  );
+  if (!isOnRespondingPrimary && replicasWithout.some(({ answers }) => answers)) return true;
   const isMissingOnSide = (group: readonly string[]) =>
     replicasWithout.some(({ node }) => group.includes(node)) && !group.some((node) => replicaNodes.has(node));
   return groups.some(isMissingOnSide) || replicasWithout.some(({ answers, leads }) => answers && leads === true);

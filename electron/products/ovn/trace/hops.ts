@@ -31,10 +31,11 @@ interface TraceCaveats {
 /**
  * Converts ovn-trace's passages (the flows matched in one switch or router each) into the hops that the user sees: the
  * sender, one hop per passage, and the receiver. The hops are corrected with the lab's real state, because ovn-trace
- * only knows the logical flows: it delivers to unbound ports, and through dead gateways and tunnels.
- * Each hop starts as a draft, whose `stops` says whether the packet ends there. Finalising marks the hops after the
- * first stop as not reached.
- * @param tunnels the state of the tunnels, or null to judge by the rules alone
+ * only knows the logical flows: it delivers to unbound ports, and through dead gateways and tunnels. Each hop starts as
+ * a draft, whose `stops` says whether the packet ends there: true, false or `'maybe'`. Finalising marks the hops after
+ * the first stop as not reached.
+ * @param tunnels the state of the tunnels, or null to judge by the logical flows alone (`onlyRules`)
+ * @param probe the packet. Its `isAnswer` is set if the packet is the reply to an earlier one
  * @param passages empty if the workload would not find its next hop
  */
 export function buildTraceHops(
@@ -72,8 +73,9 @@ export function buildTraceHops(
     if (ingress === undefined) continue;
     const nextPassage = passages[index + 1];
     const destinationOutput = passage.outputs.find((name) => name === probe.to?.port.name);
-    // If the packet is flooded, follow the output to its destination. A packet for a NAT address of the router itself
-    // has no output: it enters the router again from the last egress port.
+    // A passage's `egress` lists the ports whose egress pipeline the packet has entered, and `outputs` those by which
+    // it has left. If the packet is flooded, follow the output to its destination. A packet for a NAT address of the
+    // router itself has no output: it enters the router again from the last egress port.
     const reentryPort = nextPassage === undefined ? null : (passage.egress.at(-1) ?? null);
     const outPort = destinationOutput ?? passage.outputs.at(-1) ?? reentryPort;
     const disabledName =
@@ -149,10 +151,10 @@ function buildFloodHop(
 /**
  * Continues a trace that ovn-trace has ended where a router sends an ARP request for its next hop. Returns changes to
  * the router's hop as `router`, and the hops after it as `rest`. There are three cases:
- * 1. Only ports of OVN could respond to the request. The router would already know their addresses, so the result is
- *    null.
- * 2. The next switch has ACLs, another router has the next hop, or a response cannot be assumed. The router's hop is
- *    marked as uncertain.
+ * 1. The next switch has no port by which the packet could leave, so the result is null. Only hosts that OVN knows
+ *    could respond there, and the router would already have their addresses.
+ * 2. The next switch has ACLs, the next hop is another router, or an ARP response cannot be assumed. The router's hop
+ *    is marked as uncertain.
  * 3. Otherwise the next switch and the receiver are added.
  */
 function continuePastRouter(
@@ -204,9 +206,9 @@ function collapseLoop(drafts: readonly HopDraft[]): HopDraft[] {
   const idsInLoop = new Set(drafts.slice(visitIndexes.at(-2)).map(({ id }) => id));
   const routers = drafts.filter(({ id, kind }) => kind === 'router' && idsInLoop.has(id));
   const names = [...new Map(routers.map(({ id, name }) => [id, name])).values()];
-  const where =
+  const loopLocation =
     names.length === 1 ? `at ${lastDraft.name}` : `between ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-  return [...drafts.slice(0, visitIndexes[1]), { ...lastDraft, text: `Loop ${where}, until the TTL runs out` }];
+  return [...drafts.slice(0, visitIndexes[1]), { ...lastDraft, text: `Loop ${loopLocation}, until the TTL runs out` }];
 }
 
 /** Builds the hop for one passage through a switch or router, from its flows alone. */

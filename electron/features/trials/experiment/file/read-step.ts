@@ -85,11 +85,15 @@ function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, findings }: 
   if (nodes.length !== 1) findings.refuse([...path, 'as'], ['`as` is for a step with one node.']);
   // An alias must not be a role. `replica` and `gateway` are exempt, because files for released versions may use them
   // as aliases. In such a file, the word means the alias rather than the role.
+  // The final argument, 0, points the error at the first character of the value.
   if (findRole(as) !== undefined && !['replica', 'gateway'].includes(as))
     findings.refuse([...path, 'as'], [`"${as}" is a role.`, `Write \`as: old-${as}\`.`], 0);
 }
 
-/** Returns the position of the step and of each of its keys in the file, for errors that are found later. */
+/**
+ * Returns the position of the step and of each of its keys in the file, for errors that are found after parsing.
+ * `nodes` is the position of the value that names the step's nodes: that of `on`, or else that of `mainKey`.
+ */
 function collectPositions(mainKey: string, { path, findings }: ValueLocation): NonNullable<ScheduleStep['places']> {
   const getPosition = (...keys: readonly string[]) => findings.getValuePosition([...path, ...keys]);
   return {

@@ -43,6 +43,7 @@ export const promoteBackupAction = nodeAction({
     help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks. An active server that hangs is killed. Servers beyond a partition are left as they are, so an active one there causes split brain.',
     group: 'Roles',
     whichNode: 'The backup to promote.',
+    // For the forecast: the promotion demotes or kills an old active server that is in one of these states.
     promotes: { ends: ['responding', 'hung'] },
     parameters: [
       databaseParameter,
@@ -119,6 +120,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
   const northdMove =
     activeAfterPromotion === null ? null : planNorthdMove(view, activeAfterPromotion.nb, activeAfterPromotion.sb);
   const currentSources = getCurrentSources(request, view, node);
+  // A source of null means that the server is active.
   const promotedSources = { ...currentSources, ...Object.fromEntries(promotedDatabases.map(({ id }) => [id, null])) };
   const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === node;
   const serversToHold = serversToRepoint.filter(
@@ -146,6 +148,8 @@ function plan(request: NodeActionRequest): readonly Step[] {
           saveRoles(node, promotedSources, hostsNorthd ? activeAfterPromotion : null),
         ],
       ],
+      // The earlier steps are only rolled back if the `hadNoEffect` command finds that `node` is still a backup.
+      // `mustFinish` defers a cancellation until the final wait.
       { noWayBack: { hadNoEffect: buildBackupCheckCommand(node, firstDatabase), mustFinish: true } },
     ),
     commandsStep(
@@ -223,8 +227,8 @@ function describeUnfinishedPromotion(
   for (const { id, short } of promotedDatabases) {
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return `${short} is not observed yet`;
-    const active = getQuorum(database).leaders;
-    if (!active.includes(node)) return `${short} on ${node} is not active yet`;
+    const activeNodes = getQuorum(database).leaders;
+    if (!activeNodes.includes(node)) return `${short} on ${node} is not active yet`;
     for (const { node: other } of repointedServers.filter((one) => one.database.id === id)) {
       const replica = database.replicas.find((one) => one.node === other);
       if (replica?.cut === true || isCutFrom(replica, node)) continue;
@@ -246,7 +250,7 @@ function describeOutcome(
   partitionedActiveNodes: readonly string[],
 ): string {
   const others = view.nodes.map(({ name }) => name).filter((name) => name !== node);
-  const unresponsive = others.filter((name) =>
+  const unresponsiveNodes = others.filter((name) =>
     promotedDatabases.some((database) => {
       const replica = findReplica(findOvnDatabaseView(view, database), name);
       return replica !== undefined && !replica.answers;
@@ -258,9 +262,9 @@ function describeOutcome(
   if (partitionedActiveNodes.length > 0)
     return `${node} is active. ${formatList(partitionedActiveNodes)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoteRemedy(view.name, { do: 'heal' })}, choose whose rows to keep.`;
   if (splitDatabases.length > 0) return `${formatList(splitDatabases)} is split: another server is still active.`;
-  return unresponsive.length === 0
+  return unresponsiveNodes.length === 0
     ? `${node} is active.`
-    : `${node} is active. ${formatList(unresponsive)} did not respond: if a server there was active, it comes back active, which is a split.`;
+    : `${node} is active. ${formatList(unresponsiveNodes)} did not respond: if a server there was active, it comes back active, which is a split.`;
 }
 
 /**
@@ -296,6 +300,7 @@ function fenceSteps(hungServers: readonly DatabaseOnNode[]): readonly Step[] {
       hungServers.map(({ node, database }) => [
         on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`),
       ]),
+      // If the run fails, the undo runs without asking the user, and each failure of the undo is reported.
       { undo: nodes.map(startWithSavedOptions), undoAtOnce: true, nothingToUndo: () => false },
     ),
   ];

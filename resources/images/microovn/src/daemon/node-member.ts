@@ -96,8 +96,8 @@ export class NodeMember implements LocalMember {
 
   /** Records that this member has started. The leader then sends heartbeats immediately. */
   async announce(timeoutMs?: number): Promise<void> {
-    const plan = () => [updateMember(this.identity.name, { started: Date.now(), leaving: false })];
-    await this.database.change(plan, timeoutMs);
+    const buildOperations = () => [updateMember(this.identity.name, { started: Date.now(), leaving: false })];
+    await this.database.change(buildOperations, timeoutMs);
   }
 
   getOwnRow(snapshot: ClusterContents): ClusterMemberRow {
@@ -215,8 +215,8 @@ export class NodeMember implements LocalMember {
   async renew(days = RENEW_DAYS): Promise<void> {
     const snapshot = await this.database.ready();
     const names = await this.certificateNames();
-    const stale = this.pki.listStale(names, getClusterAuthority(snapshot).certificate, days);
-    if (stale.length > 0) await this.reissue(stale);
+    const staleNames = this.pki.listStale(names, getClusterAuthority(snapshot).certificate, days);
+    if (staleNames.length > 0) await this.reissue(staleNames);
   }
 
   /**
@@ -284,7 +284,8 @@ export class NodeMember implements LocalMember {
   }
 
   /**
-   * Writes the environment and, if it has changed, reconfigures the running services. Returns whether it has changed.
+   * Writes the environment and, if the file's contents have changed, reconfigures the running services. Returns whether
+   * the contents have changed.
    */
   async #updateEnvironment(snapshot: ClusterContents): Promise<boolean> {
     const centrals = listAnnouncedAddresses(snapshot);
