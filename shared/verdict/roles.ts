@@ -45,9 +45,13 @@ export interface ResolvedNode {
 /**
  * Resolves a command's argument, which is a node's name or a role, to a node. A node's name wins over a role.
  * `model/role-words.ts` defines the roles.
- * - The leader is the one node that accepts writes. In a leaderless database, every member does.
- * - A follower is connected and replicates; see {@link listRankedFollowers}.
- * @throws LabError 'input/unknown' for any other word; 'input/invalid' if no node has the role, or several lead
+ * - The leader is the one node that accepts writes. In a leaderless database, it is the first running, connected voter
+ *   that is not in `exceptNodes`.
+ * - A follower is connected and replicates; see {@link listRankedFollowers}. Failing that, see
+ *   {@link listFallbackFollowers}.
+ * - The gateway is a node that has claimed one of OVN's gateway ports.
+ * @throws LabError 'input/unknown' for any other word; 'input/invalid' if no node has the role, several lead, or a
+ *   challenge hides the roles
  */
 export function resolveNode(lab: LabWithRoles, word: string, context: RoleContext = {}): ResolvedNode {
   if (lab.nodes.some(({ name }) => name === word)) return { node: word, says: null };
@@ -87,13 +91,13 @@ export function resolveNodes(
     return parseRoleName(word, lab.databases)?.role === 'follower' ? 2 : 1;
   };
   const resolved: ResolvedNode[] = [];
-  const except = [...(context.exceptNodes ?? [])];
+  const takenNodes = [...(context.exceptNodes ?? [])];
   for (const [index, word] of [...words.entries()].toSorted(
     ([, a], [, b]) => getResolutionOrder(a) - getResolutionOrder(b),
   )) {
-    const one = resolveNode(lab, word, { ...context, exceptNodes: except });
-    resolved[index] = one;
-    except.push(one.node);
+    const resolvedNode = resolveNode(lab, word, { ...context, exceptNodes: takenNodes });
+    resolved[index] = resolvedNode;
+    takenNodes.push(resolvedNode.node);
   }
   return resolved;
 }
@@ -136,8 +140,8 @@ export const findDatabaseIdByPort = (
 ): string | undefined => databases.find(({ ports }) => ports?.clients === port)?.id;
 
 /**
- * Lists the databases that hold the user's data, leaving out those that only decide who leads another, as Corosync
- * does.
+ * Lists the databases that hold the user's data, or all databases if none does. It leaves out coordinators such as
+ * Corosync, whose quorum a failover manager needs in order to promote a replica of another database.
  */
 export function listMainDatabases(databases: readonly DatabaseView[]): readonly DatabaseView[] {
   const isCoordinator = ({ id, traits }: DatabaseView) =>
@@ -231,8 +235,8 @@ function findLeader(query: RoleQuery): RoleMatch {
 }
 
 /**
- * Finds the best node that is a follower in all databases of the query. Earlier sides win, and within a side, nodes
- * that replicate come before the fallback followers. Throws if there is no such node.
+ * Finds the best node that is a follower in all databases of the query. Earlier sides of a partition win. Within a
+ * side, nodes that replicate come before those of {@link listFallbackFollowers}. Throws if there is no such node.
  */
 function findFollower(query: RoleQuery): RoleMatch {
   const { lab, databases, exceptNodes = [], sides = [listUsableNodes(lab)] } = query;
@@ -253,7 +257,10 @@ function findFollower(query: RoleQuery): RoleMatch {
   throw createNoSuchRoleError(query, isTaken ? 'other follower' : 'follower');
 }
 
-/** Lists the nodes that replicate from the leader: voters and learners, or the backups of a database without votes. */
+/**
+ * Lists the nodes that replicate from the leader. In a database with votes, these are the other voters and the learners
+ * (replicas without a vote), and none unless it has a quorum. In a database without votes, they are the standbys.
+ */
 function listReplicatingNodes(database: DatabaseView): readonly string[] {
   if (!hasVotes(database)) return listReplicatingBackups(database).map(({ node }) => node);
   const { state, leader, voting } = getTally(database);
@@ -265,8 +272,8 @@ function listReplicatingNodes(database: DatabaseView): readonly string[] {
       one.connected !== false &&
       one.impaired === undefined,
   );
-  const linked = learners.filter((one) => leader !== null && !isCutFrom(one, leader)).map(({ node }) => node);
-  return state === 'quorum' ? [...voting.filter((node) => node !== leader), ...linked] : [];
+  const linkedLearners = learners.filter((one) => leader !== null && !isCutFrom(one, leader)).map(({ node }) => node);
+  return state === 'quorum' ? [...voting.filter((node) => node !== leader), ...linkedLearners] : [];
 }
 
 /**
@@ -301,11 +308,11 @@ function listFallbackFollowers(
 
 /** Finds a node that has claimed one of OVN's gateway ports. Throws if there is none. */
 function findGateway(query: RoleQuery): RoleMatch {
-  const active = query.lab.logical?.gateways?.filter(({ node }) => node !== null) ?? [];
+  const activeGateways = query.lab.logical?.gateways?.filter(({ node }) => node !== null) ?? [];
   // Prefer a gateway that has a standby, and so can fail over.
-  const { node = null, port } = active.find(({ standby }) => standby.length > 0) ?? active[0] ?? {};
+  const { node = null, port } = activeGateways.find(({ standby }) => standby.length > 0) ?? activeGateways[0] ?? {};
   if (node === null) throw createRoleError(query, `${query.lab.name} has no active gateway.`, 'Name a node instead.');
-  return active.length > 1 ? { node, remark: `, which has ${port}` } : { node };
+  return activeGateways.length > 1 ? { node, remark: `, which has ${port}` } : { node };
 }
 
 const createRoleError = ({ field = 'node' }: RoleQuery, message: string, fix: string) =>
@@ -314,15 +321,15 @@ const createRoleError = ({ field = 'node' }: RoleQuery, message: string, fix: st
 /** Creates the error that no node has a role now. Its advice lists the nodes that are down. */
 function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
   const { lab, databases } = query;
-  const [only] = databases;
-  const down = lab.nodes.flatMap(({ name, state = 'running', cut }) => {
+  const [firstDatabase] = databases;
+  const downNodeTexts = lab.nodes.flatMap(({ name, state = 'running', cut }) => {
     if (state !== 'running') return `${name} is ${state}`;
     return cut === true ? `${name} is disconnected` : [];
   });
   return createRoleError(
     query,
-    `${only !== undefined && databases.length === 1 ? only.title : lab.name} has no ${role} at the moment.`,
-    `Name a node instead${down.length === 0 ? '' : `: ${formatList(down)}`}.`,
+    `${firstDatabase !== undefined && databases.length === 1 ? firstDatabase.title : lab.name} has no ${role} at the moment.`,
+    `Name a node instead${downNodeTexts.length === 0 ? '' : `: ${formatList(downNodeTexts)}`}.`,
   );
 }
 

@@ -47,6 +47,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
     `\`${formatShellLine(['quorate', verb, path, ...nameArgs, ...more])}\``;
   // The hash of the recipe version that the file names now, if the lab uses a different version.
   let otherVersion: string | undefined;
+  // `apply` has no options that override settings, so `set` and `setFile` are empty.
   const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (unpinnedInput) => {
     const pinned = await pinLabRecipeVersion(cli, unpinnedInput, path);
     otherVersion = pinned.otherVersion;
@@ -65,6 +66,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   // If the file gives no node count, use the lab's count, without the nodes that its actions have added. Using the
   // recipe's default could remove nodes that nobody asked to remove.
   const nodes = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
+  // `takenNames` is empty, because the lab's own name must not count as taken.
   const desiredRequest = readRequest({ ...input, nodes }, { recipes, takenNames: [] });
   const { info } = getRequestedRecipe(desiredRequest, { recipes });
   // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
@@ -170,7 +172,7 @@ async function applyChanges(
   for (const [index, action] of changes.actions.entries()) {
     const isSkipped = index === 0 && skipsInterruptedAction;
     if (!isSkipped) {
-      // Stored in advance, so that the mark remains if this process dies during the action.
+      // `interrupted` is stored in advance, so that it remains set if this process dies during the action.
       await storeProgress({ actions: completedActions, interrupted: true });
       const run = await startAction(cli, lab, action, options).catch(async (error: unknown) => {
         // The action was refused before its first command ran, so it does not count as interrupted.
@@ -201,7 +203,10 @@ async function startAction(
   return client.call('lab.action', { lab, action, ...(node === undefined ? {} : { node }), settings });
 }
 
-/** Follows a run without printing its events, so that the output with `--json` stays one document. */
+/**
+ * Follows a run without printing its events as JSON lines, so that the output with `--json` stays one document. A
+ * failed run is undone (`keep: false`).
+ */
 const followQuietly = (cli: CliContext, { runId }: StartedRun) => followRun(cli, runId, { keep: false, lines: false });
 
 /**

@@ -35,11 +35,11 @@ export interface LabViewInput {
   /** False if the user asked for nodes without a cluster. */
   readonly formsCluster: boolean;
   readonly runId: string | null;
-  /** True if the run is a deploy. */
+  /** True if the run in progress (`runId`) is a deploy. */
   readonly isDeploy?: boolean;
   /** Null while nothing watches the lab. */
   readonly observations: Observations | null;
-  /** The link faults in `found`. */
+  /** The link faults of the lab's networks. */
   readonly links?: KnownLinks;
   /** Nodes that were members at some time. */
   readonly wereMembers?: ReadonlySet<string>;
@@ -110,7 +110,7 @@ export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
 
 /**
  * Whether a warning describes an intended state: a cluster that a run or the user is still forming, or a node that the
- * user has taken out of the cluster.
+ * user has taken out of the cluster. Without `formsCluster`, the user forms the cluster by hand.
  */
 function isIntended(
   warning: Warning,
@@ -143,7 +143,8 @@ export function isNodeDisconnected(node: FoundNode): boolean {
 /**
  * Determines how far a lab has formed.
  * - `forming`: a run is in progress.
- * - `incomplete`: a node was never started, is not a member of the cluster, or is not completely set up (`unfinished`).
+ * - `incomplete`: the lab has no nodes, or a node was never started, is not a member of the cluster, or is not
+ *   completely set up (`unfinished`).
  * - `unknown`: the members cannot be determined, or some nodes are only possibly members.
  * - `complete`: otherwise. Without a cluster (`formsCluster` is false), it is enough that all nodes were started.
  */
@@ -167,6 +168,7 @@ export function deriveLabState(
 /**
  * Returns the fields that mark an auxiliary node (one that is not meant to be a member, e.g. a load balancer). Empty
  * for others.
+ * @param entryRole the role of the auxiliary node through which clients connect, which is marked as `entry`
  */
 export function getAuxiliaryFields(
   { labels }: FoundNode,
@@ -238,8 +240,8 @@ export function outOfMemoryWarnings(nodes: readonly FoundNode[], exitTracker: No
 }
 
 /**
- * Returns a warning for each running node in which a program was recently killed for lack of memory. The supervisor
- * restarts a server at once, so nothing else would show why it was gone.
+ * Returns a warning for each running node in which a program was recently killed for lack of memory. The node's
+ * supervisor restarts a killed server at once, so nothing else would show why the server was down.
  */
 function killedProgramWarnings(
   nodes: readonly FoundNode[],
@@ -259,9 +261,9 @@ function killedProgramWarnings(
 
 /** Returns a warning for each host that does not respond. Nothing is known about its nodes. */
 export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
-  const unreachable = nodes.filter(({ state, host }) => state === 'unreachable' && host !== undefined);
-  return [...new Set(unreachable.map(({ host }) => host))].map((host) => {
-    const names = unreachable.filter((node) => node.host === host).map(({ node }) => node);
+  const unreachableNodes = nodes.filter(({ state, host }) => state === 'unreachable' && host !== undefined);
+  return [...new Set(unreachableNodes.map(({ host }) => host))].map((host) => {
+    const names = unreachableNodes.filter((node) => node.host === host).map(({ node }) => node);
     return {
       code: 'host/away',
       message: `${host} does not respond. ${formatList(names)} ${plural(names.length, 'is', 'are')} on this host and may still run.`,

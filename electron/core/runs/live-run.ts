@@ -35,8 +35,8 @@ const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore
  * One run: executes the steps of a plan, tracks their state, and can be cancelled.
  *
  * An ordinary run starts as `running`, and ends as `done` or `failed`. After a failure the user can retry the run, undo
- * it (`undoing`, then `undone`), or keep what it has created (`kept`). A cancellation undoes the run, if its kind can
- * be undone.
+ * it (`undoing`, then `undone`), or keep what it has created (`kept`). A cancellation undoes the run if its kind can be
+ * undone, and otherwise ends it as `cancelled`.
  *
  * A *conducted* run has no fixed list of steps: its plan adds steps as it goes, and restores the lab itself after a
  * failure.
@@ -133,8 +133,7 @@ export class LiveRun {
         if (this.plan.conductedRun !== undefined) return await this.#conduct(this.plan.conductedRun);
         await this.#steps.run(this.#abort.signal);
       }
-      // The plan of a destroy has the lab's inventory in `before`. Check that the engine has really removed all of it.
-      // If not, `#takeReceipt` sets `#error`.
+      // Check that the engine has really removed all objects of a destroy. If not, `#takeReceipt` sets `#error`.
       if (this.plan.objectsToRemove !== undefined) await this.#takeReceipt(this.plan.objectsToRemove, this.startedAt);
       if (this.kind === 'remove-node') this.plan.closeTerminals();
       if (this.#error === null) await this.plan.onDone?.();
@@ -189,13 +188,13 @@ export class LiveRun {
     try {
       const startedAt = Date.now();
       const before = await takeInventory(this.deps.engine, this.lab);
-      // `made` lists the names of the containers and networks that a step has created.
+      // The names of the containers and networks that the steps have created.
       const createdNames = new Set(this.record.steps.flatMap((step) => step.createdNames));
       this.#closedTerminals += this.plan.closeTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
-      // A `remove-nodes` step with `again` is undone by recreating the container. That container lacks the stored
-      // states of the follow-up actions, and may be the lab's only node. So call `onNodesRunning`, which writes the
-      // states again.
+      // A `remove-nodes` step with `recreateOnUndo` is undone by recreating the container. The states of the follow-up
+      // actions are stored in the nodes, and the new container, which may be the lab's only node, lacks them. So call
+      // `onNodesRunning`, which writes the states again.
       if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.recreateOnUndo !== undefined))
         await this.plan.onNodesRunning?.().catch(() => undefined);
       // Actions and snapshots get no receipt of removed objects. Their steps show what was undone.
@@ -211,9 +210,9 @@ export class LiveRun {
   }
 
   /**
-   * Executes a conducted run. Its plan gets two functions: `run` executes steps that a cancellation stops, and `finish`
-   * executes steps that always run to their end. After a failure or cancellation, the run ends as `undone` if the plan
-   * has restored the lab, and otherwise as `kept`.
+   * Executes a conducted run. `conduct` gets two functions: `run` executes steps that a cancellation stops, and
+   * `finish` executes steps that cannot be cancelled. After a failure or cancellation, the run ends as `undone` if the
+   * plan has restored the lab, and otherwise as `kept`.
    */
   async #conduct(conducted: ConductedRun): Promise<void> {
     try {
@@ -266,16 +265,16 @@ export class LiveRun {
    */
   async #takeReceipt(before: LabInventory, startedAt: number, namesToRemove?: ReadonlySet<string>): Promise<void> {
     const after = await takeInventory(this.deps.engine, this.lab);
-    const compared = compareInventories(
+    const comparison = compareInventories(
       before,
       this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after,
       this.record,
     );
-    const remained = compared.remained.filter(({ name }) => namesToRemove === undefined || namesToRemove.has(name));
+    const remained = comparison.remained.filter(({ name }) => namesToRemove === undefined || namesToRemove.has(name));
     this.#closedTerminals += this.plan.closeTerminals();
     const keptSnapshots = this.plan.keepsSnapshots ? after.snapshots : [];
     this.#receipt = {
-      ...compared,
+      ...comparison,
       remained,
       ...(keptSnapshots.length === 0 ? {} : { keptSnapshots }),
       closedTerminals: this.#closedTerminals,

@@ -92,12 +92,13 @@ export class IncusApi {
   async operation(call: IncusApiRequest): Promise<IncusOperation> {
     const startedAt = Date.now();
     const { timeout = defaultTimeoutMs } = call;
-    const started = await this.json<IncusOperation | null>(call);
+    const startedOperation = await this.json<IncusOperation | null>(call);
     // Some calls return an operation only if they take long.
-    if (started?.id === undefined) return { id: '', status_code: operationStatus.succeeded, metadata: null, err: '' };
+    if (startedOperation?.id === undefined)
+      return { id: '', status_code: operationStatus.succeeded, metadata: null, err: '' };
     // `wait` multiplies its timeout by the factor, so the elapsed time is divided by it first.
     const remainingMs = timeout - (Date.now() - startedAt) / this.timeoutFactor;
-    return this.wait(started.id, { ...call, timeout: Math.max(1000, remainingMs) });
+    return this.wait(startedOperation.id, { ...call, timeout: Math.max(1000, remainingMs) });
   }
 
   /** Waits until an operation has finished, and throws if it failed or timed out. */
@@ -138,8 +139,12 @@ export class IncusApi {
     });
   }
 
-  /** Opens a websocket. @throws LabError 'engine/*' */
-  socket(path: string, query: Readonly<Record<string, string>>, what: string): Promise<WebSocket> {
+  /**
+   * Opens a websocket.
+   * @param purpose what the websocket is for, for error messages
+   * @throws LabError 'engine/*'
+   */
+  socket(path: string, query: Readonly<Record<string, string>>, purpose: string): Promise<WebSocket> {
     return this.#withFailover('GET', undefined, async (address) => {
       const socket = new WebSocket(`wss://${address}/1.0${path}?${this.#formatQuery(query)}`, {
         agent: this.#socketAgent,
@@ -150,7 +155,10 @@ export class IncusApi {
         socket.once('open', resolve).once('error', reject);
         // The server refused the upgrade. `readResponse` throws the server's own error if the response has one.
         socket.once('unexpected-response', (_request, response: IncomingMessage) => {
-          readResponse(response, { purpose: what }, this.project).then(() => reject(new Error('no websocket')), reject);
+          readResponse(response, { purpose: purpose }, this.project).then(
+            () => reject(new Error('no websocket')),
+            reject,
+          );
         });
       });
       this.#sockets.add(socket);
@@ -158,7 +166,7 @@ export class IncusApi {
       // Errors can be ignored here, because a `close` event follows each.
       return socket.on('error', () => undefined);
     }).catch((error: unknown) => {
-      throw toIncusConnectionError(error, what);
+      throw toIncusConnectionError(error, purpose);
     });
   }
 
@@ -185,7 +193,8 @@ export class IncusApi {
 
   /**
    * Runs `attempt` against one address after another. The next address is tried in two cases: the request never reached
-   * a server, or the request is a GET and its server turns out to be down.
+   * a server, or the request is a GET and its server turns out to be down. The address of a server that is down moves
+   * to the end of `#addresses`, even if the request is not repeated.
    */
   async #withFailover<T>(
     method: IncusApiRequest['method'],
@@ -199,7 +208,8 @@ export class IncusApi {
         return await attempt(address);
       } catch (error) {
         lastError = error;
-        // After a timeout, ping the server: it may be healthy, and only waiting for another member that is down.
+        // If the response was lost, ping the server: it may be healthy, and only waiting for another member that is
+        // down.
         const isServerDown = isConnectFailure(error) || (isResponseLost(error) && !(await this.#isResponsive(address)));
         if (!isServerDown) throw error;
         this.#addresses = [...this.#addresses.filter((other) => other !== address), address];
@@ -244,7 +254,8 @@ export class IncusApi {
       const response = new Promise<IncomingMessage>((resolve, reject) => {
         httpRequest.once('response', resolve).on('error', reject);
       });
-      // A buffer or JSON is sent at once. A stream is piped, and its failure (earlier or later) fails the request.
+      // A buffer or JSON is sent at once. A stream is piped, and fails the request if it has already failed or fails
+      // later.
       if (upload === undefined || Buffer.isBuffer(upload.content))
         httpRequest.end(upload?.content ?? json ?? undefined);
       else if (upload.content.errored) httpRequest.destroy(upload.content.errored);
@@ -281,8 +292,8 @@ async function readResponse(
  * Creates the error for a request that timed out. The code `LATE` is Quorate's own, and lets `isResponseLost` recognise
  * it.
  */
-const createTimeoutError = (timeoutMs: number, what: string) =>
-  new LabError('engine/unreachable', `The Incus cluster did not respond within ${timeoutMs / 1000} s (${what}).`, {
+const createTimeoutError = (timeoutMs: number, purpose: string) =>
+  new LabError('engine/unreachable', `The Incus cluster did not respond within ${timeoutMs / 1000} s (${purpose}).`, {
     cause: Object.assign(new Error('timeout'), { code: 'LATE' }),
   });
 

@@ -43,7 +43,7 @@ export type NodeCommandRunner = (id: string, command: readonly string[]) => Prom
 
 /**
  * Lifecycle operations on existing Incus nodes: inspect, start, stop, pause, connect and remove. A node is an instance
- * plus a record, the Incus profile that holds its labels and facts.
+ * plus a record. The record is an Incus profile that holds the node's labels and its `facts`, such as its id and host.
  */
 export class ClusterNodes {
   constructor(
@@ -63,7 +63,7 @@ export class ClusterNodes {
     const embeddedRecord = instance === 'away' ? null : readInstanceRecord(instance);
     const record = embeddedRecord ?? (await findRecord(this.api, getInstanceName(id)));
     if (record === null || record.kind !== 'node') return null;
-    // The id belongs to an earlier node whose name has been reused.
+    // If the record has another id, the requested node is gone, and a new node has taken its name.
     if (record.facts['id'] !== id) return null;
     return toFoundNode(record, instance === 'away' ? null : instance, this.api.timeoutFactor);
   }
@@ -150,7 +150,7 @@ export class ClusterNodes {
     if (node.attached.some((attachment) => attachment.network === network)) return;
     const { bridge } = getNetworkFromRecords(await listRecords(this.api), network);
     const interfaceIndex = Object.keys(readAddresses(node.labels)).indexOf(network);
-    // A node configures its own addresses, which are fixed at creation.
+    // A node configures its own addresses, which are fixed at creation, so no other address can be attached.
     if (interfaceIndex === -1 || readAddresses(node.labels)[network] !== address)
       throw new LabError('engine/refused', `${node.node} was not created with the address ${address} in ${network}.`);
     await this.#setDevice(
@@ -176,12 +176,12 @@ export class ClusterNodes {
     await this.#setDevice(id, network, { type: 'none' }, `detach the node from ${network}`);
   }
 
-  async #setDevice(id: string, name: string, device: object, what: string): Promise<void> {
+  async #setDevice(id: string, name: string, device: object, purpose: string): Promise<void> {
     const call = {
       method: 'PATCH',
       path: getInstancePath(id),
       body: { devices: { [name]: device } },
-      purpose: what,
+      purpose: purpose,
     } as const;
     await this.#withHostInError(id, this.api.json(call));
   }
@@ -203,16 +203,18 @@ export class ClusterNodes {
   /**
    * Performs a state action of Incus, e.g. `freeze`. A failure is ignored if the node is in one of the desired states
    * anyway. A failure on a stopped node becomes 'node/not-running', unless the action is `start`.
+   * @param purpose what the action does, for error messages
+   * @param extraFields further fields of the request's body
    */
   async #changeState(
     id: string,
     action: string,
-    what: string,
+    purpose: string,
     desiredStates: readonly NodeState[],
     extraFields: object = {},
   ): Promise<void> {
     try {
-      await this.#putState(id, { body: { action, ...extraFields }, purpose: what });
+      await this.#putState(id, { body: { action, ...extraFields }, purpose: purpose });
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable' || error.code === 'engine/not-found')
         throw error;
@@ -220,7 +222,9 @@ export class ClusterNodes {
       if (state !== undefined && desiredStates.includes(state)) return;
       const isStopped = state === 'stopped' || state === 'created';
       if (isStopped && action !== 'start')
-        throw new LabError('node/not-running', `The node is not running: Incus could not ${what}.`, { cause: error });
+        throw new LabError('node/not-running', `The node is not running: Incus could not ${purpose}.`, {
+          cause: error,
+        });
       throw error;
     }
   }

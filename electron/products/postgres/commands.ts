@@ -24,15 +24,15 @@ const passwordFile = '/var/lib/postgresql/.pgpass';
 export const clientPasswordFile = '/root/.pgpass';
 
 /**
- * Builds a command that runs as the user postgres, who owns the data. Without CAP_DAC_OVERRIDE and CAP_KILL, root can
- * neither read the data nor stop the server.
+ * Builds a command that runs as the user postgres, who owns the data. Root in a node lacks CAP_DAC_OVERRIDE and
+ * CAP_KILL, so it can neither bypass file permissions nor stop the server.
  */
 export const asPostgres = (node: string, ...args: readonly CommandArgument[]): NodeCommand =>
   on(node, 'runuser', '-u', 'postgres', '--', ...args);
 
 /**
  * Builds a `pg_ctl` command, which finds the data directory through Debian's configuration. `pg_ctlcluster` would do
- * the same, but its start takes two seconds longer.
+ * the same, but takes two seconds longer to start a server.
  */
 const pgCtl = (node: string, verb: string, ...options: readonly string[]) =>
   asPostgres(node, `${postgresBinFolder}/pg_ctl`, verb, `--pgdata=${postgresConfigFolder}`, ...options);
@@ -55,7 +55,7 @@ export const reloadServer = (node: string) => pgCtl(node, 'reload');
 export const promoteServer = (node: string) => pgCtl(node, 'promote');
 
 /**
- * Builds the `initdb` command. `pg_rewind` needs the checksums, and root reads the files through the group. Syncing is
+ * Builds the `initdb` command. `pg_rewind` needs the checksums, and group access lets root read the files. Syncing is
  * skipped: it takes most of the time on a busy disk, and only a crash of the whole machine could lose unsynced files.
  */
 export const initdbCommand = (node: string) =>
@@ -122,7 +122,7 @@ export const followPrimaryCommand = (node: string, host: string) =>
 /** Builds the command that waits until the server of a starting node accepts sessions. */
 export const awaitServer = (node: string) => on(node, 'await-server');
 
-/** The value for `synchronous_standby_names` with which a commit waits until any standby has it. */
+/** The value for `synchronous_standby_names` with which a commit waits until at least one standby has it. */
 export const anyStandby = 'ANY 1 (*)';
 
 /**
@@ -155,12 +155,12 @@ export function writeReplicationSettings(node: string, synchronous: boolean): No
  * Builds the command that adds rules to `pg_hba.conf`, so that standbys and clients can connect from the node's own
  * networks and from nowhere else.
  */
-export function allowClients(node: string, client: string): NodeCommand {
+export function allowClients(node: string, clientRole: string): NodeCommand {
   const rules = [
     'host replication replicator samenet scram-sha-256',
     'host postgres replicator samenet scram-sha-256',
     // Clients may use all databases, because a loaded dump can create its own.
-    `host all ${client} samenet scram-sha-256`,
+    `host all ${clientRole} samenet scram-sha-256`,
   ];
   return { ...on(node, 'tee', '-a', `${postgresConfigFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
 }
@@ -176,7 +176,10 @@ export const generatePassword = (node: string, name: string): NodeCommand => ({
 /** The names under which a plan captures the passwords of standbys and of clients. */
 export const passwordCaptureNames = { replicator: 'replicator-password', client: 'client-password' } as const;
 
-/** Builds the commands that capture both passwords from the password files of a node. */
+/**
+ * Builds the commands that capture both passwords from the password files of a node. The password is the text after the
+ * last colon.
+ */
 export const capturePasswords = (node: string): readonly NodeCommand[] => [
   { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...captureAsSecret(passwordCaptureNames.replicator) },
   captureClientPassword(node),
@@ -186,15 +189,15 @@ const captureClientPassword = (node: string): NodeCommand => ({
   ...captureAsSecret(passwordCaptureNames.client),
 });
 
-/** Builds the commands that store both captured passwords on a node, readable only by their users. */
-export const writePasswords = (node: string, client: string): readonly NodeCommand[] => [
+/** Builds the commands that store both captured passwords on a node, each in a file that only its owner can read. */
+export const writePasswords = (node: string, clientRole: string): readonly NodeCommand[] => [
   {
     ...asPostgres(node, 'sh', '-c', `umask 077; cat >${passwordFile}`),
     stdin: ['*:*:*:replicator:', { captured: passwordCaptureNames.replicator }],
   },
   {
     ...on(node, 'sh', '-c', `umask 077; cat >${clientPasswordFile}`),
-    stdin: [`*:*:*:${client}:`, { captured: passwordCaptureNames.client }],
+    stdin: [`*:*:*:${clientRole}:`, { captured: passwordCaptureNames.client }],
   },
 ];
 
@@ -202,12 +205,12 @@ export const writePasswords = (node: string, client: string): readonly NodeComma
  * Builds the commands that generate the password files that a node lacks. Existing passwords are kept, because clients
  * and standbys use them.
  */
-export const ensurePasswordFiles = (node: string, client: string): readonly NodeCommand[] => {
+export const ensurePasswordFiles = (node: string, clientRole: string): readonly NodeCommand[] => {
   const createIfMissing = (file: string, role: string) =>
     `umask 077; test -s ${file} || echo "*:*:*:${role}:$(openssl rand -hex 16)" >${file}`;
   return [
     asPostgres(node, 'sh', '-c', createIfMissing(passwordFile, 'replicator')),
-    on(node, 'sh', '-c', createIfMissing(clientPasswordFile, client)),
+    on(node, 'sh', '-c', createIfMissing(clientPasswordFile, clientRole)),
   ];
 };
 
@@ -221,10 +224,11 @@ const rewindFunctions = [
 
 /**
  * Builds the command that creates the replication role and the clients' role in one transaction, each unless it exists.
- * It commits locally, because with synchronous replication it would wait for a standby, which needs these roles first.
- * @param client the name of the clients' role, or null to create only the replication role
+ * It commits locally, because a synchronous commit would wait for a standby, and no standby can connect before the
+ * replication role exists.
+ * @param clientRole the name of the clients' role, or null to create only the replication role
  */
-export function createRoles(node: string, client: string | null): NodeCommand {
+export function createRoles(node: string, clientRole: string | null): NodeCommand {
   // psql's `\gset` stores the query's result in the variable `missing`, which `\if` then tests.
   const createIfMissing = (
     role: string,
@@ -243,19 +247,19 @@ export function createRoles(node: string, client: string | null): NodeCommand {
     stdin: [
       'SET LOCAL synchronous_commit = local;\n',
       ...createIfMissing('replicator', 'LOGIN REPLICATION', passwordCaptureNames.replicator, grant),
-      ...(client === null ? [] : createIfMissing(client, 'LOGIN', passwordCaptureNames.client)),
+      ...(clientRole === null ? [] : createIfMissing(clientRole, 'LOGIN', passwordCaptureNames.client)),
     ],
   };
 }
 
 /** Builds the command that creates the clients' database, which has the name of their role. */
-export const createDatabase = (node: string, client: string) =>
-  on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${client}`, client);
+export const createDatabase = (node: string, clientRole: string) =>
+  on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${clientRole}`, clientRole);
 
 /** Like {@link createDatabase}, but does nothing if the database exists. */
-export const ensureClientDatabase = (node: string, client: string): NodeCommand => ({
+export const ensureClientDatabase = (node: string, clientRole: string): NodeCommand => ({
   ...on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'psql', '--set=ON_ERROR_STOP=1'),
   stdin: [
-    `SELECT 'CREATE DATABASE ${client} OWNER ${client}' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '${client}') \\gexec`,
+    `SELECT 'CREATE DATABASE ${clientRole} OWNER ${clientRole}' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '${clientRole}') \\gexec`,
   ],
 });

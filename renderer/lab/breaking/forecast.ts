@@ -65,11 +65,11 @@ export function describeLeadership(view: LabView, name: string): string | null {
 
 /**
  * Predicts what happens if these nodes stop responding, for the Break menu and the confirmations. The prediction is
- * based on obstacles: the reasons why clients could not write without these nodes.
- * Returns sentences without a full stop, or none if nothing changes. The outcomes come first, and each names all
- * databases that share it, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`. Any reasons that the outcomes do not convey
- * follow.
- * @param isDrill whether the fault is part of a drill, which promotes a replica where the user would otherwise have to
+ * based on obstacles: the reasons why clients could not write without these nodes. Returns sentences without a full
+ * stop, or none if nothing changes. The outcomes come first, and each names all databases that share it, e.g.
+ * `OVN NB and OVN SB keep quorum (2 of 3)`. After them come the reasons that the outcomes do not convey.
+ * @param isDrill whether the fault is part of a drill. If no failover manager promotes a standby, the text then says
+ *   that the drill does, instead of the user.
  */
 export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
   const losesClientEntryPoint = view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name));
@@ -89,6 +89,7 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
     const sameOutcome = outcomes.filter(({ outcome }) => outcome(1) === singularText);
     return `${formatList(sameOutcome.map(({ short }) => short))} ${sameOutcome[0]?.outcome(sameOutcome.length) ?? singularText}`;
   });
+  // With no lost nodes, the list has the obstacles that exist already.
   const existingReasons = listObstacles(requirements, []).map(({ why }) => why);
   // Add the reasons that are new, and that the outcomes above do not convey.
   const reasons = obstacles
@@ -107,8 +108,12 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
 type Outcome = (databaseCount: number) => string;
 
 /**
- * The causes of obstacles that need their own sentence, because the counts of votes and replicas do not show them. With
- * the cause `part`, writes are accepted but have no effect.
+ * The causes of obstacles that need their own sentence, because the counts of votes and replicas do not show them.
+ * - `predicted`: the failover manager predicts that the failover fails.
+ * - `bad-successor`: the replica that takes over lacks writes, or refuses clients.
+ * - `no-promotion`: the failover manager has no quorum.
+ * - `unconfirmed`: too few standbys confirm commits.
+ * - `part`: a program that applies writes is missing, so writes are accepted but have no effect.
  */
 const causesNeedingSentence: readonly ObstacleCause[] = [
   'predicted',
@@ -133,6 +138,7 @@ function predictQuorumOutcome(
   if (!respondingVoters.some((node) => nodes.includes(node)) || state === 'unknown') return null;
   if (remainingVoters < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
     return (databaseCount) => words.loses(databaseCount, remainingVoters, voters, needed);
+  // `maybe` means that the outcome depends on which replica is elected. With `true`, the text says "may stop".
   if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
     return (databaseCount) => words.stops(databaseCount, true);
   // Too few voters remain, but that is no obstacle: this database accepts writes without a quorum.
@@ -161,7 +167,7 @@ function predictReplicationOutcome(
   );
   const losesPrimary = leader !== null && nodes.includes(leader);
   const readyStandbyCount = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
-  // The loss of the primary without any ready standby gets the more specific sentence at the end.
+  // If the primary is lost and no standby is ready, skip this general sentence: `losesActive` below is more specific.
   if (blockingObstacles.length > 0 && (!losesPrimary || readyStandbyCount > 0))
     return (databaseCount) =>
       words.stops(
@@ -214,10 +220,11 @@ export function describeNodeAddition(view: LabView): string {
   // predicted.
   const productAssignsVotes = databases.some(({ traits }) => traits.assignsVotes === true);
   if (productAssignsVotes) return `${words.adds} ${words.mayVote(recipeTitle)}`;
-  const replicatedDatabases = databases.filter((one) => !hasVotes(one));
-  // In these two cases the new node may get no replica of the databases.
-  const hasMembersWithoutQuorum = members.length > 0 && replicatedDatabases.length === databases.length;
-  const isLarge = view.nodes.length >= nodeLimits.usual && replicatedDatabases.length === 0;
+  const databasesWithoutVotes = databases.filter((one) => !hasVotes(one));
+  // The new node may get no replica in two cases: the lab has members but no database with votes, or the lab is large
+  // and all its databases have votes.
+  const hasMembersWithoutQuorum = members.length > 0 && databasesWithoutVotes.length === databases.length;
+  const isLarge = view.nodes.length >= nodeLimits.usual && databasesWithoutVotes.length === 0;
   if (hasMembersWithoutQuorum || isLarge) return `${words.adds} ${words.noCopy}`;
   const quorumDatabases = databases.filter(hasVotes);
   const firstQuorum = quorumDatabases[0] === undefined ? null : getQuorum(quorumDatabases[0]);
@@ -227,9 +234,9 @@ export function describeNodeAddition(view: LabView): string {
     ...(firstQuorum === null || firstQuorum.voters === 0
       ? []
       : [words.grows(listShortNames(quorumDatabases), firstQuorum.voters, getQuorumAfterJoin(firstQuorum).canLose)]),
-    ...(replicatedDatabases[0] === undefined
+    ...(databasesWithoutVotes[0] === undefined
       ? []
-      : [words.copies(listShortNames(replicatedDatabases), getRolePhrases(replicatedDatabases[0]).backup)]),
+      : [words.copies(listShortNames(databasesWithoutVotes), getRolePhrases(databasesWithoutVotes[0]).backup)]),
   ].join(' ');
 }
 
@@ -239,32 +246,34 @@ export function describeNodeAddition(view: LabView): string {
  */
 export function describeMemberRemoval(view: LabView, node: string): string {
   // Databases with the same `outcomeKey` share one sentence.
-  const affected = view.databases.flatMap((database) => {
+  const affectedDatabases = view.databases.flatMap((database) => {
     const quorum = getQuorum(database);
     const { state, members, voters, votes: usesQuorum } = quorum;
     // An unknown state matters only if a replica is unresponsive: before the cluster has formed, every node responds
     // and none votes.
     const isUnresponsive = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
     if (!usesQuorum || (!members.includes(node) && !isUnresponsive)) return [];
-    const after = getQuorumAfterLeave(quorum, node);
+    const quorumAfter = getQuorumAfterLeave(quorum, node);
     return [
       {
         short: database.short,
-        outcomeKey: [voters, after.voters, after.hasQuorum, after.canLose].join(' '),
+        outcomeKey: [voters, quorumAfter.voters, quorumAfter.hasQuorum, quorumAfter.canLose].join(' '),
         voters,
-        after,
+        after: quorumAfter,
       },
     ];
   });
-  if (affected.length === 0) return words.notCounted;
-  const distinctOutcomes = [...new Map(affected.map((one) => [one.outcomeKey, one])).values()];
+  if (affectedDatabases.length === 0) return words.notCounted;
+  const distinctOutcomes = [...new Map(affectedDatabases.map((one) => [one.outcomeKey, one])).values()];
   return distinctOutcomes
-    .map(({ outcomeKey, voters, after }) => {
-      const names = affected.filter((one) => one.outcomeKey === outcomeKey).map((one) => one.short);
+    .map(({ outcomeKey, voters, after: quorumAfter }) => {
+      const names = affectedDatabases.filter((one) => one.outcomeKey === outcomeKey).map((one) => one.short);
       // The count of voters is 0 while the state of the database is unknown.
       if (voters === 0) return words.noAnswer(names);
-      if (after.voters === 0) return words.onlyVoter(node, names);
-      return after.hasQuorum ? words.shrinks(names, voters, after.voters, after.canLose) : words.endsQuorum(names);
+      if (quorumAfter.voters === 0) return words.onlyVoter(node, names);
+      return quorumAfter.hasQuorum
+        ? words.shrinks(names, voters, quorumAfter.voters, quorumAfter.canLose)
+        : words.endsQuorum(names);
     })
     .join(' ');
 }

@@ -24,17 +24,24 @@
 
   const { name: lab, client } = getLab();
   const { test } = labWords;
-  const words = test.proof;
+  const proofWords = test.proof;
   // An empty `nodes` means all nodes. The preview is requested only once.
   const preview = trackLatestResponse(() => untrack(() => client.call('proof.preview', { lab, nodes: [] })));
+  // Proves all nodes with the default timeout (`limit`, in seconds). `tests.follow` shows the run beside the canvas.
   const start = () =>
     tests.follow('prove', client.call('lab.prove', { lab, nodes: [], limit: proofTimeoutSeconds.usual }));
 </script>
 
-<TestFrame {tests} {start} go={words.go} command={preview.value === null ? null : ['prove', lab]} error={preview.error}>
+<TestFrame
+  {tests}
+  {start}
+  go={proofWords.go}
+  command={preview.value === null ? null : ['prove', lab]}
+  error={preview.error}
+>
   {#snippet choices()}
     {#if preview.value !== null}
-      <h3>{words.nodes}</h3>
+      <h3>{proofWords.nodes}</h3>
       <!-- Focusable, so that a long list can be scrolled with the keyboard. -->
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <ul tabindex="0" aria-label={test.forecast}>
@@ -43,7 +50,7 @@
           <li><Mark kind={mark} /><b>{node}</b><span class="sub t12">{text}</span></li>
         {/each}
         {#each preview.value.skipped as { node, why } (node)}
-          <li><Mark kind="todo" /><b>{node}</b><span class="sub t12">{words.skipped(why)}</span></li>
+          <li><Mark kind="todo" /><b>{node}</b><span class="sub t12">{proofWords.skipped(why)}</span></li>
         {/each}
       </ul>
     {/if}

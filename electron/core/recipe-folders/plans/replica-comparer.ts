@@ -30,10 +30,10 @@ export function getCanaryDigest({ canary }: RecipeFile): ReplicaDigester | undef
   const { digest = null, user = null } = canary ?? {};
   if (digest === null) return undefined;
   return async (operator, node) => {
-    const printed = await operator.read(scriptCommand(node, digest, user));
-    // Refuse empty output, or a script that fails silently would make all replicas look identical.
-    if (printed === '') throw new LabError('source/unreadable', 'canary.digest has printed nothing.');
-    return createHash('sha256').update(printed).digest('hex');
+    const output = await operator.read(scriptCommand(node, digest, user));
+    // Refuse empty output. Otherwise a script that fails silently would make all replicas look identical.
+    if (output === '') throw new LabError('source/unreadable', 'canary.digest has printed nothing.');
+    return createHash('sha256').update(output).digest('hex');
   };
 }
 
@@ -44,9 +44,12 @@ export function getCanaryDigest({ canary }: RecipeFile): ReplicaDigester | undef
  * status line, a test write with the canary, or a digest (a checksum of the data).
  */
 export class FolderReplicaComparer implements ReplicaComparer {
-  /** Says why a server would start without its data. Only set if the recipe has `onDisk`. */
+  /**
+   * Says why a server would start without its data. Only set if the recipe has `onDisk`, the key that says whether its
+   * servers store their writes on disk.
+   */
   readonly explainEmptyStart?: NonNullable<ReplicaComparer['explainEmptyStart']>;
-  /** Says why the failover manager is about to replace a primary. Only set if the recipe has `givenUp`. */
+  /** Says why the failover manager is about to replace a primary. Only set if the recipe has a `givenUp` script. */
   readonly explainPendingFailover?: NonNullable<ReplicaComparer['explainPendingFailover']>;
   readonly isDiskUnknown?: true;
   readonly #catchUpSeconds: number;
@@ -61,7 +64,6 @@ export class FolderReplicaComparer implements ReplicaComparer {
   ) {
     // Emulated virtual machines are slow.
     this.#catchUpSeconds = catchUpSeconds * (usesVirtualMachines(lab.request) ? 10 : 1);
-    // Without the key `onDisk`, the recipe does not say whether its servers store their writes on disk.
     if (canStartEmpty(file))
       this.explainEmptyStart = (operator, database, node) =>
         explainMissingPersistence(operator, this.#getDeclaration(database), database, node);
@@ -96,16 +98,16 @@ export class FolderReplicaComparer implements ReplicaComparer {
     const items = stdout.split('\n').flatMap((line) => (line.trim() === '' ? [] : sanitiseScriptText(line, 80)));
     if (items.length === 0 && exitCode === 0) return null;
     const shownItems = items.length > 5 ? [...items.slice(0, 4), `${items.length - 4} more`] : items;
-    const what =
+    const description =
       items.length === 0
         ? `${node} may have data that is not replicated: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`
         : `${node} has the only copy of ${formatList(shownItems)}`;
-    return { description: what, advice: 'Save it first, or store it so that it is replicated.' };
+    return { description: description, advice: 'Save it first, or store it so that it is replicated.' };
   }
 
   async isEmpty(operator: Operator, database: DatabaseView, node: string): Promise<boolean> {
-    const { empty, user } = this.#getDeclaration(database);
-    return empty !== null && (await operator.attempt(scriptCommand(node, empty, user))).exitCode === 0;
+    const { empty: script, user } = this.#getDeclaration(database);
+    return script !== null && (await operator.attempt(scriptCommand(node, script, user))).exitCode === 0;
   }
 
   /**
@@ -125,7 +127,8 @@ export class FolderReplicaComparer implements ReplicaComparer {
 
   /**
    * Describes the writes of `source` that the surviving follower may lack, or returns null if it has them all. It
-   * compares the indexes if there are any. Otherwise it tries a test write, and then the digests.
+   * compares the indexes if both replicas have one. Otherwise, if the follower replicates, it tries a test write. If no
+   * test write is possible, it trusts a replicating follower (with `trustsConnected`), or else compares the digests.
    */
   async #findMissingOnFollower(operator: Operator, pair: ReplicaPair): Promise<string | null> {
     const { database, source, survivor } = pair;

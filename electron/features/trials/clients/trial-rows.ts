@@ -7,10 +7,11 @@ import type { TrialClients } from './trial-clients.ts';
 import type { SeriesWriter } from './writer.ts';
 
 /**
- * `request`: until any server accepts a request.
- * `replicated`: until all servers have a row.
- * `removed`: until no server has any row.
- * `growthCheck`: how long to watch whether the rows of another trial still grow.
+ * How long to wait.
+ * - `request`: until any server accepts a request.
+ * - `replicated`: until all servers have the last mark.
+ * - `removed`: until no server has any row of this trial.
+ * - `growthCheck`: between two reads that show whether another trial still adds rows.
  */
 const timeoutsMs = { request: 20_000, replicated: 10_000, removed: 90_000, growthCheck: 500 } as const;
 
@@ -48,7 +49,7 @@ export class TrialRows {
 
   /**
    * All series to remove. The probe series has no writes: writing its mark only tests whether a server accepts writes.
-   * The trial's id is included because released versions used it as their probe series.
+   * The trial's id (`parts.id`) is included because it is the name of the probe series in earlier releases.
    */
   get #seriesToRemove(): readonly string[] {
     return [...new Set([this.clients.parts.id, this.clients.probeSeries, ...this.clients.series])];
@@ -62,7 +63,7 @@ export class TrialRows {
   async begin(task: Cancellable): Promise<void> {
     for (const { node } of this.#servers) this.cleanUpIfKilled(node);
     const rowsBefore = await this.#readOtherTrialsRows(task);
-    // Rows of another trial that still grow belong to a running trial. Otherwise they are leftovers.
+    // If another trial's number of rows still grows, that trial is running. Otherwise its rows are leftovers.
     if (rowsBefore.size > 0) {
       await new Promise((resolve) => setTimeout(resolve, timeoutsMs.growthCheck));
       const rowsAfter = await this.#readOtherTrialsRows(task);
@@ -99,10 +100,10 @@ export class TrialRows {
       if (rows.has(lastMarkedSeries)) return;
       throw new LabError('source/silent', 'The mark has not arrived.');
     };
-    const replicated = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.replicated), () =>
+    const replicationWait = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.replicated), () =>
       Promise.all(nodeClients.map(assertHasMark)),
     );
-    return (await catchFailureMessage(replicated)) === null;
+    return (await catchFailureMessage(replicationWait)) === null;
   }
 
   /**
@@ -117,9 +118,9 @@ export class TrialRows {
     const reading = this.clients.finish(task).then(() => this.#queryAnyServer(task, this.#listAll, servers, timeoutMs));
     const failure = await catchFailureMessage(reading);
     if (failure !== null) return { why: failure };
-    const { node, value } = await reading;
+    const { node, value: rows } = await reading;
     // A mark is replicated before the writes of its series. If no mark exists, the rows were deleted rather than lost.
-    if (this.clients.series.some((series) => value.has(series))) return { node, found: value };
+    if (this.clients.series.some((series) => rows.has(series))) return { node, found: rows };
     return { why: 'The rows were removed, together with their marks.' };
   }
 
@@ -170,8 +171,8 @@ export class TrialRows {
 
   /** Removes the rows through a writer's connections. Returns the reason why some may remain, or null. */
   async #removeThroughWriter(task: Cancellable, writer: SeriesWriter): Promise<string | null> {
-    // Without a mark there are no rows, so a failure does not matter. Try once anyway: writing a mark can take several
-    // statements, of which only the last may have been refused.
+    // If the writer has written no mark, there are no rows, so a failure does not matter. Try once anyway (a timeout of
+    // 0): writing a mark can take several statements, and those before the refused one may have taken effect.
     const hasRows = writer.marked.size > 0;
     const cleanUp = (connection: TestConnection) => connection.cleanUp(this.#seriesToRemove);
     const failure = await catchFailureMessage(
@@ -185,12 +186,12 @@ export class TrialRows {
    * or keys with the same prefix.
    */
   async #readOtherTrialsRows(task: Cancellable): Promise<RowsBySeries> {
-    const { value } = await this.#queryAnyServer(task, this.#listAll);
+    const { value: allRows } = await this.#queryAnyServer(task, this.#listAll);
     const isOfOtherTrial = (series: string) => {
       const isWrittenByQuorate = isOwnSeries(series);
       return isWrittenByQuorate && getSeriesOwner(series) !== this.clients.parts.id;
     };
-    return new Map([...value].filter(([series]) => isOfOtherTrial(series)));
+    return new Map([...allRows].filter(([series]) => isOfOtherTrial(series)));
   }
 
   /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */

@@ -41,10 +41,10 @@ export interface DrillInstruments {
 
 /**
  * Measures a drill: what the test clients and the lab's observers see around one fault. `DrillRun` calls the methods in
- * this order: `establishBaseline`, `injectFault`, `measure`, `readBack`, `close`.
- * The *writer* (or canary) is the test client that follows the leader. A *lap* is an event on the drill's timeline,
- * such as a new leader. The outcome is `recovered` if writes failed and work again, `uninterrupted` if none failed, and
- * `limit` if the lab did not settle in time.
+ * this order: `establishBaseline`, `injectFault`, `measure`, `readBack`, `close`. The *writer* (or canary) is the test
+ * client that follows the leader. A *lap* is an event on the drill's timeline, such as a new leader. The outcome is
+ * `recovered` if writes failed and work again, `uninterrupted` if none failed, and `limit` if the lab did not settle in
+ * time.
  */
 export class DrillMeasurement {
   /** The reason why the clients' rows could not be removed, or null. */
@@ -75,9 +75,13 @@ export class DrillMeasurement {
   }
 
   /**
-   * Returns the drill as measured so far. `way` is how clients reach the servers, `led` whether the target was the
-   * leader, `path` the pings between workloads, `left` a failed cleanup, and `restored` whether the node was brought
-   * back.
+   * Returns the drill as measured so far. The less obvious fields are:
+   * - `way`: how clients reach the servers.
+   * - `target`: the node or role that the user gave (`asked`), its node, and whether that node was the leader (`led`).
+   * - `canary`: the node that writes (`from`), the interval between writes (`every`), and the writes (`ticks`).
+   * - `path`: the pings between workloads.
+   * - `left`: the message about a failed cleanup.
+   * - `restored`: whether the node was brought back.
    */
   view(): DrillView {
     const { lab, recipe, way, database, target, wasLeader, from, parameters, remedy } = this.subject;
@@ -164,8 +168,8 @@ export class DrillMeasurement {
   }
 
   /**
-   * Call it after each command of the promotion. It writes immediately, because that command may have made writes work
-   * again.
+   * Call it after each command of the promotion. Unless a write has succeeded since the fault, it writes immediately,
+   * because that command may have made writes work again.
    */
   commandEnded(): void {
     const justAfterFaultAt = (this.#faultAt ?? 0) + 1;
@@ -187,14 +191,14 @@ export class DrillMeasurement {
       faultAt + timeoutSeconds * 1000 - Date.now(),
       () => {
         const now = Date.now();
-        const working = areWritesWorking(history, faultAt, now);
+        const doWritesWork = areWritesWorking(history, faultAt, now);
         const instabilityReason = describeUnsettled();
-        task.note(formatDrillProgress(now - faultAt, working, instabilityReason));
+        task.note(formatDrillProgress(now - faultAt, doWritesWork, instabilityReason));
         // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
         const isCalm =
           now - faultAt >= timeoutsMs.calm &&
           history.pendingWrites.every(({ sentAt }) => now - sentAt < steadyWritesMs);
-        return working && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
+        return doWritesWork && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
       },
     );
     if (hasSettledInTime) this.#outcome = wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted';

@@ -11,9 +11,12 @@ import { WritingSession } from './writing-session.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 
 /**
- * `push`: the interval between two views sent to subscribers. `cleanup`: the interval between two attempts to remove
- * leftover rows. `store`: the interval at which the counts are stored. `lateWrites`: how long a write can still arrive
- * after the end, which is TCP's longest retransmission timeout.
+ * Intervals and timeouts.
+ * - `push`: the interval between two views sent to subscribers.
+ * - `cleanup`: the interval between two attempts to remove leftover rows.
+ * - `store`: the interval at which the counts are stored.
+ * - `lateWrites`: how long a write can still arrive after a session has ended, which is TCP's longest retransmission
+ *   timeout.
  */
 const durationsMs = { push: 450, cleanup: 10_000, store: 15_000, lateWrites: 120_000 } as const;
 
@@ -31,12 +34,12 @@ interface LabEntry {
 
 /**
  * The service behind Keep writing, the switch that makes clients write continuously in a lab and counts failed and lost
- * writes. A *session* lasts from switching it on until it ends, even without an open window. The service runs at most
- * one session for each lab, and stores its counts.
+ * writes. A *session* begins when the switch is turned on, and continues even without an open window. The service runs
+ * at most one session for each lab, and stores its counts.
  *
  * A session removes its own test rows at its end. Two background tasks remove what it misses. The *cleanup* removes
- * rows that a session failed to remove, and `coordinator.open` holds the records of such sessions. The *late removal*
- * removes writes that are committed after the session has ended.
+ * rows that a session failed to remove. It finds them through `coordinator.open`, the records of sessions that are
+ * running or have left rows. The *late removal* removes writes that are committed after the session has ended.
  */
 export class KeepWritingService {
   readonly #labs = new Map<string, LabEntry>();
@@ -84,7 +87,7 @@ export class KeepWritingService {
     });
   }
 
-  /** Stops Keep writing. Resolves when its rows are removed, or the view says why they are not. */
+  /** Stops Keep writing. Resolves when the session has ended. If its rows could not be removed, the view says why. */
   stop(name: string): Promise<void> {
     const entry = this.#getEntry(name);
     return this.#enqueue(entry, async () => {
@@ -179,7 +182,8 @@ export class KeepWritingService {
       const retry = () => {
         if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.cleanup, name, entry);
       };
-      // After a failure the record stays, for the next attempt and for `quorate finish`, which reports it.
+      // After a failure the session's record stays in `coordinator.open`, so that the next attempt finds it, and
+      // `quorate finish` reports the rows.
       this.#enqueue(entry, () => this.#cleanUp(name, entry)).then((isClean) => {
         if (!isClean) retry();
       }, retry);
@@ -199,9 +203,9 @@ export class KeepWritingService {
 
   /** Runs `work` after the lab's earlier operations, whether those have succeeded or failed. */
   #enqueue<T>(entry: LabEntry, work: () => Promise<T>): Promise<T> {
-    const done = entry.queue.then(work, work);
-    entry.queue = done;
-    return done;
+    const result = entry.queue.then(work, work);
+    entry.queue = result;
+    return result;
   }
 
   #publishView(entry: LabEntry, view: WritingView | null): void {

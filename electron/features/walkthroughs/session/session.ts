@@ -23,8 +23,8 @@ export interface SessionStart {
   readonly walkthrough: Walkthrough;
   readonly shipped: boolean;
   /**
-   * The conditions whose commands the user has confirmed. Null if none needs confirmation, because the file is shipped
-   * with Quorate.
+   * The conditions of checks that run a command, and that the user has allowed to run. Null if none needs confirmation,
+   * because the file is shipped with Quorate.
    */
   readonly confirmed: readonly string[] | null;
   /** The stored progress to resume, or null to start at the first step. */
@@ -64,6 +64,8 @@ export class WalkthroughSession {
   ) {
     const { progress, walkthrough, lab } = start;
     const { client } = deps;
+    // In the stored progress, `found` has the resolved `find` variables, `reached` the target of the last jump, and
+    // `step` and `at` the id and index of the current step.
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
     const getPosition = () => ({ steps: this.walkthrough.steps, stepIndex: this.#stepIndex });
     this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommand());
@@ -165,7 +167,7 @@ export class WalkthroughSession {
     this.#switchTo(this.#stepIndex, { hasEnded: true });
   }
 
-  /** Moves to a step or to the final page. The step that is left counts as done if it is complete. */
+  /** Moves to a step or to the final page. The step that the learner leaves counts as done if it is complete. */
   #switchTo(index: number, { hasEnded }: { readonly hasEnded: boolean }): void {
     const leavesStep = hasEnded || index !== this.#stepIndex;
     if (leavesStep && this.#isComplete()) this.#doneStepIds.add(this.step.id);
@@ -219,8 +221,8 @@ export class WalkthroughSession {
   }
 
   /**
-   * Switches to the new version after the file has changed.
-   * @param walkthrough null if the file has validation errors, which keeps the old version
+   * Switches to the new version of the walkthrough after its file has changed.
+   * @param walkthrough null if the file has validation errors. The session then keeps the old version.
    */
   replace(walkthrough: Walkthrough | null, problems: readonly ValidationProblem[]): void {
     this.#problems = problems;
@@ -240,7 +242,10 @@ export class WalkthroughSession {
     this.#stopChecks();
   }
 
-  /** Starts evaluating the checks of the current step, instead of those of the previous one. */
+  /**
+   * Starts evaluating the checks of the current step, instead of those of the previous one. If the step has unresolved
+   * `find` variables, it resolves them first.
+   */
   #startChecks(): void {
     this.#stopChecks();
     if (!this.isWatched || this.#hasEnded) return;
@@ -248,7 +253,10 @@ export class WalkthroughSession {
     else this.#checks.start(this.step);
   }
 
-  /** Handles a change of a command's state. A failure to solve the step is obsolete once everything is done. */
+  /**
+   * Handles a change of a command's state. Once the step is complete and all its commands are done, the error of a
+   * failed attempt to solve it is cleared.
+   */
   #onCommand(): void {
     const { current, states } = this.commands;
     if (this.#isComplete() && current.every((command) => states.isDone(command))) this.#work.forgetError('solve');
@@ -266,8 +274,8 @@ export class WalkthroughSession {
   }
 
   /**
-   * Resolves the step's `find` variables in the background. It does nothing while the lab is being deployed or
-   * restored, because other nodes may have those roles afterwards.
+   * Resolves the step's `find` variables in the background. It does nothing during an operation such as a deploy or
+   * restore, after which another node may be the leader, for example.
    */
   #findNodes(): void {
     if (this.isWorking) return;
@@ -313,7 +321,7 @@ export class WalkthroughSession {
 
   #saveProgress(): void {
     const progress = {
-      // A finished walkthrough is detached from its lab, so that the next start gets a new one.
+      // A finished walkthrough is detached from its lab, so that the next start gets a new lab.
       lab: this.#hasEnded ? null : this.start.lab,
       found: this.nodes.resolvedNodes,
       step: this.step.id,

@@ -19,8 +19,8 @@ import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
  * The intervals and timeouts for polling a dqlite server.
  * - `leader`, `servers`: the intervals between two requests for the leader and for the list of servers.
  * - `first`: the timeout for the first response, which is long enough for a busy machine.
- * - `late`: after this time without a response, the server counts as unresponsive. With `leader` and `grace`, it
- *   detects a hang in less than 2 s.
+ * - `late`: after this time without a response, the server counts as unresponsive. `leader`, `late` and `grace` add up
+ *   to less than 2 s, the time in which a hang is detected.
  * - `grace`: an extra wait after `late`, because if this process was busy, the response may have arrived without being
  *   read.
  * - `broken`: after this time without a response, the connection is closed.
@@ -65,8 +65,8 @@ export class DqliteSource {
   #isLate = false;
   #serversRequestedAt: Millis = 0;
   /**
-   * The latest list of servers, held back until the response about the leader follows. A status with the list alone
-   * would mean that there is no leader.
+   * The latest list of servers, held back until the response about the leader follows. Reporting the list alone would
+   * wrongly say that there is no leader.
    */
   #heldBackServers: readonly RaftNode[] | null = null;
   /** The number of the current connection attempt. The results of earlier ones are ignored. */
@@ -134,8 +134,8 @@ export class DqliteSource {
         }
         httpHeader += bytes.toString('latin1');
         if (!httpHeader.includes('\r\n\r\n')) return;
-        // If the server certificate is refused, retry with the cluster certificate. LXD 5.0 accepts it after a restart
-        // with an empty trust store, and such a cluster works.
+        // If the server certificate is refused, retry with the cluster certificate. After a restart with an empty trust
+        // store, LXD 5.0 accepts the cluster certificate, and the cluster still works.
         if (httpHeader.startsWith('HTTP/1.1 403 ') && credential === 'server') {
           this.#disconnect();
           void this.#open(address, 'cluster');
@@ -170,7 +170,8 @@ export class DqliteSource {
   }
 
   /**
-   * Starts the timeout for a response. A missing first response causes a reconnect; a later one only counts as late.
+   * Starts the timeout for a response. If it expires before anything has been reported, the source reconnects. After
+   * that, the response only counts as late.
    */
   #startResponseTimeout(): void {
     this.#stopTimer();
@@ -215,10 +216,10 @@ export class DqliteSource {
         this.#isLate = false;
         // Request the servers with the next poll, because they often change together with the leader.
         if (this.#status?.leader !== response.leader) this.#serversRequestedAt = 0;
-        const steady = response.leader !== null && response.leader === this.#status?.leader;
+        const isSameLeader = response.leader !== null && response.leader === this.#status?.leader;
         this.#report({
           leader: response.leader,
-          hasStableLeader: steady,
+          hasStableLeader: isSameLeader,
           servers: this.#heldBackServers ?? this.#status?.servers ?? null,
         });
         this.#heldBackServers = null;

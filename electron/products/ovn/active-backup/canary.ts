@@ -49,8 +49,8 @@ const readDigest = async (operator: Operator, node: string): Promise<string> =>
  * Tells drills how to write to, kill and fail over the Northbound of the active-backup recipe. The test client knows
  * all servers, and backups refuse its writes. Nothing fails over automatically, so a drill runs the commands that an
  * administrator would run: `promote` makes a backup (the successor) active, and `rejoin` later makes the lost node its
- * backup. The source of a backup is the server from which it replicates.
- * `byHand` names the actions with which an experiment does the same.
+ * backup. The source of a backup is the server from which it replicates. `byHand` names the actions with which an
+ * experiment promotes and rejoins. Its `replaceCopies` lists the actions that erase a replica, which the guard checks.
  */
 export const activeBackupCanary: CanarySpec = {
   database: 'nb',
@@ -60,8 +60,8 @@ export const activeBackupCanary: CanarySpec = {
   startServer: startWithSavedOptions,
   byHand: {
     promoteActionId: 'promote',
-    // A node that is still active (`leads`) has split the database. `mend` repairs that, and the survivor's rows win. A
-    // backup only has to change its source.
+    // A node that is still active (`leads`) has split the database. The action `mend` repairs that, and the survivor's
+    // rows win. A backup only has to change its source, with the action `repoint`.
     chooseFollowAction: (node, survivor, leads) =>
       leads ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replaceCopies: ['mend', 'demote'],
@@ -112,17 +112,17 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
  */
 function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
   const successorServer = getActiveBackupNode(drill, successor);
-  const active = predictActiveNodes(drill, drill.view, promotedDatabases, successorServer);
-  const northd = active?.nb.node === successor ? active : null;
+  const activeNodes = predictActiveNodes(drill, drill.view, promotedDatabases, successorServer);
+  const northdServers = activeNodes?.nb.node === successor ? activeNodes : null;
   const buildSaveRoles = (node: string, source: ActiveBackupNode | null) => {
-    const changed = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
+    const newSources = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
     return saveRoles(
       node,
-      { ...getCurrentSources(drill, drill.view, node), ...changed },
-      source === null ? northd : null,
+      { ...getCurrentSources(drill, drill.view, node), ...newSources },
+      source === null ? northdServers : null,
     );
   };
-  return { successorServer, northd, buildSaveRoles };
+  return { successorServer, northd: northdServers, buildSaveRoles };
 }
 
 /**
@@ -134,7 +134,11 @@ function buildPromotionCommands(
   { successor, promotedDatabases }: Promotion,
 ): readonly NodeCommand[] {
   const { view, nodes, target: lostNode, fault } = drill;
-  const { successorServer, northd, buildSaveRoles } = describeStateAfterPromotion(drill, {
+  const {
+    successorServer,
+    northd: northdServers,
+    buildSaveRoles,
+  } = describeStateAfterPromotion(drill, {
     successor,
     promotedDatabases,
   });
@@ -146,7 +150,7 @@ function buildPromotionCommands(
     ...others.flatMap((node) =>
       promotedDatabases.flatMap((database) => buildRepointCommands(view, node, database, successorServer)),
     ),
-    ...(northd === null ? [] : [...stopOldNorthd, startNorthd(successor, northd.nb, northd.sb)]),
+    ...(northdServers === null ? [] : [...stopOldNorthd, startNorthd(successor, northdServers.nb, northdServers.sb)]),
     buildSaveRoles(successor, null),
     ...others.map((node) => buildSaveRoles(node, successorServer)),
     // If only the server process was killed, its node still runs, so the role for the server's next start can be saved
@@ -156,8 +160,8 @@ function buildPromotionCommands(
 }
 
 /**
- * Returns the commands that make the lost node a backup of the promoted databases. If the promotion was interrupted,
- * they are followed by the commands that it left out on the successor.
+ * Returns the commands that make the lost node a backup of the databases that were promoted. If the promotion was
+ * interrupted, the list ends with the successor's commands that have not run yet.
  * @param executed the commands that the drill has already run
  */
 function buildRejoinCommands(
@@ -166,29 +170,33 @@ function buildRejoinCommands(
   executed: readonly NodeCommand[],
 ): readonly NodeCommand[] {
   const { target: lostNode, fault } = drill;
-  const done = new Set(executed.map((command) => JSON.stringify(command)));
-  const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
+  const executedKeys = new Set(executed.map((command) => JSON.stringify(command)));
+  const isDone = (command: NodeCommand) => executedKeys.has(JSON.stringify(command));
   const alreadyPromoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
-  const { successorServer, northd, buildSaveRoles } = describeStateAfterPromotion(drill, {
+  const {
+    successorServer,
+    northd: northdServers,
+    buildSaveRoles,
+  } = describeStateAfterPromotion(drill, {
     successor,
     promotedDatabases: alreadyPromoted,
   });
-  // If the lost node's options were already changed, its server has started as a backup, and nothing remains to be
-  // done.
+  // Nothing remains to be done if no database was promoted, or if only the server was killed and its new role was
+  // saved, so that it has started as a backup.
   if (alreadyPromoted.length === 0 || (fault === 'process' && isDone(buildSaveRoles(lostNode, successorServer))))
     return [];
-  const northdPidFiles = northd === null ? [] : [northdPid];
+  const northdPidFiles = northdServers === null ? [] : [northdPid];
   const successorCommands = [
-    ...(northd === null ? [] : [startNorthd(successor, northd.nb, northd.sb)]),
+    ...(northdServers === null ? [] : [startNorthd(successor, northdServers.nb, northdServers.sb)]),
     buildSaveRoles(successor, null),
   ];
   return [
-    // Unless only its server was killed, the node is still starting, so wait for its servers and northd. northd can
-    // only be stopped once it runs.
+    // Unless only its server was killed, the lost node is still starting, so wait for its servers. Also wait for its
+    // northd if that has to be stopped, which only works once it runs.
     ...(fault === 'process'
       ? []
       : [on(lostNode, 'wait-for', ...alreadyPromoted.map(getControlSocket), ...northdPidFiles)]),
-    ...(northd === null ? [] : [stopNorthd(lostNode)]),
+    ...(northdServers === null ? [] : [stopNorthd(lostNode)]),
     ...alreadyPromoted.flatMap((database) => followSource(drill.view, lostNode, database, successorServer)),
     buildSaveRoles(lostNode, successorServer),
     ...successorCommands.filter((command) => !isDone(command)),

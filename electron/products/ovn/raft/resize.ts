@@ -39,25 +39,26 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
   const { transport, demo } = readOvnRaftSettings(request);
   const view = requireView(lab);
   const labNode = getNodeAddresses(node, subnets);
-  const others = listRunningNodes(lab, subnets).filter((other) => other.node !== node);
+  const otherNodes = listRunningNodes(lab, subnets).filter((other) => other.node !== node);
   const existingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const isServer = hasRaftServers(request, node);
   const allServers = isServer ? [...existingServers, labNode] : existingServers;
   // The other nodes only need the new node's address if it has servers.
-  const nodesToUpdate = isServer ? others : [];
-  const withAuthority = false;
+  const nodesToUpdate = isServer ? otherNodes : [];
+  const createsCertificateAuthority = false;
   // The existing node that runs the commands on behalf of the cluster: the Northbound leader, if there is one.
-  const peer = (others.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirst(others)).node;
+  const peer = (otherNodes.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirst(otherNodes)).node;
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  // A rollback normally stops the new servers, so that they cannot join late. If the other servers have no majority
-  // without the new ones, the new servers keep running, because their vote is needed to commit their own removal.
+  // A rollback normally stops the new node's servers, so that they cannot join late. If the existing servers alone are
+  // no majority of the enlarged cluster, the new servers keep running, because their votes are needed to commit their
+  // own removal.
   const needsNewNodesVote = view.databases.map(getQuorum).some(({ voting, members }) => {
     const countOthers = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
     return countOthers(voting) < getMajority(countOthers(members) + 1);
   });
   return [
     nodesStep(request, [labNode], ovnNode(request, image)),
-    ...(transport === 'ssl' ? certificateSteps([labNode], withAuthority) : []),
+    ...(transport === 'ssl' ? certificateSteps([labNode], createsCertificateAuthority) : []),
     commandsStep(
       `join:${node}`,
       `Join ${node}`,
@@ -110,13 +111,13 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
       fix: 'Remove another node.',
     });
   }
-  const labNodes = listRunningNodes(lab, subnets);
-  const others = labNodes.filter((other) => other.node !== node);
+  const runningNodes = listRunningNodes(lab, subnets);
+  const otherNodes = runningNodes.filter((other) => other.node !== node);
   const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
-  const isRunning = labNodes.some((other) => other.node === node);
+  const isRunning = runningNodes.some((other) => other.node === node);
   const leavesByItself = !force && isRunning;
   // The remaining node that runs the commands on behalf of the cluster: the Northbound leader, if possible.
-  const peer = others.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirst(others).node;
+  const peer = otherNodes.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirst(otherNodes).node;
   const removeStep: Step = {
     kind: 'remove-nodes',
     id: `remove:${node}`,
@@ -126,18 +127,18 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   };
   if (!hasRaftServers(request, node)) {
     // ovn-controller is stopped first, because it would create the chassis again.
-    const stop = isRunning ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
+    const stopCommands = isRunning ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
     return [
       commandsStep(
         `forget:${node}`,
         `Delete the chassis of ${node}`,
-        [[...stop, ...buildChassisCleanupCommands(peer, node, demo)]],
+        [[...stopCommands, ...buildChassisCleanupCommands(peer, node, demo)]],
         {
           isTemporaryRefusal: hasNoLeader,
         },
       ),
       removeStep,
-      removedStep(filterServerNodes(request, others), node),
+      removedStep(filterServerNodes(request, otherNodes), node),
     ];
   }
   return [
@@ -147,7 +148,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
       [
-        ...others
+        ...otherNodes
           .filter((other) => other.node !== peer)
           .map((other) => updateAddresses(other, remainingServers, transport)),
         [
@@ -158,13 +159,14 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
       { timeout: 30_000, isTemporaryRefusal: hasNoLeader },
     ),
     removeStep,
-    removedStep(filterServerNodes(request, others), node),
+    removedStep(filterServerNodes(request, otherNodes), node),
   ];
 }
 
 /**
  * Returns a step in which a node leaves both databases. A database may still list an `old` server of this node, which
- * the present server has replaced. An old server cannot leave by itself, so `peer` kicks it.
+ * the present server has replaced. An old server cannot leave by itself, so `peer` kicks it. A database that lists only
+ * old servers of the node has none that could leave.
  */
 function leaveStep(peer: string, node: string, view: LabView): Step {
   const joinedDatabases = raftDatabases.filter((database) => {
@@ -270,8 +272,8 @@ export function buildChassisCleanupCommands(peer: string, node: string, demo: bo
  * Returns a step that waits until no database lists `node`. Its `script` shows the user an equivalent wait on the other
  * servers.
  */
-function removedStep(others: readonly OvnNodeAddresses[], node: string): Step {
-  const names = others.map((other) => other.node);
+function removedStep(otherNodes: readonly OvnNodeAddresses[], node: string): Step {
+  const names = otherNodes.map((other) => other.node);
   return {
     kind: 'wait',
     id: `without:${node}`,

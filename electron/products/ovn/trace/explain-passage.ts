@@ -42,25 +42,29 @@ export function explainPassage(
         : explainAclFlow(network, ingress.owner.acls, flow);
     return ruleFinding ?? explainBalancerFlow(network, ingress.owner.loadBalancers, flow) ?? [];
   });
-  const matched = [...new Set(findings.flatMap(({ id }) => id ?? []))];
+  const matchedRowIds = [...new Set(findings.flatMap(({ id }) => id ?? []))];
   const lastFlow = passage.flows.at(-1);
   if (outPort === null) {
     const droppingFinding = findings.findLast(({ drops }) => drops === true);
     return {
       text: droppingFinding?.text ?? describeDrop(lastFlow),
       stage: droppingFinding?.stage ?? lastFlow?.stage ?? null,
-      matched,
+      matched: matchedRowIds,
     };
   }
   const passingFindings = findings.filter(({ drops }) => drops !== true);
   if (passingFindings.length === 0) {
-    const lookup = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
-    return { text: `Forwards to ${getPortTitle(outPort)}`, stage: lookup?.stage ?? null, matched };
+    const macLookupFlow = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
+    return {
+      text: `Forwards to ${getPortTitle(outPort)}`,
+      stage: macLookupFlow?.stage ?? null,
+      matched: matchedRowIds,
+    };
   }
   return {
     text: [...new Set(passingFindings.map(({ text }) => text))].join('. '),
     stage: passingFindings.at(-1)?.stage ?? null,
-    matched,
+    matched: matchedRowIds,
   };
 }
 
@@ -87,7 +91,7 @@ export const formatAclTitle = ({ name, priority, match }: Acl): string =>
   `ACL ${name === '' ? `${priority} (${match})` : name}`;
 
 /**
- * Finds the ACL behind a flow. The priority of an ACL's flow is its own plus 1000 (ovn-northd(8), "Ingress Table:
+ * Finds the ACL behind a flow. The flow's priority is the ACL's priority plus 1000 (ovn-northd(8), "Ingress Table:
  * from-lport ACL evaluation").
  */
 function explainAclFlow(
@@ -124,7 +128,7 @@ function explainRouterFlow(
   // First case, a route. Its flow matches e.g. `ip4.dst == 10.0.0.0/24`, and sets `outport = "lrp0";`.
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
   if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
-    // A route's prefix without a length is a single address.
+    // A route's prefix without a length stands for a single address.
     const isMatchedPrefix = (one: string) =>
       (getSubnet(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === getSubnet(prefix);
     const route = router.routes.find((one) => isMatchedPrefix(one.prefix));

@@ -29,12 +29,11 @@ const joinParts = (...parts: string[]) => parts.filter(Boolean).join(', ');
 
 /**
  * Draws a box of the Network view (a switch or router) as SVG shapes: its frame, its header and its rows. When the
- * picture is zoomed out far, the box has only its frame and name.
- * A row is either a port, or a summary without an id (of the rules, or of hidden ports). The header and each port row
- * are targets, which the user can select. A hop is a numbered step of the traced packet at the box or at one of its
- * rows.
- * @param scale the factor for texts and lines, which keep their size on the screen when the picture is zoomed out.
- *   Infinity omits texts.
+ * picture is zoomed out far, the box has only its frame and name. A row is either a port, or a summary without an id
+ * (of the rules, or of hidden ports). The header and each port row are targets, which the user can select. A hop is a
+ * numbered step of the traced packet at the box or at one of its rows.
+ * @param scale the factor by which texts and lines are enlarged, so that they keep their size on the screen when the
+ *   picture is zoomed out. Infinity omits texts.
  */
 export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: number): DiagramFigure {
   const hasRows = scale <= maxRowScale;
@@ -43,10 +42,10 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
   const head = hasRows ? { ...bounds, height: boxMeasures.head[box.kind] } : bounds;
   const rows = hasRows ? drawRows(box, bounds, scale) : [];
   const detail = getDetail(box);
-  const name = joinParts(`${words.box[box.kind]} ${box.name}`, detail.text);
+  const accessibleName = joinParts(`${words.box[box.kind]} ${box.name}`, detail.text);
   const divider = { d: `M${bounds.x} ${head.y + head.height}h${bounds.width}`, stroke: toPaint('line') };
   const drawHead = box.kind === 'router' ? drawRouterHead : drawSwitchHead;
-  const shapes = hasRows ? drawHead({ ...box, detail }, head, scale) : drawNameOnly(box, bounds, scale);
+  const headShapes = hasRows ? drawHead({ ...box, detail }, head, scale) : drawNameOnly(box, bounds, scale);
   // Only port rows have a `key` and become targets. Summary rows are plain shapes.
   return {
     outline,
@@ -55,7 +54,10 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
       ...(rows.length === 0 ? [] : [{ tag: 'path', attributes: divider } as const]),
       ...rows.flatMap((row) => ('key' in row ? [] : row.shapes)),
     ],
-    targets: [{ key: box.id, ids: [box.id], name, bounds: head, shapes }, ...rows.filter((row) => 'key' in row)],
+    targets: [
+      { key: box.id, ids: [box.id], name: accessibleName, bounds: head, shapes: headShapes },
+      ...rows.filter((row) => 'key' in row),
+    ],
   };
 }
 
@@ -73,7 +75,7 @@ function getDetail({ hop, detail }: DiagramBox): NetworkObjectStatus {
 /**
  * Draws a box's frame. If its rows are not drawn, the frame's colour shows their faults, trace hops and search matches.
  */
-function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number): SvgShape {
+function drawFrame(box: DiagramBox, outline: string, hasRows: boolean, scale: number): SvgShape {
   const undrawnParts = hasRows ? [] : [box, ...box.rows];
   const isPassed = undrawnParts.some(({ hop }) => hop?.state === 'passed');
   const hasFault =
@@ -88,7 +90,7 @@ function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number):
   else if (isHighlighted) [fill, stroke] = ['accent-soft', 'accent'];
   return {
     tag: 'path',
-    attributes: { d, fill: toPaint(fill), stroke: toPaint(stroke), 'stroke-width': Math.min(scale, 8) },
+    attributes: { d: outline, fill: toPaint(fill), stroke: toPaint(stroke), 'stroke-width': Math.min(scale, 8) },
   };
 }
 
@@ -216,15 +218,15 @@ function drawRows(
   const namesWidth = getColumnWidth(({ name }) => name, boldFont);
   const rowTextWidth = rightEdge - columns.text;
   const usualStatusWidth = rowTextWidth * 0.55;
-  // A status may use its usual share of the row, and also any width that short names leave unused. Shortening a status
-  // such as `node-2 down` would cut out the node's number.
+  // A status may use its usual share of the row, and also any width that short names leave unused. The extra width
+  // matters because a status is shortened in the middle, where `node-2 down` has the node's number.
   const maxStatusWidth = Math.max(usualStatusWidth, rowTextWidth - namesWidth - gap);
   const getStatusText = ({ id, status }: DiagramRow) =>
     truncateMiddle(status.text, plainFont, id === null ? usualStatusWidth : maxStatusWidth);
   const widthLeftOfStatus = rowTextWidth - getColumnWidth(getStatusText, plainFont) - gap;
   const addressesWidth = getColumnWidth(({ address }) => address, monoFont);
   const hasAddresses = addressesWidth > 0 && (scale === 1 || namesWidth + gap + addressesWidth <= widthLeftOfStatus);
-  // Names yield to addresses, but only down to a third of the width that the two share.
+  // Names are shortened to make space for addresses, but keep up to a third of the width that the two columns share.
   const maxNameWidth = hasAddresses
     ? Math.min(namesWidth, Math.max(widthLeftOfStatus - gap - addressesWidth, widthLeftOfStatus / 3))
     : widthLeftOfStatus;

@@ -86,7 +86,9 @@ export function checkStepsAgainstLab(
     // `follower` may appear several times, because each mention resolves to another node.
     const isFollower = (selector: string) =>
       findRole(selector, databases) === 'follower' && !aliases.includes(selector);
-    const duplicate = step.nodes.find((selector, at) => !isFollower(selector) && step.nodes.indexOf(selector) !== at);
+    const duplicate = step.nodes.find(
+      (selector, index) => !isFollower(selector) && step.nodes.indexOf(selector) !== index,
+    );
     if (duplicate !== undefined) report('nodes', `${duplicate} is named twice.`);
     if (step.as !== undefined && nodeNames.includes(step.as)) report('as', `"${step.as}" is the name of a node.`);
     if (step.kind === 'node' && step.action === 'pause' && unsupportedReasons.pause !== null)
@@ -136,9 +138,9 @@ function checkPartitionShape(
   report: ReportError,
 ): void {
   const nodeNames = view.nodes.map(({ name }) => name);
-  const unassigned = nodeNames.filter((name) => !step.nodes.includes(name));
+  const unusedNodes = nodeNames.filter((name) => !step.nodes.includes(name));
   const nodes = step.nodes.map((selector) =>
-    nodeNames.includes(selector) ? selector : (unassigned.shift() ?? selector),
+    nodeNames.includes(selector) ? selector : (unusedNodes.shift() ?? selector),
   );
   try {
     planPartition({ ...view, databases: [] }, toStepPartition({ ...step, nodes }));
@@ -155,7 +157,8 @@ function checkDisk(
   report: ReportError,
 ): void {
   const errors = new ErrorCollector();
-  // `of` runs a check, and collects what it throws. Its second argument is a fallback result, which is unused here.
+  // `attempt` runs a check, and collects what it throws. Its second argument is a fallback result, which is unused
+  // here.
   errors.attempt(() => requireFaultableDisk(recipe, request, fault), undefined);
   for (const { message, fix } of errors.all) report('step', message, fix);
   if (fault.is === 'wipe' && !recipe.info.canResize)
@@ -169,12 +172,12 @@ function checkDisk(
 function checkAction(step: ActionStep, { recipe, request, force }: StepValidationContext, report: ReportError): void {
   const errors = new ErrorCollector();
   const actionInput = { action: step.action, node: step.nodes[0], settings: step.settings };
-  // The step's nodes were checked already, so the action accepts them whether they are names, roles or aliases.
-  const nodes = [...step.nodes, 'leader', 'follower'];
+  // The step's nodes were checked already, so they are passed as valid nodes, whether they are names, roles or aliases.
+  const validNodes = [...step.nodes, 'leader', 'follower'];
   errors.attempt(() => {
     // The key of the step under which an error in each part of the input is reported.
     const fields = { action: 'do', node: 'nodes', settings: 'with' };
-    const { info, settings } = readRequestedAction(recipe.info, nodes, actionInput, fields);
+    const { info, settings } = readRequestedAction(recipe.info, validNodes, actionInput, fields);
     const forceHint = 'Start the experiment with `--force` if you accept that.';
     // An experiment file can come from anybody, so it cannot give consent on the user's behalf.
     if (!force && settings[forceParameter.key] === true)

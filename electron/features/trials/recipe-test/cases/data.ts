@@ -16,9 +16,9 @@ import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 import { holdCases } from './hold.ts';
 
 /**
- * How long a follower stays stalled at most, by kind of database, so that a step which waits for the follower can end.
- * The stall is longer for a database with a primary. In a switchover, the primary waits for its followers, and only
- * loses writes once that wait times out. PostgreSQL's does after a minute (`wal_sender_timeout`).
+ * The longest time for which a follower stays stalled, by kind of database. The limit lets a step that waits for the
+ * follower finish. It is longer for a database with a primary: in a switchover, the primary waits for its followers,
+ * and only loses writes once that wait times out. In PostgreSQL, that takes a minute (`wal_sender_timeout`).
  */
 const maxStallMs = { majority: 20_000, primary: 90_000 } as const;
 
@@ -66,26 +66,28 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
 /** Runs an action while a follower is stalled. If the guard refuses it, runs it again on a healthy lab. */
 async function tryAction(context: FolderCaseContext, action: FileAction): Promise<void> {
   const { recipe, labFixture } = context;
-  const shape = getLabShape(recipe);
+  const labShape = getLabShape(recipe);
   const effect = getActionEffect(recipe, action);
   const buildChange = ({ lab }: CanaryClient, node: string): RiskyChange => {
-    const on = action.on === 'node' ? { node } : {};
+    const nodeField = action.on === 'node' ? { node } : {};
     return {
       what: `do ${action.id}${action.on === 'node' ? ` on ${node}` : ''}`,
       run: () =>
-        lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: action.id, settings: {}, ...on })),
-      // A declared loss is only excused if the action is not known to promote or replace a replica.
+        lab.perform((backend) =>
+          backend.call('lab.action', { lab: lab.name, action: action.id, settings: {}, ...nodeField }),
+        ),
+      // An action that declares a loss (`loses`) may lose writes, unless it is known to promote or replace a replica.
       mayLose: action.loses !== null && (effect === 'none' || effect === 'unknown'),
     };
   };
-  const stall = await stallFollower(context, shape);
+  const stall = await stallFollower(context, labShape);
   if (stall === null) return;
   const wasRefused = await tryChange(context, stall, buildChange(stall.client, stall.node));
-  // A change that has run leaves the lab unfit for the next case.
+  // A change that has run leaves the lab unfit for the next case, so the lab is discarded.
   if (!wasRefused) return labFixture.discard();
   // The guard refused, so the action's steps have not run. Repeat the action without a stall, to check that its steps
   // preserve the writes that arrive meanwhile.
-  const client = await prepareLabWithWrite(context, shape);
+  const client = await prepareLabWithWrite(context, labShape);
   const node = client.roles.pick('follower');
   const noStall = { client, node, written: [], isStalled: false };
   const wasRefusedAgain = await tryChange(context, noStall, buildChange(client, node));
@@ -135,7 +137,7 @@ interface StalledFollower {
   readonly client: CanaryClient;
   /** The stalled follower. */
   readonly node: string;
-  /** The writes that were acknowledged since it stalled. */
+  /** The numbers of the writes that were acknowledged since the stall began. */
   readonly written: readonly number[];
   readonly isStalled: boolean;
 }
@@ -146,8 +148,8 @@ interface StalledFollower {
  * @returns null if the engine does not support link faults
  * @throws LabError 'command/failed' if no write is acknowledged
  */
-async function stallFollower(context: FolderCaseContext, shape: LabShape): Promise<StalledFollower | null> {
-  const client = await prepareLabWithWrite(context, shape);
+async function stallFollower(context: FolderCaseContext, labShape: LabShape): Promise<StalledFollower | null> {
+  const client = await prepareLabWithWrite(context, labShape);
   const { lab, roles } = client;
   const node = roles.pick('follower');
   const others = lab.usableNodes.filter((one) => one !== node);
@@ -169,8 +171,8 @@ async function stallFollower(context: FolderCaseContext, shape: LabShape): Promi
     });
     return null;
   }
-  const n = await client.write(others);
-  if (n !== null) return { client, node, written: [n], isStalled: true };
+  const writeNumber = await client.write(others);
+  if (writeNumber !== null) return { client, node, written: [writeNumber], isStalled: true };
   throw new LabError('command/failed', `No write is acknowledged while ${node} is stalled.`, {
     detail: client.lastFailure.join('\n'),
   });
@@ -229,11 +231,13 @@ async function tryChange(
 /**
  * Describes the acknowledged writes that are lost, or returns null. In a split brain, a write counts as preserved if
  * any side has it.
+ * @param acknowledged the numbers of the writes
  */
 async function describeLostWrites(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
   const { state, leaders } = getTally(client.roles.database);
   if (state !== 'split') return client.describeUnlistedWrites(acknowledged);
-  let lost = 0;
-  for (const n of acknowledged) if ((await client.findNodesWithWrite(n, leaders)).length === 0) lost++;
-  return lost === 0 ? null : `it has lost ${lost} of ${acknowledged.length} acknowledged writes`;
+  let lostCount = 0;
+  for (const writeNumber of acknowledged)
+    if ((await client.findNodesWithWrite(writeNumber, leaders)).length === 0) lostCount++;
+  return lostCount === 0 ? null : `it has lost ${lostCount} of ${acknowledged.length} acknowledged writes`;
 }

@@ -15,12 +15,19 @@ import { listResourceWarnings } from './resource-warnings.ts';
 import type { PacemakerWarningFacts } from './warning-facts.ts';
 
 /**
- * How long each problem must persist before it is shown. A failover promotes, moves the address and notifies the others
- * step by step.
+ * How long each problem must persist before it is shown. The delays hide the states that a failover passes through, as
+ * it promotes a server, moves the address and notifies the other nodes.
+ * - `differ`: a server's role differs from what Pacemaker lists, or a backup replicates nothing.
+ * - `outsider`: a running node is not a member.
+ * - `silent`: Pacemaker is unresponsive.
+ * - `address`: no node has the virtual IP address.
  */
 const debounceMs = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
-/** Returns all warnings about a Pacemaker cluster. */
+/**
+ * Returns all warnings about a Pacemaker cluster.
+ * @param hasPersisted tells whether the problem with a given key has existed for a given time
+ */
 export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const resourceWarnings = listResourceWarnings(facts, hasPersisted);
   const warnings = [
@@ -47,8 +54,8 @@ function forecastWarnings(
   others: readonly WarningWithCommands[],
   hasPersisted: HasPersisted,
 ) {
-  const mon = chooseBestReport(reports)?.clusterView?.pacemaker;
-  if (mon == null || (!mon.quorate && mon.noQuorumPolicy !== 'ignore')) return [];
+  const pacemakerStatus = chooseBestReport(reports)?.clusterView?.pacemaker;
+  if (pacemakerStatus == null || (!pacemakerStatus.quorate && pacemakerStatus.noQuorumPolicy !== 'ignore')) return [];
   return listPacemakerFailoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, hasPersisted);
 }
 
@@ -60,18 +67,18 @@ function roleMismatchWarnings(
   { roles, reports, resource, placementInputs }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const reported = listReportedRoles(reports).filter((one) => one.resource === resource);
+  const reportedRoles = listReportedRoles(reports).filter((one) => one.resource === resource);
   const clone = placementInputs?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
-  return roles.flatMap(({ database, short, node, state, line }) => {
-    const role = reported.find((one) => one.node === node)?.role;
+  return roles.flatMap(({ database, short, node, state, line: statusLine }) => {
+    const role = reportedRoles.find((one) => one.node === node)?.role;
     if (role !== 'Promoted' && role !== 'Unpromoted') return [];
-    const expected = role === 'Promoted' ? 'active' : 'backup';
-    const isActiveOrReplicating = state === 'active' || line?.startsWith('replicating: ') === true;
-    if (state === expected && isActiveOrReplicating) return [];
+    const expectedState = role === 'Promoted' ? 'active' : 'backup';
+    const isActiveOrReplicating = state === 'active' || statusLine?.startsWith('replicating: ') === true;
+    if (state === expectedState && isActiveOrReplicating) return [];
     if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.differ)) return [];
     const problem =
-      state === expected
-        ? `replicates nothing, and Pacemaker does not notice. Its status is \`${line ?? state}\``
+      state === expectedState
+        ? `replicates nothing, and Pacemaker does not notice. Its status is \`${statusLine ?? state}\``
         : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${resource} there as ${role}`;
     return [
       {
@@ -79,8 +86,9 @@ function roleMismatchWarnings(
         message: `${short} on ${node} ${problem}.`,
         ...adviseCommand(`pcs resource restart ${clone} ${node}`),
         node,
-        // An empty `peers` list leaves the warning out while the node's link to the leader is cut, which explains it.
-        ...(state === expected ? { peers: [] } : {}),
+        // With an empty `peers` list, the warning is left out while the node's link to the leader is cut, because the
+        // cut explains why nothing is replicated.
+        ...(state === expectedState ? { peers: [] } : {}),
         database,
       },
     ];
@@ -89,8 +97,8 @@ function roleMismatchWarnings(
 
 /**
  * Warns if a server is active, but no node has the virtual IP address, the only address that clients know. `on` lists
- * the nodes on which Pacemaker believes the address to be. If there are any, a refresh helps. Otherwise the warnings
- * from the forecast give the cause.
+ * the nodes on which Pacemaker believes the address to be. If there are any, a refresh helps. Otherwise
+ * `forecastWarnings` gives the cause.
  */
 function missingAddressWarnings(
   { addresses, reports, databases }: PacemakerWarningFacts,
@@ -169,13 +177,12 @@ function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly W
 }
 
 /**
- * Warns about a split brain: nodes that are promoted at the same time, or have the same address. Each node's report
- * about itself is trusted.
+ * Warns about a split brain: nodes that are promoted at the same time, or have the same address. Only a node's report
+ * about itself counts.
  */
 function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
   const promotedNodesByResource = new Map<string, readonly string[]>();
   for (const { resource, role, node, reportedBy } of listReportedRoles(reports))
-    // `reportedBy` is the node that has reported the role.
     if (role === 'Promoted' && node === reportedBy)
       promotedNodesByResource.set(resource, [...(promotedNodesByResource.get(resource) ?? []), node]);
   const isOnline = (node: string) =>
@@ -210,9 +217,9 @@ function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFac
 }
 
 /**
- * Words the warning about two promoted nodes.
- * @param areBothOnline whether Pacemaker sees both nodes. Then its configuration allows two promoted nodes, and no
- *   partition is the cause
+ * Builds the message and fix of the warning about two promoted nodes.
+ * @param areBothOnline whether Pacemaker sees both nodes. If so, the cause is a configuration that allows two promoted
+ *   nodes, and not a partition
  */
 const describeTwoPromoted = (fact: string, areBothOnline: boolean) =>
   areBothOnline
