@@ -68,7 +68,8 @@
   const note = $derived.by(() => {
     if (isCancelling && isDataReplacingRun(run)) return words.run.cancellingRestore;
     if (isCancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
-    // The note of an ended run ignores `now`, so the clock is not read, and causes no more updates.
+    // The note of an ended run ignores `now`. So the clock is not read then, and its ticks no longer recompute the
+    // note.
     const now = run.endedAt === null ? tenthsClock.now : run.startedAt;
     return getRunNote(run, now, lastDurationMs);
   });
@@ -113,7 +114,7 @@
       await shell.attempt(shell.client.call('run.cancel', { runId: id }));
       if (cancellingRunId === id) cancellingRunId = null;
     } else if (agreed && run.state === 'failed' && !isDataReplacingRun(run)) {
-      // A failed run cannot be cancelled, but undoing it removes the same things.
+      // A failed run cannot be cancelled, but undoing it removes what a cancellation would remove.
       await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
     }
   }

@@ -48,11 +48,14 @@ export interface ExperimentPreview extends ExperimentCard {
   readonly steps: readonly string[];
   /** The sum of its waits, in ms. */
   readonly waits: number;
-  /** Null if its first step with an effect is no fault, or names a role that no node has now. */
+  /** Null if the schedule's first step with an effect is not a fault, or names a role that no node has now. */
   readonly firstFault: FirstFault | null;
-  /** Whether it can make one node's data replace another's. Only then does `force` matter. */
+  /** Whether the experiment can make one node's data replace another's. Only then does `force` matter. */
   readonly mayErase: boolean;
-  /** All validation errors of the file, including those that depend on the lab. It can only be started without any. */
+  /**
+   * All validation errors of the file, including those that depend on the lab. The experiment can only be started if
+   * there are none.
+   */
   readonly problems: readonly ValidationProblem[];
 }
 
@@ -68,20 +71,20 @@ export type WriteResult = (typeof writeResults)[number];
 
 const faultSpan = v.object({
   /**
-   * `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe,
-   * e.g. a promotion.
+   * `links`: a link fault or a partition. `node`: a node was killed, stopped, paused or disconnected. `action`: an
+   * action of the recipe, e.g. a promotion.
    */
   kind: v.picklist(['links', 'node', 'action']),
   /** E.g. `Isolate node-1`. */
   title: v.string(),
   nodes: list(v.string()),
   /**
-   * When its first command was started (`from`), and when its last one had returned (`inPlace`, null until then). It
-   * took effect in between.
+   * When the fault's first command was started (`from`), and when its last command returned (`inPlace`, null until
+   * then). The fault took effect in between.
    */
   from: v.number(),
   inPlace: nullableNumber,
-  /** When it was ended. Null while it lasts. */
+  /** When the fault was ended. Null while it is in effect. */
   to: nullableNumber,
 });
 export type FaultSpan = v.InferOutput<typeof faultSpan>;
@@ -90,7 +93,10 @@ const counts = {
   acknowledged: v.number(),
   refused: v.number(),
   unknown: v.number(),
-  /** Acknowledged, and missing at the end. Null until that was checked, or if it could not be. */
+  /**
+   * The number of writes that were acknowledged, but are missing at the end. Null until that has been checked, or if it
+   * could not be checked.
+   */
   lost: nullableNumber,
 };
 
@@ -103,7 +109,7 @@ const clientSummary = v.object({
   latency: v.nullable(v.object({ median: v.number(), p99: v.number(), max: v.number() })),
   /** The message of its last write that was not acknowledged. */
   why: v.nullable(v.string()),
-  /** Numbers of reads that were answered, and that were not. */
+  /** The number of reads that got a response. `failedReads` counts those that did not. */
   reads: v.number(),
   failedReads: v.number(),
   /**
@@ -119,6 +125,7 @@ const clientSummary = v.object({
 });
 export type ClientSummary = v.InferOutput<typeof clientSummary>;
 
+/** One write in the plot. `ms` is its time, and `took` is its duration. */
 const writePoint = v.object({
   node: v.string(),
   ms: v.number(),
@@ -138,8 +145,8 @@ const identityFields = {
   lab: v.string(),
   recipe: v.string(),
   /**
-   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any
-   * before.
+   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`. It also has the entry
+   * `bad links` if the lab had link faults before the experiment.
    */
   settings: list(v.string()),
   name: v.string(),
@@ -155,7 +162,7 @@ export const experimentView = v.object({
   database: v.string(),
   /** When the clients began to write, in milliseconds since 1970. Null before that. */
   at: nullableNumber,
-  /** How long they have written. */
+  /** How long the clients have been writing. */
   duration: v.number(),
   /** Null until the writes were checked. */
   verdict: v.nullable(verdict),
@@ -187,7 +194,7 @@ export const experimentView = v.object({
   points: list(writePoint),
   /** The stale reads, thinned out in the same way. */
   stale: list(v.object({ node: v.string(), ms: v.number(), age: v.number() })),
-  /** What could not be restored or removed, a sentence for each. */
+  /** What the experiment could not restore or remove, with one sentence for each item. */
   left: list(v.string()),
 });
 export type ExperimentView = v.InferOutput<typeof experimentView>;
@@ -197,8 +204,8 @@ const clientHistory = v.object({
   /** In the order of their numbers, which begin with 1. */
   writes: list(v.object({ n: v.number(), ms: v.number(), took: v.number(), result: v.picklist(writeResults) })),
   /**
-   * `has`: for each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the
-   * read failed.
+   * The client's reads. `has` maps the node of each writing client to the numbers of that client's writes which the
+   * read returned, as ranges `[first, last]`. It is null if the read failed.
    */
   reads: list(
     v.object({
@@ -224,7 +231,9 @@ export const storedExperiment = v.object({
   ...counts,
   staleReads: nullableNumber,
   maxAge: nullableNumber,
-  /** The sum of the gaps, and the longest one. */
+  /**
+   * The total length of the `gaps`, the periods without a surviving write. `longestGap` is the length of the longest.
+   */
   withoutWrites: v.number(),
   longestGap: v.number(),
   /** The median latency of the client with most acknowledged writes. */

@@ -47,8 +47,9 @@ export interface RecipeInfo {
   /** Actions for running labs, in the order of the menu. */
   readonly actions: readonly ActionInfo[];
   /**
-   * Title and description of the files that labs are deployed with, e.g. `Preseeds`. Missing if there are none.
-   * `none`: why a lab may have none. `where`: the setting that a lab needs to have files.
+   * Title and description of the files that labs are deployed with, e.g. `Preseeds`. Missing if the recipe has no such
+   * files. `none` is the text that explains why a particular lab has none. `where` is the setting that a lab needs in
+   * order to have files.
    */
   readonly documents?: {
     readonly title: string;
@@ -132,10 +133,11 @@ export interface ActionInfo {
   readonly on: 'lab' | 'node';
   /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
   readonly whichNode?: string;
-  /** Set if it can also be started without a node: what it does then, in a sentence. */
+  /** Set if the action can also be started without a node. It says in a sentence what the action does then. */
   readonly forAll?: string;
   /**
    * What the action repairs. `server`: it starts a stopped server. `old primary`: it makes an old primary a standby.
+   * `quorum`: it repairs a lost quorum.
    */
   readonly repairs?: 'server' | 'old primary' | 'quorum';
   /** Set for the action that promotes its node manually. */
@@ -154,8 +156,8 @@ export interface ActionInfo {
 /** What a promotion does with the other servers, for its forecast. */
 export interface PromotionBehaviour {
   /**
-   * The states in which the promotion demotes or kills an old primary, provided that both nodes are on the same side of
-   * any partition. Empty if Quorate does not know what the promotion's steps do.
+   * The states of an old primary in which the promotion demotes or kills it, provided that it is on the same side of
+   * any partition as the promoted node. Empty if Quorate does not know what the promotion's steps do.
    */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
   /** What else it does, in whole sentences. */

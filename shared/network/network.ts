@@ -37,17 +37,17 @@ export interface ChassisPlace {
 export interface LogicalSwitch {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The name that the switch has in Neutron or Kubernetes. */
   readonly alias?: string;
   /** From `other_config:subnet`, otherwise those of the router ports that it is connected to, e.g. `10.1.0.0/24`. */
   readonly subnets: readonly string[];
   readonly ports: readonly SwitchPort[];
   /**
-   * Ids of its own ACLs and of those of each port group with a port on it: OVN applies both to the whole switch.
-   * Highest priority first.
+   * The ids of the switch's own ACLs, and of the ACLs of each port group that has a port on the switch: OVN applies
+   * both kinds to the whole switch. Highest priority first.
    */
   readonly acls: readonly string[];
-  /** Ids, including those of its groups of load balancers. */
+  /** The ids of its load balancers, including those in its load balancer groups. */
   readonly loadBalancers: readonly string[];
 }
 
@@ -60,7 +60,7 @@ export type PortState = 'up' | 'down' | 'node-down' | 'unbound' | 'disabled' | '
 export interface SwitchPort {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The name that the port has in Neutron or Kubernetes. */
   readonly alias?: string;
   /** As in OVN: empty for the port of a workload, otherwise e.g. `router`, `localnet`. */
   readonly type: string;
@@ -86,7 +86,7 @@ export interface SwitchPort {
 export interface LogicalRouter {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The name that the router has in Neutron or Kubernetes. */
   readonly alias?: string;
   readonly enabled: boolean;
   /** Set for a gateway router, which exists on one chassis only (`options:chassis`). */
@@ -97,7 +97,7 @@ export interface LogicalRouter {
   /** Highest priority first. */
   readonly policies: readonly RouterPolicy[];
   readonly nat: readonly NatRule[];
-  /** Ids, including those of its groups of load balancers. */
+  /** The ids of its load balancers, including those in its load balancer groups. */
   readonly loadBalancers: readonly string[];
 }
 
@@ -112,13 +112,19 @@ export interface RouterPort {
   readonly peer: string | null;
   /** Its gateway chassis or HA chassis, highest priority first. Empty unless it is a distributed gateway port. */
   readonly gateways: readonly GatewayChassis[];
-  /** The chassis that has claimed the gateway. It stays after its node has died, until another one takes over. */
+  /**
+   * The chassis that has claimed the gateway. The claim remains after that chassis's node has died, until another
+   * chassis takes over.
+   */
   readonly activeOn: ChassisPlace | null;
 }
 
 export interface GatewayChassis extends ChassisPlace {
   readonly priority: number;
-  /** `up` if any other chassis has a working BFD session with it. Null if none that responds has a session. */
+  /**
+   * `up` if any other chassis has a working BFD session with this one. Null if no responding chassis has a session with
+   * it.
+   */
   readonly bfd: 'up' | 'down' | null;
 }
 
@@ -189,7 +195,7 @@ export interface AddressSet {
 export interface LoadBalancer {
   readonly id: string;
   readonly name: string;
-  /** The name that its owner has given it in Neutron or Kubernetes. */
+  /** The name that the load balancer has in Neutron or Kubernetes. */
   readonly alias?: string;
   /** `tcp`, `udp`, `sctp`. It only matters for a virtual address with a port. */
   readonly protocol: string;

@@ -14,9 +14,9 @@ import { plural } from '../text/sentences.ts';
 /**
  * Lists the requirements on a database's own replicas under which it stays writable, given that it has a leader or can
  * elect one. `can-write.ts` adds the requirements on the rest of the lab. The fields of a requirement:
- * - `count` of the nodes in `among` must survive. `...unsatisfiable` sets both so that the requirement always fails.
- * - `when`: it only applies if all these nodes are lost.
- * - `unlessLost`: it does not apply if this node is lost.
+ * - `count` of the `nodes` must survive. `...unsatisfiable` sets both so that the requirement always fails.
+ * - `onlyIfLost`: the requirement only applies if all these nodes are lost.
+ * - `unlessLost`: the requirement does not apply if this node is lost.
  * - `maybe`: the failure is possible rather than certain.
  */
 export function listDatabaseRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
@@ -65,19 +65,21 @@ function electionRequirements(
   { voting, leader }: Tally,
 ): readonly WriteRequirement[] {
   const canAnyServerWrite = traits.leaderless === true || traits.forwardsWrites === true;
-  const refusing = replicas.flatMap(({ node, refusesClients: why }) => {
+  const refusingVoters = replicas.flatMap(({ node, refusesClients: why }) => {
     // A refusal by the only server that serves writes is already reported as an outage.
     const isSoleWriter = node === leader && !canAnyServerWrite;
     return why === undefined || isSoleWriter || !voting.includes(node) ? [] : [{ node, why }];
   });
-  if (canAnyServerWrite && refusing.length > 0) {
+  if (canAnyServerWrite && refusingVoters.length > 0) {
     // The outage already gives the reason, which each node would only repeat.
     if (outage !== undefined) return [];
-    const among = voting.filter((node) => !refusing.some((one) => one.node === node));
-    return [{ cause: 'outage', why: refusing.map(({ why }) => why).join('; '), nodes: among, count: 1 }];
+    const acceptingVoters = voting.filter((node) => !refusingVoters.some((one) => one.node === node));
+    return [
+      { cause: 'outage', why: refusingVoters.map(({ why }) => why).join('; '), nodes: acceptingVoters, count: 1 },
+    ];
   }
   if (leader === null) return [];
-  return refusing.map(({ node, why }) => ({
+  return refusingVoters.map(({ node, why }) => ({
     cause: 'bad-successor',
     why: `${node} could become the ${traits.words.leader} of ${short}, but ${why}`,
     maybe: true,
@@ -93,13 +95,13 @@ function candidateRequirements(
   { voting, leader }: Tally,
 ): readonly WriteRequirement[] {
   const isPassedOver = (name: string) => replicas.some((one) => one.node === name && one.passedOver !== undefined);
-  const among = voting.filter((node) => node === leader || !isPassedOver(node));
-  if (among.length === voting.length) return [];
+  const electableVoters = voting.filter((node) => node === leader || !isPassedOver(node));
+  if (electableVoters.length === voting.length) return [];
   return [
     {
       cause: 'no-successor',
       why: `No voter of ${short} can become its ${traits.words.leader}`,
-      nodes: among,
+      nodes: electableVoters,
       count: 1,
     },
   ];
@@ -113,7 +115,7 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
   if (leader === null) return [];
   const { promotedBy, short, needsFollowers, successorsNeeded: successors = 1 } = database;
   const phrases = getRolePhrases(database);
-  const when = [leader];
+  const primaryNodes = [leader];
   const primary = database.replicas.find(({ node }) => node === leader);
   const confirmationRequirement = (count: number): WriteRequirement => ({
     cause: 'unconfirmed',
@@ -127,7 +129,12 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
   const commitRequirements = confirmationsNeeded === 0 ? [] : [confirmationRequirement(confirmationsNeeded)];
   if (promotedBy === undefined)
     return [
-      { cause: 'by-hand', why: `${phrases.areActive(when)} · promotion by hand`, ...unsatisfiable, onlyIfLost: when },
+      {
+        cause: 'by-hand',
+        why: `${phrases.areActive(primaryNodes)} · promotion by hand`,
+        ...unsatisfiable,
+        onlyIfLost: primaryNodes,
+      },
       ...commitRequirements,
     ];
   return [
@@ -139,30 +146,30 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
           : `No ${phrases.backup} of ${short} can take over`,
       nodes: listFailoverReadyNodes(database),
       count: successors,
-      onlyIfLost: when,
+      onlyIfLost: primaryNodes,
     },
     ...unfitSuccessorRequirements(database, leader),
     // After a failover, the promoted standby no longer confirms commits, so one more is needed.
     ...(confirmationsNeeded === 0
       ? []
-      : [...commitRequirements, { ...confirmationRequirement(confirmationsNeeded + 1), onlyIfLost: when }]),
+      : [...commitRequirements, { ...confirmationRequirement(confirmationsNeeded + 1), onlyIfLost: primaryNodes }]),
   ];
 }
 
 /**
  * Returns an uncertain requirement for each unfit replica that the failover manager could promote. The manager predicts
  * a chain of successors: one for the loss of the leader, the next for the loss of both, and so on. Its choice is only
- * unknown once the whole chain is lost, so `when` lists the chain.
+ * unknown once the leader and the whole chain are lost, so `onlyIfLost` lists all of them.
  */
 function unfitSuccessorRequirements(database: DatabaseView, leader: string): readonly WriteRequirement[] {
-  const when = [leader];
-  let successor = findPredictedSuccessor(database, when);
+  const leaderAndSuccessors = [leader];
+  let successor = findPredictedSuccessor(database, leaderAndSuccessors);
   while (successor !== undefined) {
-    when.push(successor);
-    successor = findPredictedSuccessor(database, when);
+    leaderAndSuccessors.push(successor);
+    successor = findPredictedSuccessor(database, leaderAndSuccessors);
   }
   return listPromotableReplicas(database).flatMap((replica): readonly WriteRequirement[] => {
-    const why = when.includes(replica.node) ? null : explainUnfitCandidate(replica, database);
+    const why = leaderAndSuccessors.includes(replica.node) ? null : explainUnfitCandidate(replica, database);
     // A manager that checks replication skips a replica that is out of sync, but does not notice one that refuses
     // clients.
     const isSkippedByManager = database.promotesInSync === true && !listReplicatingBackups(database).includes(replica);
@@ -174,7 +181,7 @@ function unfitSuccessorRequirements(database: DatabaseView, leader: string): rea
         why: sentence,
         maybe: true,
         ...unsatisfiable,
-        onlyIfLost: when,
+        onlyIfLost: leaderAndSuccessors,
         unlessLost: replica.node,
       },
     ];
@@ -194,16 +201,17 @@ function findPredictedSuccessor({ predictions = [] }: DatabaseView, lost: readon
  * because the manager does not know whether the replica that it chooses has all writes.
  */
 function predictionRequirements(database: DatabaseView, { leader }: Tally): readonly WriteRequirement[] {
-  return (database.predictions ?? []).flatMap(({ without: when, fails, active }): readonly WriteRequirement[] => {
-    // Without the nodes in `when`, the manager either `fails` for this reason, or makes the node `active` the primary.
-    if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...unsatisfiable, onlyIfLost: when }];
-    if (active === undefined || active === leader || when.includes(active)) return [];
+  return (database.predictions ?? []).flatMap(({ without: lostNodes, fails, active }): readonly WriteRequirement[] => {
+    // If the `lostNodes` fail, either the failover fails for the reason `fails`, or the manager makes the node `active`
+    // the primary.
+    if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...unsatisfiable, onlyIfLost: lostNodes }];
+    if (active === undefined || active === leader || lostNodes.includes(active)) return [];
     const chosen = database.replicas.find(({ node }) => node === active);
     const isInSync = chosen !== undefined && listReplicatingBackups(database).includes(chosen);
     const unfitReason = chosen && explainUnfitCandidate(chosen, database);
     const why = unfitReason ?? (isInSync ? null : `${active} is not known to be in sync`);
     if (why === null) return [];
     const sentence = `${database.promotedBy ?? 'The manager'} would promote ${active}, but ${why}`;
-    return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, onlyIfLost: when, unlessLost: active }];
+    return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, onlyIfLost: lostNodes, unlessLost: active }];
   });
 }

@@ -78,8 +78,8 @@ export function listRemainingVoters(database: DatabaseView, tally: Tally, lost: 
 }
 
 /**
- * Whether the leader is among the `lost` nodes, or has no majority without them. With cut links, another voter can
- * still have one.
+ * Whether the leader is among the `lost` nodes, or has no majority without them. With cut links, another voter may
+ * still have a majority even then.
  */
 export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: readonly string[]): boolean =>
   leader !== null &&
@@ -112,8 +112,8 @@ const describeReachingNodes = (nodes: readonly string[]) =>
 /**
  * Returns the requirements for clients to reach a database despite link faults. Clients run on the lab's nodes, so a
  * surviving node has to reach the server that accepts writes, both now and after a failover. A replica's `reachedBy`
- * lists the nodes whose clients reach it, and is undefined if all do. A requirement says that `count` of the nodes in
- * `among` must survive. It only applies if the nodes in `onlyIfLost` are lost, and the node `unlessLost` is not.
+ * lists the nodes whose clients reach it, and is undefined if all do. A requirement says that `count` of its `nodes`
+ * must survive. It only applies if the nodes in `onlyIfLost` are lost, and the node `unlessLost` is not.
  */
 export function listReachabilityRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
   const { replicas, traits, short } = database;
@@ -121,11 +121,11 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
   if (replicas.every(({ reachedBy }) => reachedBy === undefined)) return [];
   // If every voter accepts writes, one voter must survive that some client reaches.
   if (traits.forwardsWrites === true || traits.leaderless === true) {
-    const among = replicas.filter((one) => voting.includes(one.node) && one.reachedBy?.length !== 0);
+    const reachableVoters = replicas.filter((one) => voting.includes(one.node) && one.reachedBy?.length !== 0);
     const why = `No other node reaches a server of ${short}`;
-    return among.length === voting.length
+    return reachableVoters.length === voting.length
       ? []
-      : [{ cause: 'outage', why, nodes: among.map(({ node }) => node), count: 1 }];
+      : [{ cause: 'outage', why, nodes: reachableVoters.map(({ node }) => node), count: 1 }];
   }
   const leaderReplica = replicas.find(({ node }) => node === leader);
   if (leaderReplica === undefined) return [];

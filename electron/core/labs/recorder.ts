@@ -69,9 +69,9 @@ interface LabRecord {
 }
 
 /**
- * The flight recorder: the events of each lab since this backend started. Node events are always recorded; databases
- * and members only while the lab is observed. `recorder start` and `recorder stop` mark this time, so that a gap is not
- * mistaken for a quiet period.
+ * The flight recorder: the events of each lab since this backend started. Node events are always recorded; those of
+ * databases and members only while the lab is observed. The events `recorder start` and `recorder stop` mark each
+ * period of observation, so that a gap is not mistaken for a quiet period.
  */
 export class FlightRecorder {
   readonly #records = new Map<string, LabRecord>();
@@ -126,12 +126,12 @@ export class FlightRecorder {
   view(view: LabView, network: LogicalNetwork | null = null): void {
     const record = this.#getOrCreateRecord(view.name);
     if (record.changes === null) return;
-    const since = getValidFrom(view, record.running);
+    const validFrom = getValidFrom(view, record.running);
     const running = view.nodes.filter(({ state }) => state === 'running');
     record.running = new Map(running.map(({ name }) => [name, record.running.get(name) ?? null]));
     if (this.keepsPast) {
-      record.past.store(withBoundPorts(view), since);
-      record.networks.store(network, since);
+      record.past.store(withBoundPorts(view), validFrom);
+      record.networks.store(network, validFrom);
     }
     for (const draft of record.changes.next(view)) this.add(view.name, draft);
   }
@@ -148,7 +148,7 @@ export class FlightRecorder {
 
   /** Records an engine's event about a node, and notes when a running node exited or was paused. */
   engineEvent(event: EngineEvent): void {
-    // The method `found` records connects and disconnects instead, as the actions `restore` and `cut`.
+    // `recordListing` records connects and disconnects instead, as the actions `restore` and `cut`.
     if (event.kind !== 'node' || event.action === 'connect' || event.action === 'disconnect') return;
     const attributes: Record<string, string> = event.exitCode === null ? {} : { exitCode: String(event.exitCode) };
     const { action, id, name } = event;
@@ -184,8 +184,8 @@ export class FlightRecorder {
   }
 
   #getOrCreateRecord(lab: string): LabRecord {
-    const known = this.#records.get(lab);
-    if (known !== undefined) return known;
+    const existingRecord = this.#records.get(lab);
+    if (existingRecord !== undefined) return existingRecord;
     const record: LabRecord = {
       events: [],
       listeners: new Set(),

@@ -42,10 +42,10 @@ export async function executeSteps(
     if (current.step.kind === 'wait') execution = cancellableExecution;
     else if (mustFinish && !execution.signal.aborted)
       execution = { ...cancellableExecution, signal: new AbortController().signal };
-    const [following] = pending;
-    if (current.step.kind === 'nodes' && following?.step.kind === 'commands' && following.step.asNodesStart === true) {
+    const [nextStep] = pending;
+    if (current.step.kind === 'nodes' && nextStep?.step.kind === 'commands' && nextStep.step.asNodesStart === true) {
       pending.shift();
-      await runAsNodesStart(current, [following, ...takeParallelSteps(pending)], execution, options.onStep);
+      await runAsNodesStart(current, [nextStep, ...takeParallelSteps(pending)], execution, options.onStep);
       continue;
     }
     await waitForAll(
@@ -143,17 +143,18 @@ export async function undoExecution(
   scope: 'all' | 'at once' = 'all',
   from = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
-  // `createdNames` lists the objects that a step has created. `isFinal` marks a step of an earlier plan, which is never
-  // undone.
-  const started = record.steps
+  // A step has started if it has left the state `todo`, or has created objects (`createdNames`). `isFinal` marks a step
+  // of an earlier plan, which is never undone.
+  const startedSteps = record.steps
     .slice(from)
     .filter(({ state, createdNames, isFinal }) => !isFinal && (state !== 'todo' || createdNames.length > 0));
-  // A step that undoes at once is undone in either scope, but only once. Any other step needs the scope `all`.
+  // A step for which `undoesAtOnce` is true is undone in either scope, unless it is undone already. Any other step is
+  // only undone in the scope `all`.
   const needsUndo = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : scope === 'all');
-  if (scope === 'at once' && !started.some(needsUndo)) return [];
+  if (scope === 'at once' && !startedSteps.some(needsUndo)) return [];
   const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });
   const failures: { step: string; why: string }[] = [];
-  for (const stepRecord of started.toReversed()) {
+  for (const stepRecord of startedSteps.toReversed()) {
     const noWayBack = stepRecord.step.kind === 'commands' ? stepRecord.step.noWayBack : undefined;
     const isReconnect = stepRecord.step.kind === 'node' && stepRecord.step.action === 'reconnect';
     // A completed reconnect is irreversible too, because clients may have reached the node since.
@@ -168,7 +169,8 @@ export async function undoExecution(
       failures.push({ step: stepRecord.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
     changed();
-    // An irreversible step that did not complete: go further back only if it provably had no effect.
+    // After an irreversible step that did not complete, undo earlier steps only if its command `hadNoEffect` succeeds,
+    // which proves that it changed nothing.
     if (noWayBack !== undefined && !(await doesCommandSucceed(noWayBack.hadNoEffect, execution))) break;
   }
   return failures;
@@ -187,10 +189,10 @@ async function openExecution(
   deps: ExecutionDeps,
   options: { readonly signal: AbortSignal; readonly changed: () => void; readonly found?: FoundResources },
 ): Promise<ExecutionContext> {
-  const found = options.found ?? (await deps.engine.list(record.lab));
-  if (found.missing.length > 0) {
+  const resources = options.found ?? (await deps.engine.list(record.lab));
+  if (resources.missing.length > 0) {
     throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
-      detail: found.missing.join('\n'),
+      detail: resources.missing.join('\n'),
     });
   }
   // The calls for all nodes listen to this signal, and Node.js warns about more than ten listeners.
@@ -201,9 +203,9 @@ async function openExecution(
     record,
     signal: options.signal,
     notifyChange: options.changed,
-    ids: new Map(found.nodes.map((node) => [node.node, node.id])),
-    networks: new Set(found.networks.map((network) => network.name)),
-    running: new Set(found.nodes.filter((node) => node.state === 'running').map((node) => node.node)),
+    ids: new Map(resources.nodes.map((node) => [node.node, node.id])),
+    networks: new Set(resources.networks.map((network) => network.name)),
+    running: new Set(resources.nodes.filter((node) => node.state === 'running').map((node) => node.node)),
     starting: new Map(),
   };
 }

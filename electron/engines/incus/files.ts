@@ -150,9 +150,14 @@ export class IncusNodeFiles {
   }
 
   async #remove(id: string, path: string): Promise<void> {
-    const what = 'write files into the node';
+    const requestPurpose = 'write files into the node';
     await ignoreMissing(
-      this.api.json({ method: 'DELETE', path: `${getInstancePath(id)}/files`, query: { path }, purpose: what }),
+      this.api.json({
+        method: 'DELETE',
+        path: `${getInstancePath(id)}/files`,
+        query: { path },
+        purpose: requestPurpose,
+      }),
     ).catch((error: unknown) => {
       if (!/no such file|not exist/i.test(String(error))) throw error;
     });
@@ -198,16 +203,17 @@ export class IncusNodeFiles {
     // `QUORATE_IDLE` keeps the reader from running the node's program, so minimal limits suffice.
     const { api } = this;
     const tag = readInstanceRecord(instance)?.facts['image'] ?? '';
+    // Throws if the cluster no longer has the node's image.
     await this.images.find(tag, isMachine);
     const name = `reader-${randomBytes(6).toString('hex')}`;
     const readerPath = `/instances/${name}`;
-    const what = 'read a volume of the node';
+    const requestPurpose = 'read a volume of the node';
     const disks = Object.entries(instance.expanded_devices ?? {}).filter(([, { type }]) => type === 'disk');
     await api.operation({
       method: 'POST',
       path: '/instances',
       query: { target: instance.location },
-      purpose: what,
+      purpose: requestPurpose,
       timeout: 120_000,
       body: {
         name,
@@ -222,7 +228,12 @@ export class IncusNodeFiles {
       },
     });
     try {
-      await api.operation({ method: 'PUT', path: `${readerPath}/state`, body: { action: 'start' }, purpose: what });
+      await api.operation({
+        method: 'PUT',
+        path: `${readerPath}/state`,
+        body: { action: 'start' },
+        purpose: requestPurpose,
+      });
       return await read(readerPath);
     } finally {
       // The instance is ephemeral, so stopping it deletes it.
@@ -230,7 +241,7 @@ export class IncusNodeFiles {
         method: 'PUT',
         path: `${readerPath}/state`,
         body: { action: 'stop', force: true },
-        purpose: what,
+        purpose: requestPurpose,
       } as const;
       await ignoreMissing(api.operation(stop));
     }

@@ -119,10 +119,10 @@ export class ClusterImages {
       .toSorted((a, b) => a.localeCompare(b, 'en'))
       .map((tag) => {
         // Records are the Incus profiles that hold Quorate's metadata. The kind `saved` is a node in a snapshot.
-        const users = records.filter(
+        const recordsUsingImage = records.filter(
           ({ kind, facts }) => (kind === 'node' || kind === 'saved') && facts['image'] === tag,
         );
-        return { tag, usedBy: users.map(({ name }) => name).toSorted() };
+        return { tag, usedBy: recordsUsingImage.map(({ name }) => name).toSorted() };
       });
   }
 
@@ -138,7 +138,7 @@ export class ClusterImages {
 
   /** Uploads an image, and then creates the alias that points to it. */
   async #upload(alias: string, upload: ImageUpload, signal: AbortSignal): Promise<void> {
-    const what = `copy the image ${alias}`;
+    const requestPurpose = `copy the image ${alias}`;
     try {
       // An upload stream cannot be replayed on failover, so first make a request that finds a responsive server.
       await this.#fetchByAlias(alias);
@@ -147,12 +147,12 @@ export class ClusterImages {
         path: '/images',
         timeout: uploadTimeoutMs,
         upload,
-        purpose: what,
+        purpose: requestPurpose,
         signal,
       } as const;
       const { metadata } = await this.api.operation(request);
       const body = { name: alias, target: String(metadata?.['fingerprint']) };
-      await this.api.json({ method: 'POST', path: '/images/aliases', body, purpose: what, signal });
+      await this.api.json({ method: 'POST', path: '/images/aliases', body, purpose: requestPurpose, signal });
     } finally {
       await upload.close();
     }
@@ -162,21 +162,23 @@ export class ClusterImages {
     const image = await this.#fetchByAlias(alias);
     this.#cache.delete(alias);
     if (image === null) return;
-    const what = `remove the image ${alias}`;
-    await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/images/${image.fingerprint}`, purpose: what }));
+    const requestPurpose = `remove the image ${alias}`;
+    await ignoreMissing(
+      this.api.operation({ method: 'DELETE', path: `/images/${image.fingerprint}`, purpose: requestPurpose }),
+    );
   }
 
   async #fetchByAlias(name: string): Promise<ClusterImage | null> {
-    const what = `look for the image ${name}`;
+    const requestPurpose = `look for the image ${name}`;
     const path = `/images/aliases/${encodeURIComponent(name)}`;
     const alias = await ignoreMissing(
-      this.api.json<{ readonly target: string }>({ method: 'GET', path, purpose: what }),
+      this.api.json<{ readonly target: string }>({ method: 'GET', path, purpose: requestPurpose }),
     );
     if (alias === null) return null;
     const response = await this.api.json<ImageResponse>({
       method: 'GET',
       path: `/images/${alias.target}`,
-      purpose: what,
+      purpose: requestPurpose,
     });
     const image = readImage(response);
     if (image !== null) this.#cache.set(name, image);

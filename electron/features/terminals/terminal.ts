@@ -12,10 +12,11 @@ import { TerminalTypist } from './typist.ts';
 /**
  * Backpressure limits on the backlog, the output that waits for the screen.
  * - `high`: the program is paused above this size. Very short lines are the slowest for xterm (6 MB/s with Node 20).
- *   This size holds more of them than the scrollback, so most can be dropped.
- * - `plain`: replaces `high` for plain text that scrolls. Wide lines can only be dropped once a whole scrollback of
- *   them is waiting, which needs this much.
+ *   This size holds more of them than the scrollback does, so most can be dropped unseen.
+ * - `plain`: replaces `high` for plain text that scrolls. A line can only be dropped once a whole scrollback of newer
+ *   lines is waiting, which takes this much if the lines are wide.
  * - `low`: the program is resumed below this size.
+ *
  * Larger limits would delay the visible effect of Ctrl-C, which comes after the backlog and after what the engine has
  * buffered (measured: 1.4 MB with Docker 20.10).
  */
@@ -88,7 +89,8 @@ export class Terminal {
       this.#notify();
     });
     this.#screen.onReply((reply) => {
-      // An attached page sends its own reply, and the program must not get two.
+      // The screen replies to the program's terminal queries. An attached page replies too, and the program must not
+      // get two replies.
       if (this.#feeds.size === 0) this.#shell?.write(Buffer.from(reply));
     });
   }
@@ -192,7 +194,8 @@ export class Terminal {
     for (const feed of this.#feeds) feed.finish(error);
     this.#feeds.clear();
     this.#watchers.clear();
-    // Close the screen only after the snapshots that pages are still waiting for.
+    // A snapshot here is the screen's content, which a newly attached page waits for. Requesting one more closes the
+    // screen only after those pages have got theirs.
     this.#screen.snapshot(() => this.#screen.close());
     await shell?.kill();
   }
@@ -240,7 +243,7 @@ export class Terminal {
     return this.#backlog.bytes + this.#screen.pendingBytes;
   }
 
-  /** Whether the next piece should be held back, because output is flooding and it may be dropped soon. */
+  /** Whether the next piece should be held back, because output is flooding and that piece may be dropped soon. */
   get #isFlooded(): boolean {
     return this.#throttle.isThrottling && !this.#isPaused && this.#canDropOldOutput;
   }

@@ -47,8 +47,8 @@ export function getDrillStopwatch(
       note: outcome === null ? since : `${since}, ${words.ended.limit}`,
     };
   }
-  // Name both ends of the gap in writes. Otherwise its length seems to contradict the time of the first write after the
-  // fault.
+  // Name both ends of the gap in writes. The gap begins at the last successful write, not at the fault, so its length
+  // would otherwise seem to contradict the time of the first write after the fault.
   const [lastWrite, firstWrite] = [findDrillEvent(drill, 'last-write'), findDrillEvent(drill, 'first-write')];
   const gapEndsText =
     lastWrite === undefined || firstWrite === undefined
@@ -81,14 +81,14 @@ export function listLapRows(drill: DrillView): readonly LapRow[] {
   const isLeaderExpected = drill.target.led && findDrillEvent(drill, 'leader') === undefined;
   const isWriteExpected = hasFailedSinceFault && findDrillEvent(drill, 'first-write') === undefined;
   // Pairs of id and title. The first is the event that the drill is waiting for now.
-  const expected = [
+  const expectedEvents = [
     ...(isLeaderExpected ? [['leader', words.expected.leader]] : []),
     ...(isWriteExpected ? [['first-write', words.expected.write]] : []),
     ...(hasFailedSinceFault ? [] : [['calm', words.expected.calm]]),
   ] as const;
   return [
     ...pastRows,
-    ...expected.map(([id = '', title = ''], index): LapRow => ({
+    ...expectedEvents.map(([id = '', title = ''], index): LapRow => ({
       id: `expected ${id}`,
       mark: index === 0 ? 'run' : 'todo',
       title,

@@ -38,6 +38,7 @@ const roleChangeRoundMs = 300;
  */
 export const createStatusObserver = (file: RecipeFile): ((context: ObserveContext) => Observer) =>
   observeWith((lab) => new StatusWatch(file, lab), {
+    // Also probe the connections between followers, if the nodes have the privilege to set up a firewall.
     probesPeers: file.needs.some(({ need }) => need === 'net-admin'),
   });
 

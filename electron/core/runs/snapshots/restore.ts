@@ -36,7 +36,7 @@ const settleTimeoutMs = 300_000;
  */
 export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
   const { engine } = deps;
-  const plan = async (): Promise<readonly Step[]> => {
+  const planSteps = async (): Promise<readonly Step[]> => {
     const steps = await planRestoreSteps(deps, { lab, name });
     const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
     // A snapshot that `member replace` has made holds only one node's disk, and is restored differently.
@@ -61,9 +61,9 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
     lab,
     title: restoreSnapshotTitle(lab, name),
     snapshot: name,
-    steps: await plan(),
-    replan: plan,
-    // Terminals stay open, and get a shell in the new nodes.
+    steps: await planSteps(),
+    replan: planSteps,
+    // No terminal is closed: each stays open, and gets a shell in the new node.
     closeTerminals: () => 0,
   };
 }
@@ -220,6 +220,7 @@ function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): reado
   const faultedNodes = nodes.filter(({ state, cut }) => state === 'paused' || cut.length > 0);
   if (faultedNodes.length === 0) return [];
   // The equivalent command lines, for the command history. `cut` lists the networks that a node was disconnected from.
+  // A cut is only printed for networks that are `connected`, so all are passed as such.
   const lines = faultedNodes.flatMap(({ spec, state, cut }) => [
     ...fillNodeCommandTemplates(
       engine.traits.lines.actions,
@@ -238,9 +239,9 @@ function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): reado
       lines: lines.map((line) => ({ on: 'engine', line })),
       run: async () => {
         const lab = faultedNodes[0]?.spec.lab;
-        const found = await engine.list(lab);
+        const resources = await engine.list(lab);
         const faultInjections = faultedNodes.map(async ({ spec, state, cut }) => {
-          const id = found.nodes.find(({ node }) => node === spec.node)?.id ?? '';
+          const id = resources.nodes.find(({ node }) => node === spec.node)?.id ?? '';
           for (const network of cut) await engine.nodes.disconnect(id, network);
           if (state === 'paused') await engine.nodes.pause(id);
         });

@@ -48,8 +48,8 @@ const hasNoInstance = ({ view }: ActionRequest): boolean =>
  */
 export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
   const clientCommand = (node: string, ...args: readonly string[]) => lxdClientCommand(dialect, node, ...args);
-  const listStep = (peer: string) =>
-    commandsStep('list', 'List the instances of all members', [[clientCommand(peer, 'list')]]);
+  const listStep = (commandNode: string) =>
+    commandsStep('list', 'List the instances of all members', [[clientCommand(commandNode, 'list')]]);
   return [
     {
       info: {
@@ -134,9 +134,11 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         const path = String(lab.settings.path ?? '')
           .trim()
           .replace(/^\/*/, '/');
-        const from = `${readNameSetting(lab, 'name')}${path}`;
+        const sourcePath = `${readNameSetting(lab, 'name')}${path}`;
         return [
-          commandsStep('pull', `Pull ${path} to ${lab.node}`, [[clientCommand(lab.node, 'file', 'pull', from, '-')]]),
+          commandsStep('pull', `Pull ${path} to ${lab.node}`, [
+            [clientCommand(lab.node, 'file', 'pull', sourcePath, '-')],
+          ]),
         ];
       },
     }),
@@ -160,13 +162,13 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
       },
       hasNothingToDo: hasNoInstance,
       plan: (lab) => {
-        const peer = chooseCommandNode(lab);
+        const commandNode = chooseCommandNode(lab);
         const forceArgs = lab.settings.force === true ? ['--force'] : [];
         return [
           commandsStep('stop', `Stop ${readNameSetting(lab, 'name')}`, [
-            [clientCommand(peer, 'stop', readNameSetting(lab, 'name'), ...forceArgs)],
+            [clientCommand(commandNode, 'stop', readNameSetting(lab, 'name'), ...forceArgs)],
           ]),
-          listStep(peer),
+          listStep(commandNode),
         ];
       },
     },
@@ -182,12 +184,12 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
       },
       hasNothingToDo: hasNoInstance,
       plan: (lab) => {
-        const peer = chooseCommandNode(lab);
+        const commandNode = chooseCommandNode(lab);
         return [
           commandsStep('delete', `Delete ${readNameSetting(lab, 'name')}`, [
-            [clientCommand(peer, 'delete', readNameSetting(lab, 'name'))],
+            [clientCommand(commandNode, 'delete', readNameSetting(lab, 'name'))],
           ]),
-          listStep(peer),
+          listStep(commandNode),
         ];
       },
     },
@@ -208,30 +210,30 @@ function resolveTargetMember(lab: ActionRequest): string {
 
 /** Plans the creation of an instance: `launch` also starts it, `init` does not. */
 function planInstanceCreation(dialect: LxdDialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
-  const peer = chooseCommandNode(lab);
+  const commandNode = chooseCommandNode(lab);
   const instance = readNameSetting(lab, 'name');
   const targetArgs = String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', resolveTargetMember(lab)];
   const undo =
     checkNameIsFree(lab, 'instance', instance) === true
-      ? withUndoCommands([lxdClientCommand(dialect, peer, 'delete', '--force', instance)])
+      ? withUndoCommands([lxdClientCommand(dialect, commandNode, 'delete', '--force', instance)])
       : {};
   return [
-    commandsStep('image', 'Import the image', [[importTiny(dialect, peer)]]),
+    commandsStep('image', 'Import the image', [[importTiny(dialect, commandNode)]]),
     commandsStep(
       verb,
       `${verb === 'launch' ? 'Launch' : 'Create'} ${instance}`,
-      [[lxdClientCommand(dialect, peer, verb, '-q', tinyImage.alias, instance, ...targetArgs)]],
+      [[lxdClientCommand(dialect, commandNode, verb, '-q', tinyImage.alias, instance, ...targetArgs)]],
       undo,
     ),
-    commandsStep('list', 'List the instances of all members', [[lxdClientCommand(dialect, peer, 'list')]]),
+    commandsStep('list', 'List the instances of all members', [[lxdClientCommand(dialect, commandNode, 'list')]]),
   ];
 }
 
 /** Builds the command that imports the busybox image unless it exists, because a second import would fail. */
-function importTiny({ client: program }: LxdDialect, peer: string): NodeCommand {
+function importTiny({ client: program }: LxdDialect, commandNode: string): NodeCommand {
   const { file, alias } = tinyImage;
   const script = `${program} image show ${alias} >/dev/null 2>&1 || ${program} image import -q ${file} --alias ${alias}`;
-  return on(peer, 'sh', '-c', script);
+  return on(commandNode, 'sh', '-c', script);
 }
 
 /** @throws LabError 'input/invalid' if the lab was deployed without the privileges to run instances */

@@ -33,8 +33,8 @@ interface DiskProblem {
   /** The start of the fix, to which the directory is appended, e.g. `Delete files on the disk with`. */
   readonly help: string;
   /**
-   * Whether dqlite has no open segment left. Otherwise it keeps writing until those are full, or until its daemon
-   * restarts.
+   * Whether dqlite has stopped writing, because it has no open segment left. Otherwise it continues until its open
+   * segments are full, or until its daemon restarts.
    */
   readonly isStopped: boolean;
 }

@@ -60,7 +60,7 @@ export async function tracePacketAndReply(
     ...(await evaluateSimulatedPath(network, tunnels, probe, unforcedPath, ovnTrace)),
     backend: '',
   };
-  // If no backend was traced on its own, the unforced run still counts as one.
+  // Says how many backends were traced, if not all. If none was traced on its own, the unforced run counts as one.
   const coverageNote =
     backendResults.length < backends.length
       ? ` (followed to ${backendResults.length || 1} of ${backends.length} backends)`
@@ -97,7 +97,8 @@ async function evaluateSimulatedPath(
   const hops = await markBlockedArp(probe, hopsBeforeArpCheck);
   const forwardPath = { probe, passages, hops };
   const replyProbe = findStoppingHop(hops) === undefined ? buildReplyProbe(network, forwardPath) : null;
-  // Whether a trace of the rules alone, which ignores the state of ports, gateways and tunnels, would end differently.
+  // Whether a trace of the rules alone would end differently. Passing null for `tunnels` gives such a trace, which
+  // ignores the state of ports, gateways and tunnels.
   const rulesMayDiffer =
     findStoppingHop(hopsBeforeArpCheck)?.text !== findStoppingHop(buildTraceHops(network, null, probe, passages))?.text;
   const buildResult = (replyHops: readonly TraceHop[]) => ({
@@ -108,9 +109,9 @@ async function evaluateSimulatedPath(
     ...deriveVerdict(probe, hops, replyHops, tunnels === null),
   });
   if (replyProbe === null || simulation === null) return { ...buildResult([]), simulation };
-  // If a router is pinged, the output already shows its reply inside that router. Normally the reply leaves by the port
-  // on which the ping came, and is traced from there below. If it is dropped or leaves by another port, the trace ends
-  // here.
+  // If a router is pinged, the output already shows the reply's way through that router. Normally the reply leaves by
+  // the port on which the ping came, and the code after this block traces it from there. If the reply is dropped or
+  // leaves by another port, the trace ends here.
   const lastHop = hops.at(-1);
   const routerReply =
     lastHop?.kind === 'router' ? parseRouterReply(simulation.output, lastHop.inPort ?? '') : undefined;

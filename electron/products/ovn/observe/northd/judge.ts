@@ -96,6 +96,8 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
     }
     if (fault.kind === 'stopped' && !isExpected) continue;
     const isBacklog = fault.kind === 'stuck';
+    // `[instance]` lists the nodes that have the fault. With `isBacklog`, the same unapplied change counts as having
+    // persisted throughout, even if an election has hidden it in between.
     const hasPersisted = isDue(
       `${node} ${getDebounceKey(fault)}`,
       getDebounceKind(fault, hasRun),

@@ -26,7 +26,8 @@ const statusTimeoutMs = 2000;
 /** The age at which a status is stale. */
 const maxStatusAgeMs = 15_000;
 /**
- * How long a change of role waits for `cluster/status`, which adds term and vote, before it is reported without them.
+ * How long a change of role is held back until `cluster/status` has supplied the term and the vote. After that, the
+ * change is reported without them.
  */
 const roleChangeDelayMs = 150;
 /** New entries in the log cause at most one poll in this interval. */
@@ -47,7 +48,7 @@ export class DatabaseSource {
   #row: ServerRow | null = null;
   /** Whether the row belongs to the current session. After a restart, a server may have another role. */
   #isRowCurrent = false;
-  /** The last time at which the row of an earlier session was known to be true. */
+  /** The last time at which the server responded in an earlier session. Its row was true until then. */
   #lastHeardAt: Millis | null = null;
   #status: ClusterStatus | null = null;
   /** When the status was read, or null while there is none in this session. */
@@ -127,7 +128,10 @@ export class DatabaseSource {
     return this.#hasLeftCluster;
   }
 
-  /** Whether everything that can be known at present has been read. */
+  /**
+   * Whether everything that can be known at present has been read. For a server that does not respond, that is once it
+   * is known to be absent, has responded earlier, or has timed out.
+   */
   get settled(): boolean {
     if (!this.answers) return this.absent || this.lastAnswerAt !== null || this.#server.silent;
     return this.#row?.model !== 'clustered' || this.#statusAt !== null || this.#hasLeftCluster;

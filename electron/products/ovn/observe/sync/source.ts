@@ -8,8 +8,8 @@ import { parseOvsdbSyncStatus, type SyncStatus } from './status.ts';
 
 export interface SyncSourceOptions extends Pick<DatabaseServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
   /**
-   * Called with `role` if the server has another role or source, or has started or stopped responding. Called with
-   * `same` for a response like the last one.
+   * Called with `role` if the server's role, its replication source or its connection to that source has changed, or if
+   * it has started or stopped responding. Called with `same` for a response like the last one.
    */
   readonly onChange: (what: 'role' | 'same') => void;
 }
@@ -23,9 +23,9 @@ const statusTimeoutMs = 2000;
 /** The age at which a status is stale. */
 const maxStatusAgeMs = 15_000;
 /**
- * How long an established connection is not checked again, if the status stays the same and `poll` is not called. A
- * check takes 10 ms of processor time in the node, a hundred times as much as a request to the server, because the
- * kernel goes through the table of all its sockets.
+ * How long an established connection to the replication source is assumed to persist, if the source stays the same and
+ * `poll` is not called. A check takes 10 ms of processor time in the node, a hundred times as much as a request to the
+ * server, because the kernel goes through the table of all its sockets.
  */
 const connectionCacheMs = 5000;
 
