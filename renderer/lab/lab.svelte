@@ -47,9 +47,10 @@
   /**
    * The lab screen. It creates the lab's state, provides it as context, and assembles the headline strip, the canvas,
    * the cards, the dock and the lab's dialogs. If the route asks for the lab's results, it shows those instead.
-   * Here the cards are the panels at the right of the canvas: the incident, a run or drill, and the side panel. The
-   * pane is the column at the left with a walkthrough or a challenge. A service's `asked` is the request for its
-   * dialog, or null while that dialog is closed.
+   *
+   * Here the *cards* are the panels at the right of the canvas: the incident, a run or drill, and the side panel. The
+   * *pane* is the column at the left with a walkthrough or a challenge. A dialog is open while its service holds a
+   * request or preset for it, which the dialog gets as `asked`.
    */
   interface Props {
     /** The name of the lab. It is read once, so another lab needs a new instance of this component. */
@@ -104,8 +105,8 @@
   const incident = $derived(hasRun && lab.liveView?.runId !== null ? null : services.incident.incident);
   const hasCards = $derived(hasRun || services.hasPanel || (incident !== null && !services.incident.isFolded));
   /**
-   * Whether the lab's setup is unfinished or its recipe is unreadable. The side panel is then opened, because only it
-   * says how to continue.
+   * Whether the lab's setup is unfinished or its recipe is unreadable. The side panel is then opened, because only that
+   * panel says how to continue. This is false while the lab is being changed, and during a walkthrough or challenge.
    */
   const isUnfinished = $derived(
     lab.liveView?.runId === null &&

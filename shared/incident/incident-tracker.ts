@@ -25,9 +25,12 @@ const isChanging = (view: LabView): boolean => view.runId !== null || isChangedB
 /**
  * Turns the successive views of a lab into incidents. An incident is a period with faults: it records which faults
  * occurred, and how long each headline was shown.
- * An incident opens with the first fault outside a run, and is repaired when no fault is left. A repaired incident is
- * reopened if a fault follows soon. An open incident is replaced by a new one if all its faults give way to others.
- * *After-effects* (`isAftermath`) are warnings that may just be left over from an earlier fault.
+ * - It opens with the first fault outside a run, and is repaired when no fault is left.
+ * - A repaired incident is reopened if a fault follows soon.
+ * - An open incident is replaced by a new one if all its faults give way to others.
+ *
+ * *After-effects* (`isAftermath`) are warnings that may just be left over from an earlier fault. One change of a lab
+ * can take `changeSettleMs` to show in full.
  */
 export class IncidentTracker {
   #incident: StoredIncident | null = null;
@@ -38,8 +41,8 @@ export class IncidentTracker {
   /** The faults of the last view outside a run, without after-effects, and since when they have been the same. */
   #lastFaults: { readonly faults: readonly IncidentFault[]; readonly since: Millis } = { faults: [], since: -Infinity };
   /**
-   * `all` has the faulty links of the last view. `fewerAt` is when their number last decreased, or -Infinity if a new
-   * one has appeared since or none is left.
+   * `all` has the faulty links of the last view, and `fewerAt` is when their number last decreased. `fewerAt` is reset
+   * to -Infinity when a new faulty link appears, or when none is left.
    */
   #links: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = { all: new Set(), fewerAt: -Infinity };
   #wasUnobserved = false;
@@ -59,14 +62,14 @@ export class IncidentTracker {
     const verdict = computeVerdict(view, now);
     const [isOngoing, isRunActive] = [this.#incident?.isRepaired === false, isChanging(view)];
     // A run starts no incident, since a trial's faults are in its own result. But a run can be a repair, so an open
-    // incident continues until the run has ended.
+    // incident continues until the run has ended, unless the observation was interrupted.
     if (isRunActive && (!isOngoing || this.#wasUnobserved)) return null;
     this.#accumulateHeadlineTime(now);
     const { faults, effects } = analyseFaults(view, []);
     const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
     const isSameIncident = !this.#wasUnobserved || faults.some(({ key }) => this.#lastFaultKeys.includes(key));
-    // Forget the incident in two cases: its faults are gone after a gap in observation, or it is over and the lab is
-    // off.
+    // Forget the incident in two cases: none of its faults remains after a gap in observation, or it is repaired and
+    // the lab is stopped or only partly deployed.
     if (!isSameIncident || (isLabOff && !isOngoing)) this.#incident = null;
     this.#wasUnobserved = false;
     // Links are healed node by node, and the cuts that remain meanwhile are no new fault.
@@ -118,17 +121,18 @@ export class IncidentTracker {
 
   /** Whether some link faults have just ended, others remain, and none is new. */
   #isHealing(view: LabView, now: Millis): boolean {
-    const { all: before, fewerAt } = this.#links;
+    const { all: previousLinks, fewerAt } = this.#links;
     const all = new Set(listLabLinks(view).map((link) => JSON.stringify(link)));
-    const isSubset = all.size > 0 && [...all].every((link) => before.has(link));
-    const lastDecreaseAt = all.size < before.size ? now : fewerAt;
+    const isSubset = all.size > 0 && [...all].every((link) => previousLinks.has(link));
+    const lastDecreaseAt = all.size < previousLinks.size ? now : fewerAt;
     this.#links = { all, fewerAt: isSubset ? lastDecreaseAt : -Infinity };
     return now - this.#links.fewerAt < changeSettleMs;
   }
 
   /**
    * Remembers the current faults.
-   * @returns whether they start a new incident: a node or link is broken, and none of the earlier faults remains
+   * @returns whether they start a new incident. They do if a node or link is broken, the earlier faults have lasted for
+   *   at least `changeSettleMs`, and no current fault repeats an earlier one or shares a node with it
    */
   #trackFaults(allFaults: readonly IncidentFault[], now: Millis): boolean {
     const [last, faults] = [this.#lastFaults, allFaults.filter((fault) => !isAftermath(fault))];
@@ -143,11 +147,11 @@ export class IncidentTracker {
 
   /** Adds the time since the last view to the headline that was shown. */
   #accumulateHeadlineTime(now: Millis): void {
-    const [incident, shown] = [this.#incident, this.#timedHeadline];
+    const [incident, timedHeadline] = [this.#incident, this.#timedHeadline];
     this.#timedHeadline = null;
-    if (incident === null || shown === null) return;
+    if (incident === null || timedHeadline === null) return;
     const headlines = incident.headlines.map((one) =>
-      one.text === shown.text ? { ...one, ms: one.ms + now - shown.since } : one,
+      one.text === timedHeadline.text ? { ...one, ms: one.ms + now - timedHeadline.since } : one,
     );
     this.#incident = { ...incident, headlines, until: now };
   }
@@ -155,13 +159,13 @@ export class IncidentTracker {
 
 /** Merges the current faults into those that an incident has recorded. */
 function withFaults(
-  before: RecordedFaults,
+  earlierFaults: RecordedFaults,
   faults: readonly IncidentFault[],
   effects: readonly Warning[],
   now: Millis,
 ): RecordedFaults {
   // A fault of a node or link is certain, unlike one that only a warning shows.
-  const hadNodeOrLinkFault = before.some(({ kind }) => kind !== 'warning');
+  const hadNodeOrLinkFault = earlierFaults.some(({ kind }) => kind !== 'warning');
   const hasNodeOrLinkFault = faults.some(({ kind }) => kind !== 'warning');
   // Drop a recent entry that was only transitional: links change one after the other, and a server can notice a fault
   // before the engine reports it.
@@ -170,15 +174,15 @@ function withFaults(
     hasNodeOrLinkFault &&
     now - at < changeSettleMs &&
     !faults.some((fault) => fault.happened === happened);
-  const recorded = before.filter((one) => !wasTransitional(one));
+  const recorded = earlierFaults.filter((one) => !wasTransitional(one));
   // After-effects of a recorded node or link fault get no entry. A quote is a log line that a warning cites.
   const faultsToRecord = faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault));
   for (const { kind, happened, at, causes } of faultsToRecord) {
     const quote = [...causes, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
     const index = recorded.findIndex((one) => one.happened === happened);
-    const known = recorded[index];
-    if (known === undefined) recorded.push({ kind, happened, at: at ?? now, quote });
-    else recorded[index] = { ...known, quote: known.quote ?? quote };
+    const existingEntry = recorded[index];
+    if (existingEntry === undefined) recorded.push({ kind, happened, at: at ?? now, quote });
+    else recorded[index] = { ...existingEntry, quote: existingEntry.quote ?? quote };
   }
   return recorded;
 }

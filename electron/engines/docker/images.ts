@@ -25,6 +25,7 @@ export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
   const response = await api.withClient({ purpose: `inspect the image ${tag}`, acceptedStatuses: [404] }, (docker) =>
     docker.getImage(tag).inspect(),
   );
+  // The status 404 is accepted instead of thrown, and its response has no `Id`.
   return response.Id !== undefined;
 }
 
@@ -118,7 +119,7 @@ export async function removeImage(api: DockerApi, tag: string): Promise<void> {
   );
 }
 
-/** How often listing images is attempted. */
+/** The maximum number of attempts to list the images. */
 const maxListAttempts = 5;
 
 /** Lists images, with retries: Docker 20.10 fails with `No such image` if one is removed during the listing. */

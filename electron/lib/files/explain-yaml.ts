@@ -72,8 +72,10 @@ export function explainYamlError(
  * decides:
  * 1. A tab as indentation.
  * 2. An error code with a known explanation.
- * 3. An unclosed quote or bracket, according to the parser's message.
- * 4. The text of the line: a missing key, a value that needs quotes, or a misplaced list item.
+ * 3. An unclosed quote or bracket, or another error between brackets, according to the parser's message.
+ * 4. The text of the line: a missing key, a value that needs quotes, a line indented below a value, or a misplaced list
+ *    item.
+ *
  * Anything else counts as wrong indentation.
  */
 function findCause(

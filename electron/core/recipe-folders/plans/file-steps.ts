@@ -29,7 +29,8 @@ export interface StepListRequest {
   readonly isNodeDown?: boolean;
   /**
    * For `prepare` and `bootstrap`: the nodes remember each step that has succeeded, and do not run it again. A
-   * `bootstrap` step that does not have `on: node` runs once for all founders.
+   * `bootstrap` step that does not have `on: node` runs only once, on behalf of all founders (the nodes that run
+   * `bootstrap`).
    */
   readonly once?: 'prepare' | 'bootstrap';
   /**
@@ -58,7 +59,8 @@ export class FileStepPlanner {
   constructor(private readonly lab: Pick<LabContext, 'request' | 'subnets'>) {}
 
   /**
-   * Returns a copy for steps that get the values saved so far, but whose own saved values must not reach other steps.
+   * Returns a copy of this planner. Steps planned with the copy get the variables saved so far, but the variables that
+   * they save stay unknown to this planner.
    */
   branch(): FileStepPlanner {
     const branch = new FileStepPlanner(this.lab);
@@ -83,6 +85,8 @@ export class FileStepPlanner {
         listTargetNodes(step, node, request).map((target): NodeCommand => {
           const isOnce = request.once === 'bootstrap' || (request.once === 'prepare' && target === node);
           const onceName = isOnce ? `${request.once}-${index + 1}` : null;
+          // The output to save is not known yet, so `isSecret` gets an empty value and judges only by the name. With
+          // `hasUnknownFormat`, the output is also masked later if it looks like a secret.
           return {
             node: target,
             ...(step.on === 'leader' && request.isLeaderLater === true ? { nodeFrom: leaderCaptureNames.leader } : {}),
@@ -101,8 +105,9 @@ export class FileStepPlanner {
       return commandsStep(`${request.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
         ...(step.check && { isCheck: true }),
-        // A switchover has no undo (`noWayBack`): if the step fails, its own script must roll back. `hadNoEffect`, the
-        // command that tests whether a failed step has left everything unchanged, therefore always succeeds.
+        // A switchover has no undo (`noWayBack`), so a cancellation waits for the step (`mustFinish`). If the step
+        // fails, its own script must roll back. `hadNoEffect` is the command that tests whether a failed step has left
+        // everything unchanged, and is therefore simply `true`.
         ...(request.isSwitchover === true && !step.check
           ? { noWayBack: { mustFinish: true, hadNoEffect: on(firstNode, 'true') } }
           : {}),
@@ -139,8 +144,8 @@ export class FileStepPlanner {
 
   /**
    * Builds the argv of `run-script`, the program in a node that runs a script from its stdin. `--retry` repeats a
-   * failed script for that many seconds, and `--if` limits retries to outputs with a text. `--keep` stores the output
-   * of a `--once` step, so that a later run can still save it.
+   * failed script for that many seconds, and `--if` limits retries to failures whose output contains the given text.
+   * `--keep` stores the output of a `--once` step, so that a later run can still save it.
    * @param once the name under which the node remembers that the step has succeeded, or null to run it every time
    */
   #buildArgv({ user, retry, timeout, save }: FileStep, once: string | null): readonly string[] {
@@ -156,7 +161,11 @@ export class FileStepPlanner {
   }
 }
 
-/** Resolves the `on` of a step to the nodes in which its script runs, when it is run for `node`. */
+/**
+ * Resolves the `on` of a step to the nodes in which its script runs, when it is run for `node`. `on` is `node`,
+ * `others`, `all`, `leader` or `peer`. The peer is the first other usable member, or `node` itself in a bootstrap or if
+ * there is no other.
+ */
 function listTargetNodes(
   { on, title }: FileStep,
   node: string,

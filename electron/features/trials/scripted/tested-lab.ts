@@ -10,7 +10,7 @@ import { getIdleHeadline } from '../checks/prediction.ts';
 import { waitForRunSteps, type RecipeTestBackend, type ScriptCall } from './backend.ts';
 import { TrialFaults, type BreakableLab, type FaultRecordStore } from '../faults/trial-faults.ts';
 
-/** How long a headline must stay the same to count as a claim. */
+/** How long a headline must stay the same before a test relies on it (`isSteady`). */
 const stableHeadlineMs = 3000;
 
 /** The interval for polling a condition that depends on the time. */
@@ -132,8 +132,8 @@ export class TestedLab {
       await ('links' in faults
         ? client.call('links.set', { lab, ...faults })
         : client.call('links.partition', { lab, ...faults }));
-      // Record that healing must restore "no link faults". Record it only after the fault has succeeded, because an
-      // engine without link faults cannot heal them either.
+      // Record the link faults to restore on repair: none (`[]`). Do so only after the injection has succeeded, because
+      // an engine that does not support link faults cannot heal them either.
       await this.#faults.prepareLinkFaults([]);
     });
   }
@@ -176,7 +176,7 @@ export class TestedLab {
     return this.change(() => this.backend.client.call('lab.act', { lab: this.name, action, force: true }));
   }
 
-  /** See {@link RecipeTestBackend.leave}. */
+  /** Runs the recipe's `leave` steps for a node, without removing the node. */
   leave(node: string): Promise<void> {
     return this.change(() => this.backend.leave(this.#view, node, this.signal));
   }

@@ -164,6 +164,7 @@ export class WritingClientPool {
   async clear(): Promise<void> {
     // The arguments are the replicas to wait for (none) and the time (infinite), so the ledger drops every tracked
     // write that is not at risk.
+    // Only writes that a check has listed are affected.
     this.ledger.settle([], Infinity);
     if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
   }

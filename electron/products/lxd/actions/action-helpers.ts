@@ -34,8 +34,8 @@ export function confirmedClusterCommand(dialect: LxdDialect, node: string, ...ar
 }
 
 /**
- * Returns the lab's dqlite database, counting the votes of members that wait for an upgrade, or undefined if it has not
- * been observed.
+ * Returns the lab's dqlite database, or undefined if it has not been observed. Members that wait for an upgrade count
+ * as working voters in the result.
  */
 export function findDqliteDatabase(view: LabView | null): DatabaseView | undefined {
   const database = view?.databases.find(({ id }) => id === 'dqlite');
@@ -63,8 +63,8 @@ function listResponsiveNodes(lab: ActionRequest): readonly string[] {
  * @throws LabError 'node/not-running' if there is none
  */
 export function chooseCommandNode(lab: ActionRequest, ...excluded: readonly string[]): string {
-  const peer = listResponsiveNodes(lab).find((node) => !excluded.includes(node));
-  if (peer !== undefined) return peer;
+  const commandNode = listResponsiveNodes(lab).find((node) => !excluded.includes(node));
+  if (commandNode !== undefined) return commandNode;
   const exceptClause = excluded.length === 0 ? '' : ` except ${excluded.join(' and ')}`;
   throw new LabError('node/not-running', `No node${exceptClause} is running.`, { field: 'node' });
 }

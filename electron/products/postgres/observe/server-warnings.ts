@@ -29,7 +29,7 @@ export interface PostgresWarningFacts {
 /**
  * Returns the warnings about individual PostgreSQL servers: stopped, without data, refusing sessions, low on disk
  * space, read-only, or with commits that no standby confirms. A warning that is marked `unfinished` is left out while
- * the cluster is being formed. A server whose report has `recovery` is a standby.
+ * the cluster is being formed. `report.recovery` is true for a standby, and false for a primary.
  */
 export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const running = facts.servers.filter(({ node }) => node.state === 'running');
@@ -73,8 +73,8 @@ function stoppedWarning(
 }
 
 /**
- * Warns of a server that has lost its data. The repair copies the primary, so there is no warning unless there is
- * exactly one.
+ * Warns of a server that has lost its data. The repair copies the primary's data, so there is no warning unless there
+ * is exactly one primary.
  */
 function lostDataWarning(
   { node: { name }, hasLostData }: PostgresServerFacts,
@@ -126,7 +126,7 @@ function lowDiskWarning({ node: { name }, answers, report, lowDisk }: PostgresSe
 
 /**
  * Warns of a standby that would be read-only after a promotion. There is no such warning if the primary is read-only
- * too, because the primary then has its own.
+ * too, because the primary then has a warning of its own.
  */
 function readOnlyStandbyWarning(
   { node: { name }, answers, report }: PostgresServerFacts,

@@ -27,7 +27,7 @@ export const minZoomForLinkLabels = 0.9;
 const forms = ['card', 'small', 'tile'] as const;
 type Form = (typeof forms)[number];
 
-/** Distance between the rows of a tree, in world units. */
+/** Distance between the rows of a tree, in world units (the canvas's pixels at a zoom of 100 %). */
 const treePitch: Readonly<Record<Form, number>> = { card: 148, small: 104, tile: 36 };
 
 /** Room for the name of a host above its nodes, in world units. */
@@ -67,13 +67,13 @@ const getMinPitch = (form: NodeForm): number => getMinFormWidth(form) + getFormG
 
 /** Returns the width of a node if `columns` of them share the screen. */
 function getNodeWidth(form: Form, columns: number, gap: number, screen: BoxSize): number {
-  const share = Math.floor((screen.width - 2 * sideMargin - (columns - 1) * gap) / columns);
-  return Math.max(getMinFormWidth(form), Math.min(formBox[form].width, share));
+  const availableWidth = Math.floor((screen.width - 2 * sideMargin - (columns - 1) * gap) / columns);
+  return Math.max(getMinFormWidth(form), Math.min(formBox[form].width, availableWidth));
 }
 
 /**
- * Assigns each node its column and row in the tree, with a source centred on its replicas. Returns null if the links do
- * not form trees.
+ * Assigns each node its column and row in the tree, with a source centred on its replicas. A link leads `from` a source
+ * `to` its replica. Returns null if the links do not form trees, or if a link has no source node.
  */
 function assignTreeGridPositions(
   names: readonly string[],

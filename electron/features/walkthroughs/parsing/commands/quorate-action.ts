@@ -130,8 +130,8 @@ function parseDrill(args: string[]): ParsedLabAction | string {
 }
 
 /**
- * Parses `quorate deploy`. It must replace the lab under the same name, or the walkthrough would continue in the old
- * one.
+ * Parses `quorate deploy`. The command must replace the lab under the same name, or the walkthrough would continue in
+ * the old lab.
  */
 function parseDeploy(args: string[]): ParsedLabAction | string {
   const { values, positionals } = parseActionOptions(args, {

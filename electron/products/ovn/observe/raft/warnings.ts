@@ -19,8 +19,9 @@ import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
  * How long each problem must persist before it is reported.
  * - `broken`, a broken connection: after a restart, the other servers need a moment to reconnect.
  * - `leftover`, the vote of a node that is gone: a removed node disappears shortly before its vote.
- * - `kicked`, a server that was removed from MicroOVN's own database (id `cluster`): it may still rejoin.
- * - `unlisted`, the same in OVN's databases: the leader's list is read a moment after a new server has joined.
+ * - `kicked`, a server that the leader of MicroOVN's own database (id `cluster`) does not list: it may still rejoin.
+ * - `unlisted`, a server that the leader of an OVN database does not list: the leader's list is read only a moment
+ *   after a new server has joined.
  */
 const debounceMs = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
 
@@ -101,7 +102,8 @@ function kickedWarnings(
     .map(({ node }) => warning(node, 'its server still runs with the old database and keeps asking for votes'));
   const partlyRemoved = replicas
     .filter(({ node, kind, answers, status }) => kind === 'none' && answers && status !== null && isMember?.(node))
-    // This counts as unfinished, because a removal takes a node out of one database after the other.
+    // A removal takes a node out of one database after the other. So mark the warning as `unfinished`, which hides it
+    // while the cluster is being formed.
     .map(({ node }) => ({ ...warning(node, 'not from the other databases'), unfinished: true as const }));
   return [...stillVoting, ...partlyRemoved];
 }
