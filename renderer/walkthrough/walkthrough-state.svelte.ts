@@ -21,7 +21,7 @@ import { describeWalkthroughAction } from './action-title.ts';
 import { findComebackRemedy, buildPromotionQuestion, resolveActionNode } from './action-risks.ts';
 import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
-const text = words.walkthrough;
+const walkthroughWords = words.walkthrough;
 
 interface WalkthroughStateDependencies {
   readonly firstSteps: { dismiss(): void };
@@ -41,14 +41,17 @@ interface WalkthroughStateDependencies {
 export class WalkthroughState {
   #view = $state.raw<WalkthroughView | null>(null);
   #isOpen = $state(true);
-  #pointed = $state.raw<PointerTarget | null>(null);
+  #pointerTarget = $state.raw<PointerTarget | null>(null);
   /**
-   * Remembers why a terminal was last shown, so that it is shown only once and the learner can then switch to another.
-   * `step` is the id of the step that had begun, and `typing` identifies the terminal in which "Do it for me" was
-   * typing. Each is `''` if there was none.
+   * What a terminal was last shown for. Each reason shows a terminal only once, so that the learner can then switch to
+   * another. `step` is the id of the step whose beginning showed one, and `typing` identifies the terminal in which "Do
+   * it for me" was typing. Each is `''` if there was none.
    */
   readonly #terminalShownFor = { step: '', typing: '' };
-  /** The ids of the runs that the walkthrough started. The pane shows their progress, so they get no card. */
+  /**
+   * The ids of the runs that the walkthrough started. The pane shows their progress, so they get no progress card of
+   * their own.
+   */
   readonly #ownRuns = new SvelteSet<string>();
 
   constructor(
@@ -107,11 +110,11 @@ export class WalkthroughState {
 
   /** The part of the lab that the hovered or focused words of the step's text refer to, or null. */
   get pointerTarget(): PointerTarget | null {
-    return this.#pointed;
+    return this.#pointerTarget;
   }
 
   point(target: PointerTarget | null): void {
-    this.#pointed = target;
+    this.#pointerTarget = target;
   }
 
   /**
@@ -154,10 +157,11 @@ export class WalkthroughState {
 
   /** Types a command into the terminal of its node. @param enter whether to press Enter too */
   async type({ id }: CommandBlock, enter: boolean): Promise<void> {
-    const filled = await this.shell.attempt(
+    const filledCommand = await this.shell.attempt(
       this.shell.client.call('walkthrough.fill', { lab: this.lab.name, command: id }),
     );
-    if (filled !== undefined) this.parts.typeInto(filled.node, buildKeystrokes(filled.text, enter), filled.busy);
+    if (filledCommand !== undefined)
+      this.parts.typeInto(filledCommand.node, buildKeystrokes(filledCommand.text, enter), filledCommand.busy);
   }
 
   /** Returns the title of an action, e.g. `Kill node-1`. */
@@ -173,6 +177,7 @@ export class WalkthroughState {
     const { liveView } = this.lab;
     // Not null if the action brings nodes back, e.g. by starting or reconnecting them.
     const comebackRemedy = findComebackRemedy(action, liveView);
+    // The empty list stands for the recipe's actions. They play no part in the risk of a remedy that names nodes.
     const risksSecondPrimary =
       liveView !== null &&
       comebackRemedy !== null &&
@@ -186,19 +191,19 @@ export class WalkthroughState {
   /** Runs a `quorate` command of the walkthrough, with the same confirmations as the menus. */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
-    const resolved = resolveActionNode(action, this.lab.liveView);
-    // An action that brings nodes back can create a second primary. `check` asks the user if it would, and returns
-    // `agreed` or `no` for the user's response. A user who has agreed is not asked again below.
-    const comebackRemedy = resolved && findComebackRemedy(resolved, this.lab.liveView);
+    const resolvedAction = resolveActionNode(action, this.lab.liveView);
+    // An action that brings nodes back can create a second primary. If it would, `check` asks the user, and returns
+    // `agreed` or `no`. A user who has agreed is not asked again below.
+    const comebackRemedy = resolvedAction && findComebackRemedy(resolvedAction, this.lab.liveView);
     const riskDecision =
       comebackRemedy &&
       (await new RemedyRunner(this.shell).check(this.lab.name, comebackRemedy, this.getActionTitle(action)));
     if (riskDecision === 'no') return;
-    const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolved ?? action);
+    const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolvedAction ?? action);
     if (mustConfirm) {
       // If the action's node could not be resolved, nothing can be forecast.
-      const viewForForecast = resolved === null ? null : this.lab.liveView;
-      if (!(await this.shell.questions.ask(this.#buildQuestion(resolved ?? action, id, viewForForecast)))) return;
+      const viewForForecast = resolvedAction === null ? null : this.lab.liveView;
+      if (!(await this.shell.questions.ask(this.#buildQuestion(resolvedAction ?? action, id, viewForForecast)))) return;
     }
     // Leave the flight recorder's past, so that the user sees the effect.
     this.lab.past.returnToLive();
@@ -217,15 +222,18 @@ export class WalkthroughState {
     const recipeAction =
       action.verb === 'do' ? this.lab.recipe?.actions.find((offered) => offered.id === action.id) : undefined;
     // A fact is a row of the dialog: a label and a text.
-    const commandFact = [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
+    const commandFact = [walkthroughWords.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
     const promotion = view && buildPromotionQuestion(view, action, recipeAction?.promotes, this.getActionTitle(action));
     if (promotion !== null) return { ...promotion, facts: [commandFact] };
     return {
       title: `${this.getActionTitle(action)}?`,
-      lead: recipeAction?.help ?? text.actionLead[action.verb],
-      facts: [...(recipeAction?.loses === undefined ? [] : [[text.loses, recipeAction.loses] as const]), commandFact],
+      lead: recipeAction?.help ?? walkthroughWords.actionLead[action.verb],
+      facts: [
+        ...(recipeAction?.loses === undefined ? [] : [[walkthroughWords.loses, recipeAction.loses] as const]),
+        commandFact,
+      ],
       cancelTitle: words.common.cancel,
-      confirmTitle: text.act,
+      confirmTitle: walkthroughWords.act,
       danger: true,
     };
   }
@@ -245,10 +253,10 @@ export class WalkthroughState {
     const target = view?.steps[step];
     if (view === null || target === undefined) return;
     const agreed = await this.shell.questions.ask({
-      title: step === view.at ? text.restartTitle : text.jumpTitle(step + 1),
-      lead: (target.saved ? text.jumpLead : text.jumpLeadSlow)(target.title),
+      title: step === view.at ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(step + 1),
+      lead: (target.saved ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadSlow)(target.title),
       cancelTitle: words.common.cancel,
-      confirmTitle: text.jumpGo,
+      confirmTitle: walkthroughWords.jumpGo,
       danger: true,
     });
     // Ignore a failure here, because the pane shows the error.

@@ -41,27 +41,29 @@ interface TalliedDatabase {
 
 /**
  * Lists all requirements that writes currently depend on: those on the entry nodes, and for each database those on its
- * replicas, its present state, its failover manager and its other components. A requirement says that `count` of the
- * nodes in `among` must survive. With `onlyIfLost`, it only applies if the nodes in `onlyIfLost` are lost.
- * `...unsatisfiable` sets `among` and `count` so that the requirement always fails. `short` is a database's short name.
+ * replicas, its present state, its failover manager, its cut links and its other components.
+ * A requirement says that `count` of its `nodes` must survive. With `onlyIfLost`, it only applies if the nodes in
+ * `onlyIfLost` are lost. `...unsatisfiable` sets `nodes` and `count` so that the requirement always fails.
+ * `short` is a database's short name. `promotedBy` names its failover manager (e.g. Patroni), and is missing if it has
+ * none.
  */
 export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
-  const tallied = lab.databases.map((database) => ({ database, tally: getTally(database) }));
+  const talliedDatabases = lab.databases.map((database) => ({ database, tally: getTally(database) }));
   return [
     ...entryRequirements(lab),
-    ...tallied.flatMap((one) =>
+    ...talliedDatabases.flatMap((one) =>
       [
         ...replicaRequirements(one),
         ...stateRequirements(one),
-        ...managerRequirements(one, tallied),
-        ...partitionRequirements(one, tallied),
+        ...managerRequirements(one, talliedDatabases),
+        ...partitionRequirements(one, talliedDatabases),
         ...componentRequirements(one),
       ].map((requirement) => ({
         ...requirement,
         database: one.database.id,
       })),
     ),
-    ...(tallied.length === 0
+    ...(talliedDatabases.length === 0
       ? [{ cause: 'unknown', why: 'No database was observed yet', ...unsatisfiable } as const]
       : []),
   ];
@@ -85,26 +87,26 @@ function replicaRequirements({ database, tally }: TalliedDatabase): readonly Wri
 function stateRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
   const { state, votes, leaders, asking } = tally;
   const { short } = database;
-  const violated = (cause: WriteRequirement['cause'], why: string): readonly WriteRequirement[] => [
+  const failWith = (cause: WriteRequirement['cause'], why: string): readonly WriteRequirement[] => [
     { cause, why, ...unsatisfiable },
   ];
   if (state === 'split')
-    return violated(
+    return failWith(
       'split',
       `${short} is split: ${describeBlockedCommits(tally) ?? `${formatList(leaders)} take writes`}`,
     );
   if (state === 'no-leader' && !votes)
-    return violated('no-active', `${short} has no ${getRolePhrases(database).missing}`);
+    return failWith('no-active', `${short} has no ${getRolePhrases(database).missing}`);
   const outageReason = explainOnlyReplicaOutage(database);
-  if (outageReason !== null) return violated('outage', outageReason);
-  if (state === 'unknown' || asking) return violated('unknown', `The state of ${short} is not known`);
-  return state === 'no-leader' ? violated('electing', `${short} has no leader`) : [];
+  if (outageReason !== null) return failWith('outage', outageReason);
+  if (state === 'unknown' || asking) return failWith('unknown', `The state of ${short} is not known`);
+  return state === 'no-leader' ? failWith('electing', `${short} has no leader`) : [];
 }
 
 /**
  * Explains an outage of a database with a single replica whose node is stopped, paused or disconnected. The outage is
- * certain although no server responds. Null in any other case, and if no client node (kind `none`: it has no replica)
- * responds.
+ * certain although no server responds. This also requires that a client node responds, i.e. a node of the kind `none`,
+ * which has no replica. Returns null in any other case.
  */
 function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
   const [onlyReplica, secondReplica] = replicas.filter(({ kind }) => kind !== 'none');
@@ -122,8 +124,9 @@ function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
  */
 const listManagerDatabases = (
   { promotionNeeds }: DatabaseView,
-  tallied: readonly TalliedDatabase[],
-): readonly TalliedDatabase[] => tallied.filter(({ database }) => promotionNeeds?.includes(database.id) !== false);
+  talliedDatabases: readonly TalliedDatabase[],
+): readonly TalliedDatabase[] =>
+  talliedDatabases.filter(({ database }) => promotionNeeds?.includes(database.id) !== false);
 
 /**
  * Requires the manager's quorum for a failover. A manager that freezes without its quorum keeps the active replica
@@ -131,10 +134,10 @@ const listManagerDatabases = (
  */
 function managerRequirements(
   { database, tally: { leader } }: TalliedDatabase,
-  tallied: readonly TalliedDatabase[],
+  talliedDatabases: readonly TalliedDatabase[],
 ): readonly WriteRequirement[] {
   if (database.promotedBy === undefined || leader === null) return [];
-  return listManagerDatabases(database, tallied)
+  return listManagerDatabases(database, talliedDatabases)
     .filter((manager) => manager.database.withoutQuorum === 'freezes' && manager.tally.state !== 'unknown')
     .map((manager) => {
       const managerQuorum = quorumRequirement(manager.database.short, manager.tally);
@@ -153,17 +156,19 @@ function managerRequirements(
  */
 function partitionRequirements(
   { database, tally: { leader } }: TalliedDatabase,
-  tallied: readonly TalliedDatabase[],
+  talliedDatabases: readonly TalliedDatabase[],
 ): readonly WriteRequirement[] {
-  const manager = listManagerDatabases(database, tallied).find((one) => one.database.traits.manager !== undefined);
+  const manager = listManagerDatabases(database, talliedDatabases).find(
+    (one) => one.database.traits.manager !== undefined,
+  );
   if (database.promotedBy === undefined || leader === null || manager === undefined) return [];
   const { replicas, withoutQuorum, short, traits } = manager.database;
   const { state, voting } = manager.tally;
   if (state === 'unknown' || withoutQuorum === 'continues' || replicas.every(({ cutFrom }) => cutFrom === undefined))
     return [];
   const cutFrom = (node: string) => replicas.find((one) => one.node === node)?.cutFrom;
-  // If the voters are an external store such as etcd, rather than the manager itself, reaching any one of them is
-  // enough.
+  // The manager's voters can be its own daemons, which need all links among them (`needsAllLinks`), or an external
+  // store such as etcd. For a store, it is enough that the node reaches one of the voters.
   const isOnQuorumSide = (node: string) =>
     voting.includes(node) ||
     (traits.needsAllLinks !== true && voting.some((voter) => cutFrom(node)?.includes(voter) !== true));
@@ -171,8 +176,8 @@ function partitionRequirements(
   if (isLeaderCutOff && withoutQuorum === undefined)
     return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...unsatisfiable }];
   const why = `No ${getRolePhrases(database).backup} of ${database.short} is in the quorum of ${short}`;
-  const among = listFailoverReadyNodes(database).filter(isOnQuorumSide);
-  return [{ cause: 'no-successor', why, nodes: among, count: 1, onlyIfLost: [leader] }];
+  const successorsOnQuorumSide = listFailoverReadyNodes(database).filter(isOnQuorumSide);
+  return [{ cause: 'no-successor', why, nodes: successorsOnQuorumSide, count: 1, onlyIfLost: [leader] }];
 }
 
 /** Requires one working instance of each further component that writes depend on (see `NeededPart`). */
@@ -186,8 +191,9 @@ function componentRequirements({
     const nodes = partNodes.filter((node) => node === leader || reachedBy?.includes(node) !== false);
     if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...unsatisfiable };
     const only = plural(nodes.length, 'only ', '');
-    const where = nodes.length === 0 ? `${name} works on no node` : `${name} works ${only}on ${formatList(nodes)}`;
-    return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, nodes, count: 1 };
+    const whereItWorks =
+      nodes.length === 0 ? `${name} works on no node` : `${name} works ${only}on ${formatList(nodes)}`;
+    return { cause: 'part', why: nodes.length === 0 ? (why ?? whereItWorks) : whereItWorks, nodes, count: 1 };
   });
 }
 

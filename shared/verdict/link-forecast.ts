@@ -15,7 +15,10 @@ import { formatList } from '../text/sentences.ts';
 import { computeVerdict } from './verdict.ts';
 import { omitKeys } from '../omit-keys.ts';
 
-/** A placeholder for the names of the databases, so that a sentence that applies to several appears only once. */
+/**
+ * A placeholder for the names of the databases, so that a sentence that applies to several appears only once, with all
+ * their names.
+ */
 const namesPlaceholder = '{databases}';
 
 /**
@@ -24,8 +27,10 @@ const namesPlaceholder = '{databases}';
  * It adds the faults to a copy of the view, lets `markLinks` mark their effect on each replica, and describes each
  * database. The marks are `cutFrom` (the peers that a replica cannot reach), `farFrom` (the voters that are too slow to
  * reach for an election) and `reachedBy` (the nodes whose clients reach the replica; missing if all do).
- * @param requestedLinks a link without a network applies to all networks
- * @param mode a `partition` replaces the earlier cuts
+ * In a database's tally, `voters` is the number of nodes with a vote, `needed` is the size of a majority, and `voting`
+ * lists the nodes whose votes count now.
+ * @param requestedLinks the faults to predict. One without a network applies to all networks.
+ * @param mode with `partition`, the faults replace the lab's present cuts
  */
 export function forecastLinkFaults(
   view: LabView,
@@ -53,7 +58,7 @@ export function forecastLinkFaults(
   const sentences = [...databasesBySentence].map(([sentence, databaseNames]) =>
     sentence.replace(namesPlaceholder, formatList(databaseNames)),
   );
-  // The headline's clause, e.g. `can lose any 1 node`.
+  // The headline's clause, e.g. `can lose any 1 node`. The `0` is a placeholder for the current time.
   const marginClause = canWrite(forecastView, []).can
     ? computeVerdict({ ...forecastView, warnings: [] }, 0).clause
     : undefined;
@@ -68,9 +73,9 @@ export function forecastLinkFaults(
  * resets what the servers report because of the cuts.
  */
 function clearLinkEffects(database: DatabaseView): DatabaseView {
-  const replicas = database.replicas.map((marked): Replica => {
-    const replica = omitKeys(marked, 'cutFrom', 'farFrom', 'reachedBy');
-    if (marked.cutFrom === undefined) return replica;
+  const replicas = database.replicas.map((markedReplica): Replica => {
+    const replica = omitKeys(markedReplica, 'cutFrom', 'farFrom', 'reachedBy');
+    if (markedReplica.cutFrom === undefined) return replica;
     const { role, sync } = replica;
     return {
       ...omitKeys(replica, 'peers', 'impaired'),
@@ -91,15 +96,16 @@ function forecastDatabase(database: DatabaseView, lab: LabView, links: KnownLink
   const forecastCuts = () => (hasVotes(database) ? forecastQuorum(database) : forecastReplication(database, lab));
   const cutSentences = hasCuts ? forecastCuts() : [];
   const leaderReplica = database.replicas.find(({ node }) => node === leader);
-  // If the leader is cut from its peers, the sentence about that cut already names the sides.
+  // This is only reported for a leader that still reaches its peers. Otherwise, the sentence about the cut already
+  // names the sides.
   const isUnreachableForClients =
     leaderReplica?.reachedBy !== undefined &&
     leaderReplica.cutFrom === undefined &&
     database.traits.forwardsWrites !== true;
-  const clients = isUnreachableForClients
+  const clientsText = isUnreachableForClients
     ? [`${describeClientReach(database, leaderReplica)}, so other clients cannot write to ${namesPlaceholder}`]
     : [];
-  return [...cutSentences, ...clients, ...forecastSlowLinks(database, links)];
+  return [...cutSentences, ...clientsText, ...forecastSlowLinks(database, links)];
 }
 
 /** Predicts the effect of cuts on a quorum-based database. */
@@ -113,7 +119,8 @@ function forecastQuorum(database: DatabaseView): readonly string[] {
   const excludedVoters = database.replicas.filter(
     ({ node, answers }) => answers && members.includes(node) && !voting.includes(node),
   );
-  // A product that needs all links within its group chooses the members itself, so they cannot be predicted.
+  // If a product needs all links within its group to work, it chooses the group's members itself, so the forecast
+  // cannot name them.
   if (mayRegroup(database, getTally(database)))
     return [
       `${namesPlaceholder} needs all links within its group, and chooses ${voting.length} of ${voters} members for it`,
@@ -121,11 +128,11 @@ function forecastQuorum(database: DatabaseView): readonly string[] {
   const majoritySentence = `${formatNodeList(voting)} keep the quorum of ${namesPlaceholder} (${voting.length} of ${voters})`;
   // A failover manager's own quorum database has no clients that write.
   if (manager !== undefined) return [majoritySentence];
-  const failingSide =
+  const failingSideSentences =
     excludedVoters.length === 0 ? [] : [`Writes fail on ${formatNodeList(excludedVoters.map(({ node }) => node))}`];
   return [
     `${majoritySentence}, and ${leader === null ? 'elect a new leader' : 'writes go on without an election'}`,
-    ...failingSide,
+    ...failingSideSentences,
   ];
 }
 
@@ -151,11 +158,11 @@ function forecastReplication(database: DatabaseView, lab: LabView): readonly str
     (node) => !cutOffNodes.includes(node) && primary.cutFrom?.includes(node) !== true,
   );
   const commitsBlock = confirmingNodes.length < count;
-  const clients = primary.reachedBy?.length === 0 ? ', but only from its own clients' : '';
+  const clientsText = primary.reachedBy?.length === 0 ? ', but only from its own clients' : '';
   return [
     commitsBlock
       ? `Commits to ${namesPlaceholder} on ${primary.node} wait, because too few ${phrases.backup}s confirm them`
-      : `${primary.node} goes on taking writes to ${namesPlaceholder}${clients}`,
+      : `${primary.node} goes on taking writes to ${namesPlaceholder}${clientsText}`,
     `${formatNodeList(cutOffNodes)} ${cutOffNodes.length === 1 ? 'gets' : 'get'} no more writes`,
     ...(database.promotedBy === undefined
       ? [
@@ -169,30 +176,31 @@ function forecastReplication(database: DatabaseView, lab: LabView): readonly str
  * Predicts what the failover manager does with the active replica. Null if the manager leaves that replica active, and
  * promotes no other.
  */
-function forecastManager(database: DatabaseView, lab: LabView, active: string): readonly string[] | null {
+function forecastManager(database: DatabaseView, lab: LabView, activeNode: string): readonly string[] | null {
   const { promotedBy, predictions = [] } = database;
   const managerDatabase = lab.databases.find(({ traits }) => traits.manager !== undefined);
   if (promotedBy === undefined || managerDatabase === undefined) return null;
   const { state, voting } = getTally(managerDatabase);
-  const cutFrom = managerDatabase.replicas.find(({ node }) => node === active)?.cutFrom;
+  const cutFrom = managerDatabase.replicas.find(({ node }) => node === activeNode)?.cutFrom;
   if (cutFrom === undefined || state === 'unknown') return null;
   // `withoutQuorum` says what the manager does without its quorum: it `continues` as usual, or `freezes` the servers in
   // their roles. If the field is missing, the manager stops the servers.
   const { withoutQuorum } = managerDatabase;
-  const splitSentence = `${active} stays active, and ${promotedBy} promotes another copy of ${namesPlaceholder} beyond the cut: split brain`;
+  const splitSentence = `${activeNode} stays active, and ${promotedBy} promotes another copy of ${namesPlaceholder} beyond the cut: split brain`;
   if (withoutQuorum === 'continues') return [splitSentence];
   if (state === 'lost')
     return withoutQuorum === undefined ? [`${promotedBy} stops ${namesPlaceholder} on all nodes`] : null;
   if (mayRegroup(managerDatabase, getTally(managerDatabase)))
-    return [`If ${active} is left out, ${promotedBy} promotes another copy of ${namesPlaceholder}`];
-  if (voting.includes(active)) return null;
-  // The active replica is outside the manager's quorum. The manager may have predicted that a failover from it fails.
-  const predictedFailure = predictions.find((one) => one.without.join() === active)?.fails;
-  if (predictedFailure !== undefined) return [`${active} is left out. ${predictedFailure}`];
+    return [`If ${activeNode} is left out, ${promotedBy} promotes another copy of ${namesPlaceholder}`];
+  if (voting.includes(activeNode)) return null;
+  // The active replica is outside the manager's quorum. Each of the manager's `predictions` is for the loss of the
+  // nodes in `without`, and has a sentence in `fails` if the failover would then fail.
+  const predictedFailure = predictions.find((one) => one.without.join() === activeNode)?.fails;
+  if (predictedFailure !== undefined) return [`${activeNode} is left out. ${predictedFailure}`];
   if (withoutQuorum === 'freezes') return [splitSentence];
   return [
-    `${promotedBy} stops ${namesPlaceholder} on ${active}, and promotes ${formatNodeList(voting, 'or')}`,
-    `What ${active} acknowledges until then is lost`,
+    `${promotedBy} stops ${namesPlaceholder} on ${activeNode}, and promotes ${formatNodeList(voting, 'or')}`,
+    `What ${activeNode} acknowledges until then is lost`,
   ];
 }
 

@@ -29,8 +29,8 @@ export interface PromotionForecast {
   /** A sentence for each unresponsive old primary, warning that the promoted node may lack its writes. */
   readonly leftBehind: readonly string[];
   /**
-   * The nodes with which the guard compares the promoted node first. Only their writes can be a reason to refuse the
-   * promotion.
+   * The nodes whose data the guard compares with the promoted node's before the promotion. The guard can only refuse
+   * the promotion because of writes on these nodes.
    */
   readonly comparedNodes: readonly string[];
 }
@@ -42,8 +42,8 @@ const unique = <T>(items: readonly T[]) => [...new Set(items)];
 /** Whether a replica is cut off from all other responding replicas, while those can still reach each other. */
 export function isCutOffAlone({ replicas }: DatabaseView, node: string): boolean {
   const others = replicas.filter((one) => one.node !== node && responds(one));
-  const areTogether = others.some((a) => others.some((b) => a !== b && !isCutFrom(a, b.node)));
-  return areTogether && others.every((one) => isCutFrom(one, node));
+  const othersReachEachOther = others.some((a) => others.some((b) => a !== b && !isCutFrom(a, b.node)));
+  return othersReachEachOther && others.every((one) => isCutFrom(one, node));
 }
 
 /**
@@ -58,11 +58,11 @@ export function forecastPromotion(
 ): PromotionForecast | null {
   const { node, settings } = promotion;
   const manualDatabases = databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
-  const named = manualDatabases.filter(({ id }) => id === settings['database']);
-  const selectedDatabases = named.length > 0 ? named : manualDatabases;
-  const [first] = selectedDatabases;
-  if (first === undefined) return null;
-  const { theActive } = getRolePhrases(first);
+  const namedDatabases = manualDatabases.filter(({ id }) => id === settings['database']);
+  const selectedDatabases = namedDatabases.length > 0 ? namedDatabases : manualDatabases;
+  const [firstDatabase] = selectedDatabases;
+  if (firstDatabase === undefined) return null;
+  const { theActive } = getRolePhrases(firstDatabase);
   const withoutEffects = (lead: string) => ({
     lead,
     effects: [],
@@ -104,69 +104,73 @@ function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
   const oldPrimaryOutcomes = primaries.map((one) => forecastOldPrimary(one, database, promotion));
   const followers = others.filter((one) => responds(one) && !primaries.includes(one));
   const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !beyondPartition.includes(one.node);
-  const following = listNodeNames(
+  const followingNodes = listNodeNames(
     followers.filter((one) => isReconfigured(one) && one.cut !== true && !isCutFrom(one, node)),
   );
-  const notFollowing = listNodeNames(followers).filter((one) => !following.includes(one));
+  const notFollowingNodes = listNodeNames(followers).filter((one) => !followingNodes.includes(one));
   const notFollowingVerb = leavesOthersUnchanged(promotion)
     ? 'will not follow'
-    : plural(notFollowing.length, 'has no link to', 'have no link to');
+    : plural(notFollowingNodes.length, 'has no link to', 'have no link to');
   const reconfiguredPrimaries = primaries.filter((one) => responds(one) && isReconfigured(one));
   return {
     splits: oldPrimaryOutcomes.flatMap(({ text, splits }) => (splits ? [text] : [])),
     effects: [
       ...oldPrimaryOutcomes.flatMap(({ text, splits }) => (splits ? [] : [text])),
-      ...(following.length === 0 || !replacesOthers(promotion)
+      ...(followingNodes.length === 0 || !replacesOthers(promotion)
         ? []
-        : [`${formatList(following)} will follow ${node}.`]),
-      ...(notFollowing.length === 0 ? [] : [`${formatList(notFollowing)} ${notFollowingVerb} ${node}.`]),
+        : [`${formatList(followingNodes)} will follow ${node}.`]),
+      ...(notFollowingNodes.length === 0 ? [] : [`${formatList(notFollowingNodes)} ${notFollowingVerb} ${node}.`]),
     ],
     leftBehind: primaries.filter((one) => !responds(one)).map((one) => describeMissingWrites(one.node, node)),
-    // The guard compares with the old primaries that the promotion reaches, or else with such followers.
+    // The guard compares the promoted node with the responding old primaries that the promotion reconfigures. If there
+    // are none, it compares it with the followers that the promotion reconfigures.
     compared: listNodeNames(
       reconfiguredPrimaries.length > 0 ? reconfiguredPrimaries : followers.filter(isReconfigured),
     ),
   };
 }
 
-const describeMissingWrites = (old: string, node: string) =>
-  `Writes that ${old} has not replicated stay on it, and will be missing on ${node}.`;
+const describeMissingWrites = (oldPrimary: string, node: string) =>
+  `Writes that ${oldPrimary} has not replicated stay on it, and will be missing on ${node}.`;
 
 /**
  * Describes what becomes of an old primary, and whether that is split brain. The cases are: it is down; the promotion
  * demotes or kills it; it stays paused; or it keeps running as a primary, which is split brain.
  */
 function forecastOldPrimary(
-  old: Replica,
+  oldPrimary: Replica,
   database: DatabaseView,
   promotion: PromotionRequest,
 ): { text: string; splits: boolean } {
   const { node, beyondPartition, promotes } = promotion;
   const { theActive, backup } = getRolePhrases(database);
-  const missingWrites = describeMissingWrites(old.node, node);
+  const missingWrites = describeMissingWrites(oldPrimary.node, node);
   const noSplit = (text: string) => ({ text, splits: false });
   const split = (text: string) => ({ text: `${text} ${missingWrites}`, splits: true });
-  if (old.kind === 'gone' || old.kind === 'stopped')
+  if (oldPrimary.kind === 'gone' || oldPrimary.kind === 'stopped')
     return noSplit(
-      `${old.node}, which was ${theActive}, is down. ${missingWrites} Bring it back as a ${backup} afterwards.`,
+      `${oldPrimary.node}, which was ${theActive}, is down. ${missingWrites} Bring it back as a ${backup} afterwards.`,
     );
-  const runningState = responds(old) ? 'responding' : 'hung';
-  const state = old.kind === 'frozen' ? 'paused' : runningState;
-  const isBeyondPartition = beyondPartition.includes(old.node);
+  const runningState = responds(oldPrimary) ? 'responding' : 'hung';
+  const state = oldPrimary.kind === 'frozen' ? 'paused' : runningState;
+  const isBeyondPartition = beyondPartition.includes(oldPrimary.node);
   const isDemotedOrKilled = !isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state);
   if (isDemotedOrKilled) {
-    if (state === 'paused') return noSplit(`${old.node} is paused, and is killed first. ${missingWrites}`);
-    if (state === 'hung') return noSplit(`The server on ${old.node} does not respond, and is killed first.`);
+    if (state === 'paused') return noSplit(`${oldPrimary.node} is paused, and is killed first. ${missingWrites}`);
+    if (state === 'hung') return noSplit(`The server on ${oldPrimary.node} does not respond, and is killed first.`);
     const afterwards =
-      old.cut === true || isCutFrom(old, node) ? `but has no link to ${node}` : `and will follow ${node}`;
-    return noSplit(`${old.node} stops taking writes first, ${afterwards}.`);
+      oldPrimary.cut === true || isCutFrom(oldPrimary, node) ? `but has no link to ${node}` : `and will follow ${node}`;
+    return noSplit(`${oldPrimary.node} stops taking writes first, ${afterwards}.`);
   }
   if (state === 'paused')
     return noSplit(
-      `${old.node} is paused, and keeps its role. ${missingWrites} Do not resume it: bring it back as a ${backup}.`,
+      `${oldPrimary.node} is paused, and keeps its role. ${missingWrites} Do not resume it: bring it back as a ${backup}.`,
     );
   if (isBeyondPartition)
-    return split(`${old.node} is beyond the partition and stays ${theActive} there, so the lab will be split.`);
-  if (leavesOthersUnchanged(promotion)) return split(`${old.node} stays ${theActive}, so the lab will be split.`);
-  return split(`${old.node} is still ${theActive}. Unless the steps of the recipe demote it, the lab will be split.`);
+    return split(`${oldPrimary.node} is beyond the partition and stays ${theActive} there, so the lab will be split.`);
+  if (leavesOthersUnchanged(promotion))
+    return split(`${oldPrimary.node} stays ${theActive}, so the lab will be split.`);
+  return split(
+    `${oldPrimary.node} is still ${theActive}. Unless the steps of the recipe demote it, the lab will be split.`,
+  );
 }

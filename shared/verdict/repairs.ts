@@ -28,12 +28,14 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
     // Merely starting a node that has never run would not make it join, so finish the deploy.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
-    // Bring old primaries back as standbys. An `outside` node is not a member.
+    // Bring old primaries back as standbys. Skip nodes that are not members (`outside`), no longer exist (`gone`) or
+    // have never run (`created`).
     ...lab.nodes.flatMap(({ name, state, outside }) =>
       outside === true || state === 'gone' || state === 'created' ? [] : (findRejoinRemedy(lab, name, actions) ?? []),
     ),
     ...nodeRepairs(lab),
-    // The warnings' own remedies, with `finish` last, because a node can only join a cluster that works.
+    // The warnings' own remedies. `finish`, which completes an interrupted change such as a join, comes last, because a
+    // node can only join a cluster that works.
     ...(lab.warnings ?? [])
       .toSorted((a, b) => Number(a.remedies?.[0]?.do === 'finish') - Number(b.remedies?.[0]?.do === 'finish'))
       .flatMap(({ remedies = [] }) => remedies),
@@ -41,14 +43,15 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     ...quorumRecoveryRepairs(lab, actions),
     ...(lab.state === 'incomplete' && computeVerdict(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
-  const distinct = [...new Map(candidates.map((remedy) => [formatRemedyCommand('', remedy), remedy])).values()];
-  // If the removal of a node is advised, its server cannot be started, so do not offer that.
-  const nodesToRemove = distinct.flatMap((remedy) => (isNodeRemoval(remedy) ? [remedy.node] : []));
+  // Two remedies are duplicates if they have the same command line. The lab's name does not matter, so it is empty.
+  const distinctRemedies = [...new Map(candidates.map((remedy) => [formatRemedyCommand('', remedy), remedy])).values()];
+  // If a remedy advises removing a node, that node's server cannot be started, so do not offer to start it.
+  const nodesToRemove = distinctRemedies.flatMap((remedy) => (isNodeRemoval(remedy) ? [remedy.node] : []));
   const isFutile = (remedy: Remedy) =>
     remedy.do === 'action' &&
     nodesToRemove.includes(remedy.node ?? '') &&
     actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
-  return distinct
+  return distinctRemedies
     .filter((remedy) => !isFutile(remedy))
     .filter((remedy) => lab.failedRepairs?.includes(getRepairKey(remedy)) !== true)
     .map((remedy) => annotateRemedy(lab, remedy, actions))
@@ -88,7 +91,7 @@ function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Re
 function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
   const listMembers = (matches: (node: VerdictInput['nodes'][number]) => boolean) =>
     lab.nodes.filter((node) => node.outside !== true && matches(node)).map(({ name }) => name);
-  const manager = lab.databases.find(
+  const managerOfSplitDatabase = lab.databases.find(
     (one) => one.promotedBy !== undefined && getQuorum(one).state === 'split',
   )?.promotedBy;
   const nodesByMethod = [
@@ -98,14 +101,15 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
   ] as const;
   return nodesByMethod.flatMap(([method, names]): readonly Remedy[] => {
     // During a split brain, the failover manager discards the writes of one side as soon as the sides meet.
-    if (method === 'reconnect' && manager !== undefined && names.length > 0) {
-      const caution = `When the sides meet, ${manager} keeps the writes of one. Those of the other are lost.`;
+    if (method === 'reconnect' && managerOfSplitDatabase !== undefined && names.length > 0) {
+      const caution = `When the sides meet, ${managerOfSplitDatabase} keeps the writes of one. Those of the other are lost.`;
       return [{ do: method, nodes: names, caution }];
     }
+    // The recipe's actions are only needed for the risk's `safeRemedy`, which is not used here, so none are passed.
     const risk = findSecondPrimaryRisk(lab, method, names, []);
-    const safe = names.filter((node) => risk?.nodes.includes(node) !== true);
+    const safeNodes = names.filter((node) => risk?.nodes.includes(node) !== true);
     return [
-      ...(safe.length === 0 ? [] : [{ do: method, nodes: safe }]),
+      ...(safeNodes.length === 0 ? [] : [{ do: method, nodes: safeNodes }]),
       ...(risk?.nodes.map((node) => ({ do: method, nodes: [node], caution: risk.caution })) ?? []),
     ];
   });
@@ -123,15 +127,15 @@ function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): r
   const primaryScore = (node: string) =>
     Number(databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind === 'active')));
   // Prefer the node that is the primary of a database, and then the one with the longest log.
-  const [best] = survivors.toSorted(
+  const [bestSurvivor] = survivors.toSorted(
     (a, b) => primaryScore(b.node) - primaryScore(a.node) || (b.index ?? -1) - (a.index ?? -1),
   );
   const { needed, voters: voterCount } = getQuorum(database);
   // If enough nodes for a quorum still run, the quorum can return without a recovery.
   const couldRegainQuorum = survivors.length >= Math.min(needed, voterCount);
-  if (best === undefined || couldRegainQuorum || survivors.some(({ answers }) => !answers)) return [];
-  const caution = `Only if the other voters are lost for good. They are removed, and ${best.node} goes on with its own copy.`;
-  return [{ do: 'action', action: recoverQuorumId, node: best.node, caution }];
+  if (bestSurvivor === undefined || couldRegainQuorum || survivors.some(({ answers }) => !answers)) return [];
+  const caution = `Only if the other voters are lost for good. They are removed, and ${bestSurvivor.node} goes on with its own copy.`;
+  return [{ do: 'action', action: recoverQuorumId, node: bestSurvivor.node, caution }];
 }
 
 /**
@@ -141,7 +145,9 @@ function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): r
  */
 function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Actions): readonly Remedy[] {
   const findAction = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
-  const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
+  const usableNodes = nodes.filter(
+    ({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true,
+  );
   return databases
     .filter((one) => one.promotedBy === undefined && (hasVotes(one) || getQuorum(one).leader !== null))
     .flatMap((database) =>
@@ -151,9 +157,10 @@ function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Ac
         const hangs = kind === 'unknown' && cutFrom === undefined;
         const isDown = kind === 'stopped' || hangs;
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
-        if (!usable.some(({ name }) => name === node)) return [];
-        // Offer nothing until there is a warning, which only appears once the state persists. Nor does a start help a
-        // server that crashes, or whose status cannot be read (`status/…`).
+        if (!usableNodes.some(({ name }) => name === node)) return [];
+        // Offer nothing until the server has a warning, which only appears once its state persists. Also offer nothing
+        // if the server keeps crashing, or if its status cannot be read (`status/…`), because starting it would not
+        // help.
         const serverWarnings = warnings?.filter(
           (one) => one.node === node && (one.database ?? database.id) === database.id,
         );

@@ -47,10 +47,10 @@ export function willReturnAsPrimary({ kind, leads, startsLeading }: Replica): bo
 }
 
 /**
- * Checks whether bringing these nodes back together would create a second primary. Returns null if it is safe.
- * There are two risks: a returning primary has been replaced meanwhile, or several returning nodes each consider
- * themselves the primary. The safe alternative is to bring back only the other nodes, or else to rejoin or kill the
- * first risky node.
+ * Checks whether bringing these nodes back together would create a second primary. Returns null if it is safe. There
+ * are two risks: a returning primary has been replaced meanwhile, or several returning nodes each consider themselves
+ * the primary. The safe alternative is to bring back only the nodes without a risk. If there are none, it is to rejoin
+ * the first risky node as a follower, or else to kill it.
  * @param actions the recipe's actions
  */
 export function findSecondPrimaryRisk(
@@ -63,10 +63,10 @@ export function findSecondPrimaryRisk(
     const [caution] = lab.databases.flatMap((database) => describeSplitBrainRisk(lab, database, node, method) ?? []);
     return caution === undefined ? [] : [{ nodes: [node], caution }];
   });
-  const remaining = nodes.filter((node) => !replacedPrimaryRisks.some((one) => one.nodes.includes(node)));
+  const otherReturningNodes = nodes.filter((node) => !replacedPrimaryRisks.some((one) => one.nodes.includes(node)));
   const risks = [
     ...replacedPrimaryRisks,
-    ...lab.databases.flatMap((database) => findRivalPrimaries(database, remaining) ?? []).slice(0, 1),
+    ...lab.databases.flatMap((database) => findRivalPrimaries(database, otherReturningNodes) ?? []).slice(0, 1),
   ];
   const riskyNodes = risks.flatMap((one) => one.nodes);
   const [firstRiskyNode] = riskyNodes;
@@ -95,8 +95,10 @@ export function findRemedySecondPrimaryRisk(lab: Lab, remedy: Remedy, actions: A
 }
 
 /**
- * Returns the action that brings back a replaced primary as a follower. Null unless the node is down or disconnected,
- * and each database that is promoted by hand has exactly one other primary, which the node can reach.
+ * Returns the action that brings back a replaced primary as a follower. Returns null unless all of these hold:
+ * - The recipe has such an action.
+ * - The node is down or disconnected, and may come back as the primary of a database that is promoted by hand.
+ * - Each database that is promoted by hand has exactly one other primary, which the node can reach.
  */
 export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
   const action = actions.find(({ repairs }) => repairs === 'old primary')?.id;
@@ -119,8 +121,8 @@ const findNodeReplica = ({ replicas }: DatabaseView, node: string) => replicas.f
 const getNodeState = ({ nodes }: Lab, node: string) => nodes.find(({ name }) => name === node)?.state;
 
 /**
- * Advises killing a paused node first: a failover manager starts every server as a follower, but a resumed one
- * continues as the primary.
+ * Advises killing the node if it is paused and the lab has a failover manager. The manager starts every server as a
+ * follower, whereas a resumed server continues as the primary.
  */
 function findKillRemedy(lab: Lab, node: string): Remedy | null {
   const isManaged = lab.databases.some(({ promotedBy }) => promotedBy !== undefined);
@@ -137,7 +139,7 @@ function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, 
   if (hasVotes(database) || replica === undefined || willReturnAsPrimary(replica) === false) return null;
   const state = getNodeState(lab, node);
   const startsAfresh = method !== 'reconnect' && state !== 'paused';
-  // The action has no effect on the server's role if the node is not in the state that it reverses.
+  // Each method only affects a node in a certain state, e.g. `reconnect` a running node that is cut.
   const changesNothing = {
     reconnect: state !== 'running' || replica.cut !== true || replica.kind === 'stopped',
     restart: replica.answers,
@@ -167,20 +169,22 @@ function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, 
 }
 
 /**
- * Lists the nodes that were promoted after this replica. The evidence, in order: they are active now, they have a later
- * term, or followers name them as their source.
+ * Lists the nodes that were promoted after this replica. The first evidence that applies decides:
+ * 1. Other nodes are the primary now.
+ * 2. Other primaries that are down have a later term. If this replica has the later term, it has no successor.
+ * 3. Followers replicate from another primary that is down, and none replicates from this replica.
  */
 function listSuccessors(replica: Replica, database: DatabaseView): readonly string[] {
-  const active = getQuorum(database).leaders.filter((node) => node !== replica.node);
-  if (active.length > 0) return active;
+  const currentPrimaries = getQuorum(database).leaders.filter((node) => node !== replica.node);
+  if (currentPrimaries.length > 0) return currentPrimaries;
   const downPrimaries = database.replicas.filter(
     (one) => one !== replica && !one.answers && willReturnAsPrimary(one) !== false,
   );
   // The fallbacks make each comparison false if a term is unknown.
-  const inLaterTerm = downPrimaries.filter(
+  const primariesInLaterTerm = downPrimaries.filter(
     ({ leads, term }) => leads === true && (term ?? 0) > (replica.term ?? Infinity),
   );
-  if (inLaterTerm.length > 0) return inLaterTerm.map(({ node }) => node);
+  if (primariesInLaterTerm.length > 0) return primariesInLaterTerm.map(({ node }) => node);
   const isReplicaInLaterTerm = downPrimaries.some(
     ({ leads, term }) => leads === true && (term ?? Infinity) < (replica.term ?? 0),
   );

@@ -29,9 +29,15 @@ export interface LabsDependencies extends LabRecords {
   readonly engine: LabListing & NodeAccess;
   readonly recipes: Catalogue;
   readonly now?: () => Millis;
-  /** Which labs are listed until somebody needs the list. Default: all. */
+  /**
+   * Which labs the inventory lists at first: `all` (the default), or with `asked` only those that are used. It widens
+   * to `all` once the list of labs is needed.
+   */
   readonly scope?: InventoryScope | undefined;
-  /** Whether earlier views and networks are kept, for a page that goes back in time. Default: true. */
+  /**
+   * Whether the flight recorder stores earlier views and logical networks, so that the app can show a lab's past.
+   * Default: true.
+   */
   readonly keepsPast?: boolean | undefined;
 }
 
@@ -67,7 +73,7 @@ export class Labs {
           this.#exits.record(event);
           this.#recorder.engineEvent(event);
         },
-        found: (lab, found) => this.#handleListing(lab, found),
+        found: (lab, resources) => this.#handleListing(lab, resources),
         listed: () => this.#listChanged(),
       },
       deps.scope,
@@ -156,16 +162,16 @@ export class Labs {
   }
 
   /**
-   * Returns one view, once every source has responded or `timeout` milliseconds have passed. The timeout is scaled up
-   * for slow nodes, and for labs with more than ten nodes.
-   * With `options.warnings`, it also waits for warnings that need some time or a measurement. Plans are made without
-   * those warnings.
+   * Returns one view, once every source has responded or `options.timeout` milliseconds have passed. The timeout is
+   * scaled up for slow nodes, and for labs with more than ten nodes.
+   * With `options.warnings`, it also waits for the warnings that only appear after some time or a measurement. The plan
+   * of a run does not need those warnings.
    * With `options.afresh`, it uses separate observers, so that the view shows what a new process would see.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
   async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
-    const found = await this.#refreshAndFind(lab);
-    const nodes = withTimeoutFactor(found.nodes, buildKnownLinks(found));
+    const resources = await this.#refreshAndFind(lab);
+    const nodes = withTimeoutFactor(resources.nodes, buildKnownLinks(resources));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     const awaitView = (watch: LabWatch) =>
       waitForSettledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
@@ -175,7 +181,7 @@ export class Labs {
       new NodeExitTracker(),
       new FlightRecorder(this.#now, /* keepsPast */ false),
     );
-    separateWatch.setFound(found);
+    separateWatch.setFound(resources);
     return awaitView(separateWatch).finally(() => separateWatch.close());
   }
 
@@ -195,16 +201,17 @@ export class Labs {
 
   /**
    * Lists the containers and networks of a lab.
-   * @throws LabError 'input/unknown' if there are none, 'engine/unreachable'
+   * @throws LabError 'input/unknown' if there are none, or 'engine/unreachable' if the listing is incomplete (its
+   *   `missing` has the errors)
    */
   async find(lab: string): Promise<FoundResources> {
-    const found = await this.#engine.list(lab);
-    if (found.missing.length > 0)
+    const resources = await this.#engine.list(lab);
+    if (resources.missing.length > 0)
       throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
-        detail: found.missing.join('\n'),
+        detail: resources.missing.join('\n'),
       });
-    if (found.nodes.length + found.networks.length === 0) throw createUnknownLabError(lab);
-    return found;
+    if (resources.nodes.length + resources.networks.length === 0) throw createUnknownLabError(lab);
+    return resources;
   }
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
@@ -223,7 +230,7 @@ export class Labs {
     this.#recorder.add(lab, event);
   }
 
-  /** To be called when the engine responds again, so that the next attempt starts immediately. */
+  /** To be called when the engine responds again, so that the inventory retries its listing immediately. */
   engineReady(): void {
     void this.#inventory.ensureListed();
   }
@@ -239,32 +246,32 @@ export class Labs {
   /** Like {@link find}, but also updates the inventory, so that views reflect the result. */
   async #refreshAndFind(lab: string): Promise<FoundResources> {
     await this.#inventory.refresh(lab);
-    const found = this.#inventory.labs.get(lab);
-    return found === undefined || found.missing.length > 0 ? this.find(lab) : found;
+    const resources = this.#inventory.labs.get(lab);
+    return resources === undefined || resources.missing.length > 0 ? this.find(lab) : resources;
   }
 
   /** Passes a lab's new listing to its watch. If the lab is gone and no run is changing it, ends the watch instead. */
-  #handleListing(lab: string, found: FoundResources): void {
-    this.#recorder.recordListing(lab, found);
-    const isGone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
+  #handleListing(lab: string, resources: FoundResources): void {
+    this.#recorder.recordListing(lab, resources);
+    const isGone = resources.nodes.length + resources.networks.length === 0 && resources.missing.length === 0;
     const watch = this.#watches.get(lab);
-    if (!isGone) (watch ?? this.#getOrCreateWatch(lab)).setFound(found);
+    if (!isGone) (watch ?? this.#getOrCreateWatch(lab)).setFound(resources);
     else if (watch !== undefined && watch.runId === null) {
       // During a run the watch stays open, because the run may be about to create the lab.
       this.#watches.delete(lab);
       watch.end(watch.hasExisted ? null : toWireError(createUnknownLabError(lab)));
       this.#recorder.forget(lab);
-    } else watch?.setFound(found);
+    } else watch?.setFound(resources);
     this.#listChanged();
   }
 
   #getOrCreateWatch(lab: string): LabWatch {
-    const known = this.#watches.get(lab);
-    if (known !== undefined) return known;
+    const existingWatch = this.#watches.get(lab);
+    if (existingWatch !== undefined) return existingWatch;
     const watch = this.#newWatch(lab, this.#exits, this.#recorder);
     this.#watches.set(lab, watch);
-    const found = this.#inventory.labs.get(lab);
-    if (found !== undefined) watch.setFound(found);
+    const resources = this.#inventory.labs.get(lab);
+    if (resources !== undefined) watch.setFound(resources);
     return watch;
   }
 
@@ -290,8 +297,8 @@ export class Labs {
   }
 
   /**
-   * Ends the watch of a lab that does not exist. A lab that is not in the list may also be new, or about to be
-   * created by a run.
+   * Ends the watch if the engine confirms that the lab does not exist. A lab that the inventory lacks may also be new,
+   * or about to be created by a run, and then the watch stays open.
    */
   async #endIfUnknown(lab: string, watch: LabWatch): Promise<void> {
     if (watch.runId !== null) return;
@@ -308,7 +315,9 @@ export class Labs {
 
   #summaries(): readonly LabSummary[] {
     return [...this.#inventory.labs]
-      .map(([lab, found]) => buildLabSummary(lab, found, this.#watches.get(lab) ?? null, this.#recipes, this.#exits))
+      .map(([lab, resources]) =>
+        buildLabSummary(lab, resources, this.#watches.get(lab) ?? null, this.#recipes, this.#exits),
+      )
       .sort((a, b) => compareNames(a.name, b.name));
   }
 

@@ -43,7 +43,8 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const { kind } = info;
   const errors = new ErrorCollector();
   const nodeBounds = { unit: '', ...getNodeLimits(info) };
-  // `errors.of` records what its function throws, and then returns its second argument, so that all errors are found.
+  // If its function throws, `errors.attempt` records the error and returns its second argument as a placeholder, so
+  // that validation continues and finds all errors.
   const request = {
     name: errors.attempt(
       () => (name === undefined ? findFreeName(kind, context.takenNames) : readName(name, context.takenNames)),
@@ -63,20 +64,19 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const areValuesValid = errors.all.length === 0;
   const recipeErrors = new ErrorCollector();
   recipeErrors.attempt(() => recipe.check?.(request), undefined);
-  // If a value was rejected and replaced with its default, the recipe's check may find conflicts that are not real. In
-  // that case, only report errors inside the text of one setting (they have a position, `at`), since those do not
+  // If a value was rejected and replaced with a placeholder, the recipe's check may find conflicts that are not real.
+  // In that case, only report errors inside the text of one setting (they have a position, `at`), since those do not
   // depend on other settings.
   for (const error of recipeErrors.all) if (areValuesValid || error.at !== undefined) errors.add(fromWireError(error));
   // The actions' own checks could find such false conflicts too. Passing only `{ info }` leaves those checks out.
   const followUps = validateFollowUps(then ?? [], areValuesValid ? recipe : { info }, request, errors);
-  // Throws if any error was recorded.
   errors.throwIfAny();
   return followUps.length === 0 ? request : { ...request, then: followUps };
 }
 
 /**
- * Normalises the engine target (`on`) and `vm`. Without a target, virtual machines run on this computer. Whether the
- * engine exists is checked later, by `Runs`.
+ * Normalises the engine target (`on`) and `vm`. Without a target, virtual machines run on this computer. That is the
+ * target `vm`, which makes the key `vm` redundant. Whether the engine exists is checked later, by `Runs`.
  */
 function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 'vm'> {
   if (!vm) return on === undefined ? {} : { on };
@@ -160,10 +160,10 @@ export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'reci
       fix: 'Add its folder again.',
     });
   const suggestion = didYouMean(name, [...recipes.keys()]);
-  const available = `Available recipes: ${[...recipes.keys()].join(', ')}.`;
+  const availableRecipesText = `Available recipes: ${[...recipes.keys()].join(', ')}.`;
   throw new LabError('input/unknown', `There is no recipe "${truncateUserInput(name)}".`, {
     field: 'recipe',
-    fix: suggestion === null ? available : `Did you mean ${suggestion}? ${available}`,
+    fix: suggestion === null ? availableRecipesText : `Did you mean ${suggestion}? ${availableRecipesText}`,
   });
 }
 
@@ -171,24 +171,24 @@ export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'reci
  * Returns a lab name if it is valid and not taken.
  * @throws LabError 'input/invalid' | 'input/taken', with a suggested name if there is one
  */
-function readName(name: string, taken: readonly string[]): string {
-  const refuse = (why: string) => {
+function readName(name: string, takenNames: readonly string[]): string {
+  const createInvalidNameError = (why: string) => {
     const suggestion = suggestName(name);
     const fix =
       suggestion === null
         ? {}
-        : suggestValue(taken.includes(suggestion) ? findSimilarFreeName(suggestion, taken) : suggestion);
+        : suggestValue(takenNames.includes(suggestion) ? findSimilarFreeName(suggestion, takenNames) : suggestion);
     return new LabError('input/invalid', `"${truncateUserInput(name)}" is not a valid lab name: ${why}.`, {
       field: 'name',
       ...fix,
     });
   };
   const why = describeInvalidName(name);
-  if (why !== null) throw refuse(why);
-  if (taken.includes(name)) {
+  if (why !== null) throw createInvalidNameError(why);
+  if (takenNames.includes(name)) {
     throw new LabError('input/taken', `A lab named ${name} already exists.`, {
       field: 'name',
-      ...suggestValue(findSimilarFreeName(name, taken)),
+      ...suggestValue(findSimilarFreeName(name, takenNames)),
     });
   }
   return name;

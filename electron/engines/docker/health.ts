@@ -31,7 +31,9 @@ interface InfoResponse {
   readonly SecurityOptions?: readonly string[] | null;
   /** Only Podman has this. Version 4.3 has no `name=rootless`. */
   readonly Rootless?: boolean;
-  /** This field and the next two are only reliable for Docker. The driver is `none` if containers get no cgroups. */
+  /**
+   * This field and the next two are only reliable for Docker. `CgroupDriver` is `none` if containers get no cgroups.
+   */
   readonly CgroupDriver?: string;
   readonly MemoryLimit?: boolean;
   readonly PidsLimit?: boolean;
@@ -99,7 +101,7 @@ export async function readEngineFacts(
   // A local socket can also lead into a virtual machine or a container, which has its own firewall and SELinux policy.
   // Matching host names rule that out.
   const sharesHostPolicies = isOnThisLinuxMachine && info.Name === hostname();
-  const lacks = [
+  const allUnsupportedFeatures = [
     ...(sharesHostPolicies && isPodman && !rootless ? await detectForwardingProblems() : []),
     ...(sharesHostPolicies && hasSecurityOption('selinux') ? await detectSelinuxProblems() : []),
     ...(sharesHostPolicies ? await detectIpv6Problems() : []),
@@ -122,9 +124,9 @@ export async function readEngineFacts(
     tried,
     message: `${title} ${version.Version} is ready.`,
     fix: '',
-    ...buildHealthNotes(lacks),
+    ...buildHealthNotes(allUnsupportedFeatures),
   };
-  return { health, unsupportedFeatures: lacks, identity, apiVersion };
+  return { health, unsupportedFeatures: allUnsupportedFeatures, identity, apiVersion };
 }
 
 type EngineSpecificSetup = Omit<ContainerEngineSetup, 'title' | 'rootless' | 'tun'>;
@@ -147,15 +149,21 @@ const readPodmanSetup = ({ host }: PodmanInfoResponse, rootless: boolean): Engin
 });
 
 /**
- * Chooses the newest API version that both the engine and Quorate support. Paths without a version are deprecated
- * (Engine API, "Versioning").
+ * Chooses the newest API version that both the engine and Quorate support, or undefined if the engine's version cannot
+ * be parsed. A version is needed because paths without one are deprecated (Engine API, "Versioning").
  */
-function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionResponse): string | undefined {
+function chooseVersion({
+  ApiVersion: engineNewestVersion,
+  MinAPIVersion: engineOldestVersion,
+}: VersionResponse): string | undefined {
   const parseMinor = (version: string | undefined) => Number(/^1\.(\d+)$/.exec(version ?? '')?.[1]);
-  if (Number.isNaN(parseMinor(newest))) return undefined;
-  if (parseMinor(newest) <= parseMinor(newestKnownApiVersion)) return newest;
-  // The engine is newer than Quorate knows. If it has dropped the known version, its oldest one comes closest.
-  return parseMinor(oldest) > parseMinor(newestKnownApiVersion) ? oldest : newestKnownApiVersion;
+  if (Number.isNaN(parseMinor(engineNewestVersion))) return undefined;
+  if (parseMinor(engineNewestVersion) <= parseMinor(newestKnownApiVersion)) return engineNewestVersion;
+  // The engine is newer than Quorate knows. If it no longer supports `newestKnownApiVersion`, use the oldest version
+  // that it does support.
+  return parseMinor(engineOldestVersion) > parseMinor(newestKnownApiVersion)
+    ? engineOldestVersion
+    : newestKnownApiVersion;
 }
 
 /**

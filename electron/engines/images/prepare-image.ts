@@ -2,9 +2,11 @@ import type { Engine } from '../engine.ts';
 import type { Images } from './images.ts';
 
 /**
- * Makes sure that an engine has what its nodes start from: a node image or, with `vm`, a bootable disk made from that
- * image.
- * @param image folder in `resources/images/`
+ * Makes sure that `engine` has what its nodes start from.
+ * - For containers, that is the node image, which is built for `engine` itself.
+ * - With `vm`, it is a boot disk. The node image is built in the default engine of `images`, and `engine` converts it
+ *   into the disk. If `engine` has no `prepareDisk`, nothing is built.
+ * @param image the name of a folder in `resources/images/`
  */
 export async function prepareImage(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },

@@ -55,21 +55,23 @@ const neverAborted = new AbortController().signal;
  * `quorate-links` itself. That program is among the "tools", the files of the sidecar image, which are copied into the
  * node. The node's faults are stored in a record (an Incus profile).
  * The caller describes a change as `edit`, a function from the lab's current faults to the desired ones. `change` plans
- * which nodes are affected, copies the tools into them, and sets their faults. If that fails, it rolls back.
+ * which nodes are affected, copies the tools into them, and sets their faults. If setting the faults fails, it rolls
+ * back.
  */
 export class ClusterLinks implements EngineLinks {
   constructor(private readonly deps: ClusterLinksDependencies) {}
 
   change(lab: string, edit: LinkEdit, options: LinkChangeOptions): Promise<readonly LabLink[]> {
     return withLinksLock(lab, options.signal, async () => {
-      // Plan twice: copying the tools into the nodes takes seconds, which must not be deducted from a fault that has a
-      // duration.
+      // Plan twice: once to find the nodes that need the tools, and again after the tools are copied. Copying takes
+      // seconds, which must not be deducted from the duration of a timed fault.
       const preliminaryPlan = await this.#plan(lab, edit);
       const hasNewlyFaultedNode = preliminaryPlan.changes.some(
         ({ previousFaults, links }) => previousFaults === null && links.length > 0,
       );
-      const newImage = (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminaryPlan.image;
-      const getImage = ({ previousFaults }: NodeChange) => previousFaults?.image ?? newImage;
+      const imageForNewlyFaultedNodes =
+        (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminaryPlan.image;
+      const getImage = ({ previousFaults }: NodeChange) => previousFaults?.image ?? imageForNewlyFaultedNodes;
       const changesOfRunningNodes = preliminaryPlan.changes.filter(({ node }) => node.state === 'running');
       await waitForAll(
         changesOfRunningNodes.map((change) => this.deps.tools.ensure(change.node, getImage(change), options.signal)),
@@ -139,7 +141,7 @@ export class ClusterLinks implements EngineLinks {
     });
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
-    // The sidecar image that another node with faults already uses, if any.
+    // The sidecar image that a node with faults already uses, or `''` if no node has faults.
     const image = faultsByNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.image ?? '';
     return { resources, desiredLinks, changes, image };
   }
@@ -196,6 +198,6 @@ const hasBothEnds = ({ nodes }: FoundResources, { from, to }: LabLink): boolean 
 /** Formats the shell command with which a user would set a node's faults, or end them if there are none. */
 function formatCommand(resources: FoundResources, node: FoundNode, { links, image }: RecordedFaults): string {
   const program = links.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(links, resources).command;
-  const detach = links.length === 0 ? [] : ['setsid', '-f'];
-  return formatShellLine(['incus', 'exec', node.name, '--', ...detach, ...wrapWithNodeTools(image, program)]);
+  const detachArgs = links.length === 0 ? [] : ['setsid', '-f'];
+  return formatShellLine(['incus', 'exec', node.name, '--', ...detachArgs, ...wrapWithNodeTools(image, program)]);
 }

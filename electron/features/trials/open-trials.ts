@@ -22,17 +22,20 @@ const linkFaultSchema = v.object({
 });
 
 const recordSchema = v.object({
-  /** Records of released versions have no `kind`, and are always those of experiments. */
+  /** Records that earlier releases wrote have no `kind`, and are always those of experiments. */
   kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test', 'writing']), 'experiment'),
   /** True for an experiment that upgrades all nodes. */
   isUpgrade: v.exactOptional(v.boolean()),
   /** The trial's id, which is part of each row that its clients write. */
   id: v.string(),
-  /** The process that runs the trial, and since when. Null if that process has left the cleanup to `finish`. */
+  /**
+   * The process that runs the trial, and since when (`at`). Null if that process has left the cleanup to
+   * `quorate finish`.
+   */
   process: v.nullable(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
   /**
-   * The ids of the lab's containers, which tell it from a redeployed or restored lab with the same name. Null if the
-   * lab's name is never reused.
+   * The ids of the lab's containers, which distinguish the lab from a redeployed or restored one with the same name.
+   * Null if the lab's name is never reused.
    */
   containers: v.nullable(stringList),
   /** The nodes that run a test client. */
@@ -127,10 +130,10 @@ export class OpenTrials {
 
   /** Checks that no trial except the one with `id` blocks the lab. @throws LabError 'lab/busy' */
   async assertNoOtherTrial(lab: string, found: Pick<FoundResources, 'nodes'>, id?: string): Promise<void> {
-    const other = await this.find(lab, () => Promise.resolve(found));
-    if (other === null || other.record.id === id) return;
-    const blocksLab = other.isRunning || !isDiscardable(other);
-    if (blocksLab) throw createTrialBusyError(lab, other);
+    const openTrial = await this.find(lab, () => Promise.resolve(found));
+    if (openTrial === null || openTrial.record.id === id) return;
+    const blocksLab = openTrial.isRunning || !isDiscardable(openTrial);
+    if (blocksLab) throw createTrialBusyError(lab, openTrial);
   }
 
   /**
@@ -149,9 +152,9 @@ export class OpenTrials {
 
   /** Removes the record of a lab. @param id if given, the record is only removed if it belongs to this trial */
   async forget(lab: string, id?: string): Promise<void> {
-    const stored = await this.files.read(lab);
+    const storedRecord = await this.files.read(lab);
     // Only the id is checked, so that a record that does not fit the full schema can be removed too.
-    const isMatch = id === undefined ? stored !== undefined : v.is(v.object({ id: v.literal(id) }), stored);
+    const isMatch = id === undefined ? storedRecord !== undefined : v.is(v.object({ id: v.literal(id) }), storedRecord);
     if (isMatch) await this.files.remove(lab);
   }
 }
@@ -165,21 +168,21 @@ export const isDiscardable = ({ record: { kind }, isRunning }: OpenTrial): boole
   (kind === 'drill' || kind === 'proof' || kind === 'writing') && !isRunning;
 
 /**
- * Stores the records as files in the state folder. Also reads `experiments/open/`, where released versions stored
- * theirs.
+ * Stores the records as files in the state folder. Also reads `experiments/open/`, where earlier releases stored their
+ * records.
  */
 export function createTrialRecordFiles(stateFolder: string): TrialRecordFiles {
-  const current = createLabRecordFiles<TrialRecord>(join(stateFolder, 'trials', 'open'));
-  const legacy = createLabRecordFiles<never>(join(stateFolder, 'experiments', 'open'));
+  const currentFiles = createLabRecordFiles<TrialRecord>(join(stateFolder, 'trials', 'open'));
+  const legacyFiles = createLabRecordFiles<never>(join(stateFolder, 'experiments', 'open'));
   return {
-    read: async (lab) => (await current.read(lab)) ?? legacy.read(lab),
-    write: async (lab, open) => {
-      await current.write(lab, open);
-      await legacy.remove(lab);
+    read: async (lab) => (await currentFiles.read(lab)) ?? legacyFiles.read(lab),
+    write: async (lab, record) => {
+      await currentFiles.write(lab, record);
+      await legacyFiles.remove(lab);
     },
     remove: async (lab) => {
-      await legacy.remove(lab);
-      await current.remove(lab);
+      await legacyFiles.remove(lab);
+      await currentFiles.remove(lab);
     },
   };
 }

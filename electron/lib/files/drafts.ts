@@ -50,13 +50,13 @@ export class FileDrafts {
   }
 
   /**
-   * Registers a file that the caller has written itself as the draft of `path`, which must contain no symbolic links.
+   * Registers a file that the caller has written itself as the draft of `path`. `path` must contain no symbolic links.
    */
   adopt(draft: Buffer, path: Buffer): void {
     this.#drafts.push({ draft, path, isLink: false });
   }
 
-  /** Unregisters the most recent draft, if it could not be created. */
+  /** Unregisters a draft that the caller could not create. Does nothing unless it is the most recent draft. */
   forget(draft: Buffer): void {
     if (this.#drafts.at(-1)?.draft === draft) this.#drafts.pop();
   }
@@ -111,8 +111,9 @@ export class FileDrafts {
     withFile(draft, fs.constants.O_RDONLY, (from) =>
       withFile(path, fs.constants.O_WRONLY, (to) => {
         const [{ size }, oldStats] = [fs.fstatSync(from), fs.fstatSync(to)];
-        // Node cannot preallocate space, but a full disk must fail before old content is overwritten. So check that
-        // there is enough space for the holes of a sparse file, and write the part beyond the old end first.
+        // Node.js cannot preallocate space, but on a full disk the copy must fail before any old content is
+        // overwritten. So check that there is enough space to fill the holes of a sparse file, and write the part
+        // beyond the old end first.
         const { bavail, bsize } = fs.statfsSync(path);
         const allocatedBytes = oldStats.blocks * 512;
         const isSparse = allocatedBytes < oldStats.size;
@@ -220,7 +221,10 @@ function copyRange(from: number, to: number, start: number, end: number): void {
 
 const removeTree = (path: Buffer) => fs.rmSync(path, { recursive: true, force: true });
 
-/** Removes the draft folders of dead processes, which the guard could not: on Windows, or after a power failure. */
+/**
+ * Removes the work folders that dead processes have left in `folder`. `DraftGuard` cannot remove them on Windows, or
+ * after a power failure.
+ */
 function removeAbandoned(folder: Buffer): void {
   try {
     for (const name of fs.readdirSync(folder)) {

@@ -51,7 +51,7 @@ export class CanvasState {
   /** Size of the canvas in CSS pixels, without the controls at its lower edge. */
   screen = $state.raw<BoxSize>({ width: 0, height: 0 });
   zoom = $state(1);
-  /** The only node with a tabindex of 0. The arrow keys lead to the others. */
+  /** The name of the only node with a tabindex of 0. The arrow keys move the focus from it to the other nodes. */
   focused = $state<string | null>(null);
   hovered = $state<string | null>(null);
 
@@ -100,7 +100,8 @@ export class CanvasState {
       if (hasBoard) return getBoardReservedHeight(objectCount, lab.cards.size).belowCards;
       return lab.layers.logical && lab.view !== null && hasLogicalNetwork(lab.view) ? logicalLayerHeight : 0;
     });
-    // Below tiles, only a board gets space. A logical network gets none, because its ports are wider than a tile.
+    // The height of the lower layer if the nodes are drawn as tiles. Only a board gets space then. A logical network
+    // gets none, because its ports are wider than a tile.
     const lowerLayerHeightForTiles = $derived(
       hasBoard ? getBoardReservedHeight(objectCount, lab.cards.size).belowTiles : 0,
     );
@@ -121,8 +122,9 @@ export class CanvasState {
       return layout === null ? null : { shape, layout };
     });
     this.partitionPicture = $derived(partition?.shape ?? null);
-    // `lab.faults.otherFaults` gets lines, and already leaves out the cuts between `lab.faults.sides`. If the layout
-    // depicts a partition without such sides (e.g. a ring), the layout itself shows the cuts, so they are removed here.
+    // Each fault in `otherFaults` is drawn as a line. If the lab is split into `sides`, that list already leaves out
+    // the cuts between the sides. In any other partition that the layout depicts (e.g. a ring), the list still has the
+    // cuts. They are removed here, because the layout shows them.
     const layoutShowsCuts = $derived(this.partitionPicture !== null && lab.faults.sides === null);
     this.faults = $derived(layoutShowsCuts ? omitFullCuts(lab.faults) : lab.faults);
 
@@ -146,8 +148,9 @@ export class CanvasState {
           });
     });
     this.positions = $derived(applyCustomPositions(this.layout, partition === null ? this.#customPositions : {}));
-    // The depth must not depend on the current zoom or selection, because the zoom that fits everything depends on the
-    // depth. If there are too many faulty links to draw, those of the first faulty link's node serve as a sample.
+    // The depth must not depend on the current zoom or selection, because the zoom that fits everything is computed
+    // from the depth. If there are too many faulty links to draw them all, only those of a selected node are drawn, so
+    // `sampleNode` stands in for the selection.
     this.#faultLineDepth = $derived.by(() => {
       const { layout, positions } = this;
       const sampleNode = lab.faults.otherFaults[0]?.from ?? '';
@@ -177,7 +180,8 @@ export class CanvasState {
     this.centreX = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
     this.form = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
     this.nodeScreenSize = $derived.by(() => {
-      // Above 100 %, a node in the layout's own form is magnified with the canvas, so its size is the one at 100 %.
+      // `baseForm` is the form that the layout's spacing was chosen for. Above 100 %, a node in that form is magnified
+      // with the canvas, so its size is the one at 100 %.
       const isMagnified = this.form === this.layout.baseForm && this.zoom > 1;
       const { baseForm, nodeSize, spacePerNode } = this.layout;
       const size = getNodeScreenSize(this.form, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
@@ -210,8 +214,8 @@ export class CanvasState {
   }
 
   /**
-   * Positions the board. It takes the height that the nodes leave on the screen, but no more than it needs, and no less
-   * than the layout has reserved.
+   * Positions the board. It takes the screen height that remains below the nodes, but no more than its content needs,
+   * and no less than the layout has reserved.
    */
   #placeBoard(): PlacedBoard {
     const { bounds, baseForm, nodeSize, pitch, columns, rows } = this.layout;
@@ -249,16 +253,16 @@ export class CanvasState {
   }
 
   /** Stores the positions of nodes that the user moved. */
-  moveNodes(moved: readonly (readonly [string, WorldPoint])[]): void {
+  moveNodes(newPositions: readonly (readonly [string, WorldPoint])[]): void {
     this.#undoStack.push(this.#customPositions);
-    this.#storePositions({ ...this.#customPositions, ...Object.fromEntries(moved) });
+    this.#storePositions({ ...this.#customPositions, ...Object.fromEntries(newPositions) });
   }
 
   /** Undoes the last move. Returns false if there was none. */
   undo(): boolean {
-    const before = this.#undoStack.pop();
-    if (before !== undefined) this.#storePositions(before);
-    return before !== undefined;
+    const previousPositions = this.#undoStack.pop();
+    if (previousPositions !== undefined) this.#storePositions(previousPositions);
+    return previousPositions !== undefined;
   }
 
   #storePositions(positions: Readonly<Record<string, WorldPoint>>): void {

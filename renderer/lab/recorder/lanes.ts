@@ -83,18 +83,21 @@ function listGatewaySubjects(
     id: `gateway ${port}`,
     title: words.gateway(routerAliasByPort.get(port) ?? port),
   }));
-  // An `on` event reports where a gateway is. It is a move only if the gateway was on a node before.
+  // An event with the action `on` reports where a gateway is. It is a move only if the gateway was on a node before,
+  // which the attribute `was` names.
   const moves = events.filter(({ action, attributes }) => action === 'on' && attributes['was'] !== '');
   const getLastMoveIndex = ({ id }: LaneSubject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
-  const chosen = subjects.toSorted((a, b) => getLastMoveIndex(b) - getLastMoveIndex(a)).slice(0, maxGatewayLanes);
-  return subjects.filter((one) => chosen.includes(one));
+  const chosenSubjects = subjects
+    .toSorted((a, b) => getLastMoveIndex(b) - getLastMoveIndex(a))
+    .slice(0, maxGatewayLanes);
+  return subjects.filter((one) => chosenSubjects.includes(one));
 }
 
 /**
  * Builds the bars of each lane by replaying the events of its subject. An event that changes the subject's state closes
  * the open bar (the bar without an end) and starts a new one. A lane is empty until its first event. Every bar also
  * ends when the recorder stops or starts, because nothing is observed in between.
- * @param isSaving whether the servers have yet to respond again after a snapshot paused them
+ * @param isSaving true from the moment that a snapshot pauses the servers until they respond again
  */
 export function buildRecorderLanes(
   events: readonly LabEvent[],
@@ -158,8 +161,8 @@ function findStartedBar(event: LabEvent, noPrimaryLabel: string | undefined): La
   });
   if (type === 'link') return action === 'heal' ? null : buildBar('fault', event.actor_name);
   if (type === 'entity') {
-    // An entity is an address or a gateway. An event with the action `on` has the entity's nodes in the attribute `is`.
-    // Any other event has them in the attribute `on`. The nodes are separated by commas.
+    // An entity is an address or a gateway. The nodes that have it are separated by commas, in an attribute that
+    // depends on the action: `is` for the action `on`, and `on` for any other action.
     const listedNodes = attributes[action === 'on' ? 'is' : 'on'];
     const nodes = action === 'removed' ? '' : listedNodes;
     if (nodes === undefined) return null;

@@ -20,8 +20,9 @@ import { recoverQuorumId, upgradeId } from '../../../../shared/model/recipe.ts';
 /** The ids of the actions that Quorate adds to every recipe. */
 const reservedActionIds = [memberActions.add.id, memberActions.remove.id, startServicesId];
 /**
- * The variable names that a setting must not have. The variables of four kinds of script are not reserved, because
- * released recipes may already have settings with those names.
+ * The variables that Quorate sets for scripts, whose names a setting must not have. A variable that only the four kinds
+ * of script listed here get (`move` is a fault step) is not reserved, because released recipes may have a setting with
+ * its name.
  */
 const reservedVariables: readonly string[] = Object.entries(variablesByScriptKind).flatMap(([kind, names]) =>
   ['move', 'file', 'data', 'discard'].includes(kind) ? [] : names,
@@ -50,12 +51,12 @@ export function createReferenceChecker(
     setting: settings.map(({ key }) => key),
   };
   return (path, name, what, offset = 0) => {
-    const known = names[what];
-    if (name === null || known.includes(name) || !findings.wasRead([`${what}s`])) return;
+    const knownNames = names[what];
+    if (name === null || knownNames.includes(name) || !findings.wasRead([`${what}s`])) return;
     const fix =
-      known.length === 0
+      knownNames.length === 0
         ? `Add it under \`${what}s\`.`
-        : suggestKnownWord(name, known.map(sanitiseInput), `Its ${what}s`);
+        : suggestKnownWord(name, knownNames.map(sanitiseInput), `Its ${what}s`);
     findings.refuse(path, [`The recipe has no ${what} "${sanitiseInput(name)}".`, fix], offset);
   };
 }
@@ -78,7 +79,8 @@ export function checkReferences(recipe: RecipeFile, findings: ValidationFindings
         'Change `default`, `min` or `max`.',
       ],
     );
-  checkNames(settings, ['settings'], [], findings);
+  // The recipe's own settings can only clash with reserved names, so `takenSettings` is empty.
+  checkSettingNames(settings, ['settings'], [], findings);
   if (settings.some(({ key }) => key === 'form'))
     findings.refuse(['settings', 'form'], ['Quorate adds the setting "form" itself.', 'Choose another name.']);
   for (const database of databases) checkDatabase(database, recipe, findings);
@@ -92,7 +94,10 @@ export function checkReferences(recipe: RecipeFile, findings: ValidationFindings
   checkPortsAndLogs(recipe, findings);
 }
 
-/** Refuses the name of a new variable if Quorate or one of `settings` already uses that name. */
+/**
+ * Refuses the name of a new variable (a setting, or the `save` of a step) if it is reserved, or if one of `settings`
+ * has it.
+ */
 function refuseTakenName(
   name: string,
   path: YamlPath,
@@ -105,7 +110,7 @@ function refuseTakenName(
 }
 
 /** Refuses each setting in `parameters` whose name is reserved, or is already used by one of `takenSettings`. */
-function checkNames(
+function checkSettingNames(
   parameters: readonly Parameter[],
   path: YamlPath,
   takenSettings: readonly Parameter[],
@@ -242,7 +247,7 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
   const pathOf = (...keys: YamlPath) => ['actions', id, ...keys];
   if (reservedActionIds.includes(id))
     findings.refuse(pathOf(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
-  checkNames(settings, pathOf('settings'), recipe.settings, findings);
+  checkSettingNames(settings, pathOf('settings'), recipe.settings, findings);
   checkSteps(action.steps, pathOf('steps'), [...recipe.settings, ...settings], recipe, findings);
   createReferenceChecker(recipe, findings)(pathOf('needs'), action.needs, 'database');
   for (const key of ['whichNode', 'repairs'] as const)
@@ -277,8 +282,9 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
 }
 
 /**
- * Checks `upgrade`, `recoverQuorum` and `writtenBy`: the actions and settings that they add must not exist already, and
- * their prerequisites must be met.
+ * Checks the keys `upgrade`, `recoverQuorum` and `writtenBy`. For each, Quorate adds an action, a setting or both,
+ * which the recipe must not define itself. Also, `writtenBy` needs `data`, and `recoverQuorum` needs `join` and a
+ * database with a quorum.
  */
 function checkOperations(
   { upgrade, recoverQuorum, databases, actions, settings, join }: RecipeFile,
@@ -315,7 +321,7 @@ function checkOperations(
     findings.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
-/** If the recipe has no `join`, refuses the keys that only make sense with it. */
+/** If the recipe has no `join`, refuses what needs it: `founders: first`, `leave` and `forget`. */
 function checkMembers(recipe: RecipeFile, findings: ValidationFindings): void {
   if (recipe.join.length > 0 || !findings.wasRead(['join'])) return;
   if (recipe.founders === 'first')

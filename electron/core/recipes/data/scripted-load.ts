@@ -36,13 +36,14 @@ interface CheckedFiles {
  * - Direct: the `load` script runs on the writer (the node that accepts writes), and replaces the data.
  * - Staged, if the recipe has `switchOver`: the `load` script stages the data on every member, and the steps of
  *   `switchOver` then make all members switch to it.
+ * In the steps, a `server` is what a script needs to run in one node: the lab, the node's workspace and the operator.
  * @throws LabError 'input/invalid'
  */
 export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, context: LoadContext): DataLoad {
   const { name, workspace, has: counts, environment } = files;
   const { lab, writer, earlierData } = context;
-  const members = scripts.switchOver === undefined ? null : requireAllMembers(lab);
-  const isDirect = members === null;
+  const stagingMembers = scripts.switchOver === undefined ? null : requireAllMembers(lab);
+  const isDirect = stagingMembers === null;
   if (isDirect && writer !== workspace.node)
     throw new LabError(
       'input/invalid',
@@ -70,7 +71,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   let targets: readonly LoadTarget[] = [];
   /** Sets `targets`. For a staged load, this copies the file to every member. */
   const distributeFile = async (server: DataServer) => {
-    targets = isDirect ? [{ workspace: server.workspace }] : await copyToMembers(server, members, context);
+    targets = isDirect ? [{ workspace: server.workspace }] : await copyToMembers(server, stagingMembers, context);
   };
   /**
    * Runs the `load` script on all targets in parallel, and updates `mayBeReplaced`. Returns the first target's output.
@@ -78,8 +79,8 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   const loadOnTargets = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
     const call = { script: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
     const mayBeReplacedBefore = mayBeReplaced;
-    // `noteSwitch` stores whether the replacement has begun, in case Quorate is interrupted. A direct load starts to
-    // replace the data now. A staged load only starts once all members have staged the data.
+    // `noteSwitch` stores whether the replacement has begun, in case Quorate is interrupted. For a direct load, it
+    // begins now. For a staged load, it begins only once all members have staged the data.
     await context.noteSwitch(isDirect);
     mayBeReplaced ||= isDirect;
     const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
@@ -163,13 +164,16 @@ function copyToMembers(
 /**
  * Whether the `load` script may need files that the `check` script has written. That is possible if the recipe accepts
  * extra features such as archives, has a `prepare` script, or uses `$work` in `check`.
- *
- * Otherwise a rollback skips `check`, which could refuse the lab's own backup, e.g. of an empty database.
+ * If `load` needs no such files, a rollback skips `check`, which could refuse the lab's own backup, e.g. of an empty
+ * database.
  */
 const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
   accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
 
-/** Fails a rollback that loses data. If that rollback counted as done, the only complete backup would be removed. */
+/**
+ * Fails a rollback if a script's `output` reports an error that loses data. If that rollback counted as done, the only
+ * complete backup would be removed.
+ */
 function refuseIncomplete(output: string, failurePrefix: string): void {
   const loss = parseDataDescription(output).errors.find(({ losesData }) => losesData);
   if (loss !== undefined) throw new LabError('command/failed', `${failurePrefix} completely: ${loss.message}`);
@@ -184,11 +188,11 @@ export function requireAllMembers(lab: LabContext): readonly string[] {
   const members = requireView(lab).nodes.filter(
     ({ auxiliary, outside }) => auxiliary === undefined && outside !== true,
   );
-  const unavailable = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
-  if (unavailable.length === 0) return members.map(({ name }) => name);
+  const unavailableMembers = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
+  if (unavailableMembers.length === 0) return members.map(({ name }) => name);
   throw new LabError(
     'input/invalid',
-    `Every member has to load the file, but ${formatList(unavailable)} ${plural(unavailable.length, 'is', 'are')} away. Nothing was changed.`,
-    { field: 'lab', fix: `Bring ${formatList(unavailable)} back first.` },
+    `Every member has to load the file, but ${formatList(unavailableMembers)} ${plural(unavailableMembers.length, 'is', 'are')} away. Nothing was changed.`,
+    { field: 'lab', fix: `Bring ${formatList(unavailableMembers)} back first.` },
   );
 }

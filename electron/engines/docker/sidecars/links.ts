@@ -51,16 +51,16 @@ export class SidecarLinks implements EngineLinks {
   ) {}
 
   readonly change: EngineLinks['change'] = async (lab, edit, options) => {
-    // An edit adds faults if it returns some for an empty list. If it adds none and the lab has none, skip the lock,
-    // since most labs never have a fault.
+    // `edit([])` is what the edit makes of a lab without faults, i.e. the faults that it adds. If it adds none and the
+    // lab has none, skip the lock, since most labs never have a fault.
     if (edit([]).length === 0 && !(await listSidecars(this.api, lab)).some(isLinkSidecar)) return [];
     // Get the image before taking the lock, since a build can take minutes.
     const image = edit([]).length === 0 ? undefined : await options.image?.();
     return withLinksLock(lab, options.signal, async () => {
       const faultsBefore = await this.#readLabFaults(lab);
-      const desired = normaliseLinks(edit(listLabFaults(faultsBefore)));
+      const desiredLinks = normaliseLinks(edit(listLabFaults(faultsBefore)));
       try {
-        await this.#replaceAll(planSidecarReplacements(faultsBefore, desired, image), options.onCommand);
+        await this.#replaceAll(planSidecarReplacements(faultsBefore, desiredLinks, image), options.onCommand);
       } catch (error) {
         // Roll back, because a half-applied partition is a different fault from the requested one. A change that heals
         // everything is not rolled back. If the rollback fails too, the listing shows what is in effect.
@@ -69,10 +69,10 @@ export class SidecarLinks implements EngineLinks {
             planSidecarReplacements(await this.#readLabFaults(lab), listLabFaults(faultsBefore), image),
             options.onCommand,
           );
-        if (desired.length > 0) await rollBack().catch(() => undefined);
+        if (desiredLinks.length > 0) await rollBack().catch(() => undefined);
         throw error;
       }
-      return desired;
+      return desiredLinks;
     });
   };
 
@@ -94,12 +94,12 @@ export class SidecarLinks implements EngineLinks {
     const node = await this.#findNodeWithSidecar(id, isLinkSidecar);
     if (node === null) return start();
     await withLinksLock(node.lab, /* signal */ null, async () => {
-      // Read the faults first, because the start makes the sidecar that stores them stale.
+      // Read the faults first, because the sidecar that stores them becomes stale once the node starts.
       const nodeFaults = findNodeFaults(await this.#readLabFaults(node.lab), node.node);
       await start();
-      const afterStart = await this.#readLabFaults(node.lab);
+      const faultsAfterStart = await this.#readLabFaults(node.lab);
       const replacements = planSidecarReplacements(
-        afterStart,
+        faultsAfterStart,
         filterUnexpiredLinks(nodeFaults?.links ?? []),
         nodeFaults?.image,
         node.node,
@@ -138,8 +138,10 @@ export class SidecarLinks implements EngineLinks {
    */
   async #findNodeWithSidecar(id: string, isWanted: (sidecar: ListedSidecar) => boolean): Promise<FoundNode | null> {
     const sidecars = (await listSidecars(this.api)).filter(isWanted);
-    const inspected = sidecars.length === 0 ? null : await inspectNode(this.api, id);
-    return sidecars.some(({ lab, node }) => lab === inspected?.lab && node === inspected.node) ? inspected : null;
+    const inspectedNode = sidecars.length === 0 ? null : await inspectNode(this.api, id);
+    return sidecars.some(({ lab, node }) => lab === inspectedNode?.lab && node === inspectedNode.node)
+      ? inspectedNode
+      : null;
   }
 
   async #readLabFaults(lab: string): Promise<LabFaults> {

@@ -21,8 +21,8 @@ export interface WriterOptions {
   /** Called after each response, each failure, and each change of a server's state. */
   readonly onChange: () => void;
   /**
-   * Reports a server event. `leads`: a cluster has a new leader. `wrote`: a standalone server accepted a write.
-   * `closed`: a connection ended.
+   * Reports an event of a server. `leads`: it has become the leader of its cluster. `wrote`: it is not clustered, and
+   * has accepted a request. `closed`: a connection to it has ended.
    */
   readonly onServer: (what: 'leads' | 'wrote' | 'closed', remote: ServerEndpoint, at: Millis) => void;
 }
@@ -123,7 +123,7 @@ export class SeriesWriter {
     if (!this.#isBacklogged()) void this.#attemptWrite();
     if (this.options.readsBack !== false) for (const session of this.#connections.all()) void this.#read(session);
     // A server that dropped a connection during a partition cannot announce on it that it has become leader. Only a
-    // request reveals that the connection is dead.
+    // request reveals that the connection is dead, so this reads write 0 and ignores the result.
     for (const session of this.#connections.listSessionsToProbe())
       void catchFailureMessage(session.query((connection) => connection.read(this.series, 0)));
   }
@@ -162,8 +162,8 @@ export class SeriesWriter {
   }
 
   /**
-   * Tries the servers in turn until one accepts the request. After a refusal, the next server is tried. After no
-   * response, it is only tried if this is not a measured write. Any other error ends the attempt.
+   * Tries the servers in turn until one accepts the request. If a server refuses, the next one is tried. If a server is
+   * unresponsive, the next one is tried unless this is a measured write. Any other error ends the attempt.
    * @param isMeasuredWrite true for a numbered write, which an unresponsive server may have committed and so must not
    *   be sent twice
    * @throws LabError
@@ -194,16 +194,16 @@ export class SeriesWriter {
   }
 
   /**
-   * Rewrites the failure to name the unresponsive servers. They are the real cause, since it is normal for a standby to
-   * refuse writes.
+   * If some servers refused the write and others did not respond, rewrites the failure to name both. The unresponsive
+   * ones are the real cause, since it is normal for a standby to refuse writes.
    */
   #explainFailure(failure: LabError, refusingServers: ReadonlySet<ServerEndpoint>): LabError {
     const unresponsive = this.options.client.remotes.filter((remote) => !refusingServers.has(remote));
     if (refusingServers.size === 0 || unresponsive.length === 0) return failure;
-    const names = (remotes: Iterable<ServerEndpoint>) =>
+    const formatServerNames = (remotes: Iterable<ServerEndpoint>) =>
       formatList([...remotes].map(({ node, address }) => node ?? address).toSorted());
-    const unresponsiveText = `${names(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond`;
-    const refusingText = `${names(refusingServers)} ${plural(refusingServers.size, 'accepts', 'accept')} no writes`;
+    const unresponsiveText = `${formatServerNames(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond`;
+    const refusingText = `${formatServerNames(refusingServers)} ${plural(refusingServers.size, 'accepts', 'accept')} no writes`;
     const message = `${unresponsiveText}, and ${refusingText}.`;
     return new LabError('source/silent', message, { cause: failure, detail: failure.message });
   }
@@ -263,9 +263,9 @@ export class SeriesWriter {
 
   /** Returns the message for a write that has no server to go to. */
   #describeNoWritableServer(): string {
-    const open = this.#connections.all().filter((session) => session.open);
-    if (open.length === 0) return 'The client cannot connect to any server.';
-    return `No leader among ${[...new Set(open.map(({ remote }) => remote.node ?? remote.address))].join(', ')}.`;
+    const openSessions = this.#connections.all().filter((session) => session.open);
+    if (openSessions.length === 0) return 'The client cannot connect to any server.';
+    return `No leader among ${[...new Set(openSessions.map(({ remote }) => remote.node ?? remote.address))].join(', ')}.`;
   }
 }
 

@@ -55,7 +55,7 @@ export class LabShell {
     private readonly deps: {
       readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
       readonly engine: Pick<Engine, 'exec' | 'list'>;
-      /** Receives a sentence about the node to which the role in a check was resolved. */
+      /** If a check names a role such as `leader`, this receives a sentence that says which node has the role. */
       readonly onRole?: (sentence: string) => void;
     },
     private readonly onSaved: () => void = () => undefined,
@@ -134,10 +134,11 @@ export class LabShell {
   }
 
   /**
-   * Builds the result of a command that has exited on a node, and saves its output if it succeeded and has `save`.
-   * @param printed the output to show, which can include stderr, unlike the saved output
+   * Builds the result of a command that has exited on a node, and saves its output if it succeeded and has `save`. In
+   * the result, `why` explains a failure, and is `''` after a success.
+   * @param printedOutput the output to show, which can include stderr, unlike the saved output
    */
-  recordEnd(command: CommandBlock, end: CommandEnd, printed = end.output ?? ''): WalkthroughCommandResult {
+  recordEnd(command: CommandBlock, end: CommandEnd, printedOutput = end.output ?? ''): WalkthroughCommandResult {
     const line = this.fill(command);
     const why = explainWalkthroughCommandFailure(command, end);
     if (why === '' && command.save !== null && end.output !== null) {
@@ -145,7 +146,7 @@ export class LabShell {
       this.onSaved();
     }
     const { exitCode } = end;
-    return { line: this.mask(line), succeeded: why === '', exitCode, output: this.mask(printed.trim()), why };
+    return { line: this.mask(line), succeeded: why === '', exitCode, output: this.mask(printedOutput.trim()), why };
   }
 
   /**
@@ -162,10 +163,10 @@ export class LabShell {
     return this.#exec(name, ['bash', '-ec', this.#withAssignments(line)], options);
   }
 
-  /** Prefixes a command with assignments of the saved values that are still variables in it. */
+  /** Prefixes a command line with a shell assignment for each saved output that the line still uses as a variable. */
   #withAssignments(line: string): string {
-    const used = listShellVariables(line);
-    return `${formatShellAssignments(new Map([...this.#savedOutputs].filter(([name]) => used.has(name))))}${line}`;
+    const usedVariables = listShellVariables(line);
+    return `${formatShellAssignments(new Map([...this.#savedOutputs].filter(([name]) => usedVariables.has(name))))}${line}`;
   }
 
   /** Runs a program on a node by its cached engine ID. If there is none, or the ID is stale, the node is looked up. */

@@ -28,7 +28,10 @@ export const formatCodePoint = (character: string): string =>
 /** Returns the index of the first invisible character, or -1. */
 export const findHiddenCharacter = (text: string): number => text.search(hiddenCharacter);
 
-/** Returns the tree if it is a non-empty scalar. Otherwise reports an error, and returns null. */
+/**
+ * Returns the tree if it is a non-empty scalar. Otherwise reports an error, and returns null.
+ * @param what the expected form, for the error's message, e.g. `a script`
+ */
 function requireLeaf(tree: YamlTree, location: ValueLocation, what: string, fix: string): YamlLeaf | null {
   if (tree.kind === 'leaf' && tree.value !== null) return tree;
   refuseForm(tree, location, what, fix);
@@ -38,7 +41,11 @@ function requireLeaf(tree: YamlTree, location: ValueLocation, what: string, fix:
 const getTextFix = (tree: YamlTree) =>
   tree.kind === 'leaf' ? 'Write the text after the colon.' : 'If it is a text with `: `, `[` or `{`, put it in quotes.';
 
-/** The shape of any text, exactly as it is written. */
+/**
+ * The shape of any text, exactly as it is written. Like every shape here, it has a `description` for the reference, a
+ * JSON `schema`, a parser (`read`) that reports validation errors instead of throwing, and a `placeholder` that stands
+ * in for a value that cannot be read.
+ */
 export const rawTextShape: YamlShape<string> = {
   description: 'text',
   placeholder: '',
@@ -47,7 +54,7 @@ export const rawTextShape: YamlShape<string> = {
 };
 
 /** The shape of a non-empty line of text. `tidy` normalises its whitespace before the length is checked. */
-function oneLine(
+function oneLineShape(
   maxLength: number,
   tidy: (written: string) => string,
   { refusesHidden }: { readonly refusesHidden: boolean },
@@ -71,18 +78,18 @@ function oneLine(
 }
 
 /**
- * The shape of one line of text for people, in a file that has to be approved, so invisible characters are refused.
- * YAML can fold it over several lines.
+ * The shape of one line of text for people, in a file that the user has to approve (a recipe), so invisible characters
+ * are refused. The text may span several lines in YAML, which are joined.
  */
 export const lineShape = (maxLength: number): YamlShape<string> =>
-  oneLine(maxLength, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), { refusesHidden: true });
+  oneLineShape(maxLength, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), { refusesHidden: true });
 
 /**
- * The shape of one line of text in any other file. Control characters become spaces, because it is printed on
- * terminals.
+ * The shape of one line of text in a file that needs no approval. Control characters become spaces, because the text is
+ * printed on terminals.
  */
 export const phraseShape = (maxLength = Infinity): YamlShape<string> =>
-  oneLine(maxLength, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), { refusesHidden: false });
+  oneLineShape(maxLength, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), { refusesHidden: false });
 
 /** The shape of a non-empty script. `check-recipe-file.ts` checks its content. */
 export const scriptShape: YamlShape<string> = {
@@ -184,7 +191,10 @@ export const booleanShape: YamlShape<boolean> = {
   },
 };
 
-/** The shape of a setting's value, which preserves its spelling, since only the setting knows its type. */
+/**
+ * The shape of a setting's value. It preserves the value's spelling, since only the setting's definition says whether
+ * the value is a text, a number or a boolean.
+ */
 export const settingValue: YamlShape<Setting> = {
   description: 'value',
   placeholder: '',
@@ -195,7 +205,7 @@ export const settingValue: YamlShape<Setting> = {
   },
 };
 
-/** The shape of the settings of a lab or of an action. Invalid ones are left out. */
+/** The shape of the settings of a lab or of an action. Invalid ones are left out. The placeholder is `{}`. */
 export const settingValues: YamlShape<Readonly<Record<string, Setting>>> = refineShape(
   mapShape(rawTextShape, settingValue, 'values by name'),
   {},

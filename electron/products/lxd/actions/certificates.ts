@@ -114,8 +114,8 @@ function runningMembers({ found, view }: ActionRequest): readonly string[] {
 }
 
 /**
- * Whether too few members are running for a majority. Restarted daemons would then never become ready, whatever they
- * trust.
+ * Whether too few members are running for a majority. Restarted daemons would then never become ready, whichever
+ * certificates they trust.
  */
 const lacksMajority = (lab: ActionRequest): boolean =>
   runningMembers(lab).length < (findDqliteQuorum(lab.view)?.needed ?? 0);
@@ -126,8 +126,8 @@ function requireMember(lab: ActionRequest, node: string): void {
 }
 
 /**
- * Chooses the member from which to copy the cluster certificate: one whose API responds and that has no warning about
- * its own certificates.
+ * Chooses the member from which to copy the cluster certificate: one whose API responds, and that has no warning
+ * `replica/blocked`, which can be about its own certificates.
  */
 function chooseCertificateSource(lab: ActionRequest, node: string): string {
   const nodesWithWarning = (lab.view?.warnings ?? [])
@@ -179,16 +179,18 @@ function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
       0;
     const canQueryByIndex = await Promise.all(nodes.map(canQuery));
     const workingMembers = certificates.filter((_, index) => canQueryByIndex[index] === true);
-    const hasFallenBackByIndex = await Promise.all(nodes.map((node) => hasFallenBack(operator, dialect, lab, node)));
+    const usesClusterCertificateByIndex = await Promise.all(
+      nodes.map((node) => usesClusterCertificate(operator, dialect, lab, node)),
+    );
     const nodesToRestart = nodes.filter(
-      (_, index) => canQueryByIndex[index] !== true || hasFallenBackByIndex[index] === true,
+      (_, index) => canQueryByIndex[index] !== true || usesClusterCertificateByIndex[index] === true,
     );
     if (workingMembers[0] !== undefined)
       await operator.run(withRetries(lxdSqlCommand(dialect, workingMembers[0].node, 'global', insertStatement)));
     for (const certificate of workingMembers) await operator.run(reloadTrustStore(dialect, certificate));
     // Restart the daemons that cannot reach the cluster or that use the wrong certificate. A starting daemon overwrites
-    // its local copy with the global trust store. So the rows also go into the patch file, which the daemon runs on the
-    // global database first.
+    // its local copy with the global trust store. So the rows also go into the patch file, whose SQL the daemon runs on
+    // the global database before that.
     const patchFile = `${dialect.folder}/database/patch.global.sql`;
     for (const node of nodesToRestart)
       await operator.read({ ...on(node, 'tee', '-a', patchFile), stdin: [`${insertStatement};`] });
@@ -216,7 +218,7 @@ function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
  * authenticates with the cluster certificate until its next start. Such a daemon also accepts the cluster certificate
  * from others, so this test request fails with 426 (missing dqlite version) instead of 403 (forbidden).
  */
-async function hasFallenBack(
+async function usesClusterCertificate(
   operator: Operator,
   { folder }: LxdDialect,
   lab: ActionRequest,
@@ -273,6 +275,6 @@ const reloadTrustStore = ({ kind, socket }: LxdDialect, { node, body }: MemberCe
 const withTimeout = (seconds: number, { node, words }: NodeCommand): NodeCommand =>
   on(node, 'timeout', String(seconds), ...words);
 
-/** Wraps a command so that it is retried for up to 30 s, because another transaction may hold the lock. */
+/** Wraps a command so that it is retried for up to 30 s, because another transaction may hold the database's lock. */
 const withRetries = ({ node, words }: NodeCommand): NodeCommand =>
   withTimeout(30, on(node, 'sh', '-c', 'until "$@"; do sleep 1; done', 'sh', ...words));

@@ -33,7 +33,8 @@ interface ResourceKind {
   /** The action's parameters other than the name. */
   readonly parameters: readonly Parameter[];
   /**
-   * Returns the arguments that follow the name, both in the definitions and in the final command.
+   * Returns the arguments that give the resource's type, e.g. a pool's driver. They follow the name, both in the
+   * definitions and in the final command.
    * @throws LabError 'input/invalid' if the lab does not support the chosen type
    */
   readonly getTypeArgs: (lab: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
@@ -131,11 +132,11 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
   const parameters: readonly Parameter[] = [
     { key: 'name', title: 'Name', help: '', type: 'text', default: resource.name, max: 63, required: true },
   ];
-  const info = { group, on: 'lab' as const, parameters: [...parameters, ...resource.parameters] };
+  const sharedInfo = { group, on: 'lab' as const, parameters: [...parameters, ...resource.parameters] };
   return [
     {
       info: {
-        ...info,
+        ...sharedInfo,
         id,
         title: `Create a ${noun}`,
         help: `Defines the ${noun} on every member, where it is pending, and then creates it on all of them.`,
@@ -145,7 +146,7 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
     },
     {
       info: {
-        ...info,
+        ...sharedInfo,
         id: `${id}-too-early`,
         title: `Create a ${noun} in the wrong order`,
         help: `Tries to create the ${noun} before the last member has defined it, and shows the error. Then does it in the right order.`,
@@ -155,7 +156,7 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
     },
     {
       info: {
-        ...info,
+        ...sharedInfo,
         parameters,
         id: `delete-${id}`,
         title: `Delete a ${noun}`,
@@ -164,13 +165,15 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
       },
       plan: (lab) => {
         requireReachableMembers(lab, listLxdMemberNames(lab), `A ${noun} is deleted on all members`);
-        const peer = chooseCommandNode(lab);
+        const commandNode = chooseCommandNode(lab);
         const name = readNameSetting(lab, 'name');
         return [
           commandsStep('delete', `Delete ${name}`, [
-            [lxdClientCommand(dialect, peer, resource.subcommand, 'delete', name)],
+            [lxdClientCommand(dialect, commandNode, resource.subcommand, 'delete', name)],
           ]),
-          commandsStep('list', `List the ${noun}s`, [[lxdClientCommand(dialect, peer, resource.subcommand, 'list')]]),
+          commandsStep('list', `List the ${noun}s`, [
+            [lxdClientCommand(dialect, commandNode, resource.subcommand, 'list')],
+          ]),
         ];
       },
     },
@@ -187,7 +190,7 @@ function planCreation(
   lab: ActionRequest,
   { inWrongOrder }: { readonly inWrongOrder: boolean },
 ): readonly Step[] {
-  const peer = chooseCommandNode(lab);
+  const commandNode = chooseCommandNode(lab);
   const name = readNameSetting(lab, 'name');
   const members = listLxdMemberNames(lab);
   if (inWrongOrder && members.length < 2)
@@ -197,7 +200,7 @@ function planCreation(
     });
   requireReachableMembers(lab, members, `A ${resource.noun} is created on all members`);
   const clientCommand = (...args: string[]): NodeCommand =>
-    lxdClientCommand(dialect, peer, resource.subcommand, ...args);
+    lxdClientCommand(dialect, commandNode, resource.subcommand, ...args);
   const typeArgs = resource.getTypeArgs(lab);
   const perMemberSettings = Object.entries(resource.memberConfig).map(
     ([key, config]) => [config, readPerMemberSetting(lab, key)] as const,
@@ -210,16 +213,16 @@ function planCreation(
   const buildDefineCommand = (member: string) =>
     clientCommand('create', '--target', member, name, ...typeArgs, ...getMemberConfigArgs(member));
   const finalCommand = clientCommand('create', name, ...typeArgs, ...resource.config);
-  const existing = findLxdEntity(lab, resource.noun, name);
-  // In a retry, the resource is pending and some members have already defined it. The rollback must only remove what
-  // did not exist before.
-  const isPending = existing?.pending === true;
-  const undo =
+  const existingResource = findLxdEntity(lab, resource.noun, name);
+  // If an earlier attempt has failed, the resource is pending, and `existingResource.on` lists the nodes that have
+  // defined it. A rollback only deletes the resource if it did not exist before this run.
+  const isPending = existingResource?.pending === true;
+  const undoOptions =
     !isPending && checkNameIsFree(lab, resource.noun, name) === true
       ? withUndoCommands([clientCommand('delete', name)])
       : {};
   const lacksDefinition = (member: string) =>
-    !isPending || !existing.on.some(({ node }) => getMemberName(lab.view, node) === member);
+    !isPending || !existingResource.on.some(({ node }) => getMemberName(lab.view, node) === member);
   const membersDefinedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(lacksDefinition);
   const membersDefinedLate = inWrongOrder ? members.slice(-1).filter(lacksDefinition) : [];
   return [
@@ -230,7 +233,7 @@ function planCreation(
             'define',
             `Define ${name} on ${membersDefinedFirst.join(', ')}`,
             [membersDefinedFirst.map(buildDefineCommand)],
-            undo,
+            undoOptions,
           ),
         ]),
     commandsStep('pending', `Show that ${name} is pending`, [[clientCommand('list'), clientCommand('show', name)]]),

@@ -61,7 +61,8 @@ class LxdWatch implements ProductWatch {
   readonly #unreachable: UnreachablePeers;
   readonly #stuck: StuckMembers<DaemonSource>;
   /**
-   * Debouncers for lost votes and leftover Raft servers. A problem that exists at the initial poll is reported at once.
+   * Debouncers for members that have lost their vote, and for leftovers (Raft servers that are not in the table of
+   * members). A problem that exists at the initial poll is reported at once.
    */
   readonly #debouncers: { readonly votes: ProblemDebouncer; readonly leftovers: ProblemDebouncer };
   /**
@@ -113,8 +114,8 @@ class LxdWatch implements ProductWatch {
 
   get settled(): boolean {
     return (
-      // A member that has only just reported a leader is about to be queried for the global database, so wait until it
-      // is steady.
+      // A member that has only just reported a leader is about to be queried for the global database. So wait until it
+      // has reported the same leader twice in a row (`hasStableLeader`).
       this.#listResponsiveMembers().every(
         ({ dqlite }) => dqlite === null || dqlite.leader === null || dqlite.hasStableLeader,
       ) &&
@@ -128,6 +129,7 @@ class LxdWatch implements ProductWatch {
   }
 
   close(): void {
+    // An empty list of members ends the polls.
     this.#stuck.follow([]);
   }
 
@@ -140,11 +142,11 @@ class LxdWatch implements ProductWatch {
     this.#evidence.setTroubled(impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reported));
     this.#leaderless.record(leader !== null, this.lab.now());
     this.#unreachable.watch(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
-    const steadyMembers = this.#listResponsiveMembers().filter(
+    const membersWithStableLeader = this.#listResponsiveMembers().filter(
       ({ serves, dqlite }) => serves && dqlite?.hasStableLeader === true,
     );
     // While a node hangs, test whether the API of the other members is stuck too.
-    this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? steadyMembers : []);
+    this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? membersWithStableLeader : []);
     // Each member's name gets `-` while it serves no requests, and `?` while its global database is not available.
     const memberKeys = this.#listResponsiveMembers().map(
       ({ node, serves, hasGlobalDatabase }) => `${node}${serves ? '' : '-'}${hasGlobalDatabase ? '' : '?'}`,
@@ -211,7 +213,8 @@ class LxdWatch implements ProductWatch {
         stuck: { errors: stuckErrors, hanging: this.#listHangingNodes() },
         apiError: failure === null ? null : { node: failure.node.node, text: failure.text },
         evidence,
-        // These nodes get a warning if they are not members, which is no problem in a lab that is not formed.
+        // A node in `running` gets a warning if it is not a member. In a lab that is not formed, that is no problem, so
+        // the list is empty.
         running: formsCluster ? servingNodes : [],
       },
       hasPersisted,
@@ -241,20 +244,21 @@ class LxdWatch implements ProductWatch {
    * left out.
    */
   #listResponsiveMembers(): readonly DaemonSource[] {
-    const foreign = listForeignLxdNodes(this.#listServers());
-    const ranked = this.lab.nodes.all.flatMap((node) => {
+    const foreignNodes = listForeignLxdNodes(this.#listServers());
+    const daemonsWithPenalty = this.lab.nodes.all.flatMap((node) => {
       const daemon = this.#findResponsiveDaemon(node);
-      if (daemon === null || daemon.self === null || foreign.includes(node.node)) return [];
+      if (daemon === null || daemon.self === null || foreignNodes.includes(node.node)) return [];
       const isCut = listDetachedAddresses(node).length > 0;
       // Each penalty outweighs all that follow it.
       const penalty = (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1);
       return [{ daemon, penalty }];
     });
-    return ranked.toSorted((a, b) => a.penalty - b.penalty).map(({ daemon }) => daemon);
+    return daemonsWithPenalty.toSorted((a, b) => a.penalty - b.penalty).map(({ daemon }) => daemon);
   }
 
   /**
    * Returns the nodes that keep their connections open without responding: paused nodes, and those whose daemon hangs.
+   * A daemon is `absent` if nothing listens on its socket, which is not a hang.
    */
   #listHangingNodes(): readonly string[] {
     const hangs = ({ node, state }: FoundNode) => {
@@ -304,13 +308,13 @@ class LxdWatch implements ProductWatch {
       findLxdNodeByAddress(servers, address),
     );
     // Leave out members of a foreign cluster, whose certificates are irrelevant to this one.
-    const foreign = listForeignLxdNodes(servers);
-    return { ...evidence, members: evidence.members.filter(({ node }) => !foreign.includes(node)) };
+    const foreignNodes = listForeignLxdNodes(servers);
+    return { ...evidence, members: evidence.members.filter(({ node }) => !foreignNodes.includes(node)) };
   }
 
   /**
    * Whether something is running but not working, so that the logs should be read for an explanation. A stopped node
-   * needs none.
+   * needs no explanation.
    */
   #hasSymptoms(reported: DatabaseView): boolean {
     const { state, asking } = getQuorum(reported);
@@ -318,7 +322,7 @@ class LxdWatch implements ProductWatch {
       const daemon = this.#daemons.get(node);
       return daemon !== undefined && !daemon.asking && !(daemon.serves && daemon.databaseAnswers);
     };
-    // A warning of the product without a subject is one about clock skew.
+    // LXD records its own warnings in the global database. One without a `subject` is about clock skew.
     return (
       (state === 'lost' && !asking) ||
       this.#cluster.members.failure !== null ||

@@ -4,8 +4,8 @@ import { nodeTimers, getMsUntilAlignedTick } from '../../../lib/node-timers.ts';
 
 /**
  * The interval between two polls, the shorter one after a poll that saw a retransmission, and the timeout for a poll.
- * dqlite's leader sends something every 500 ms, so with {@link retransmissionLimits} a broken connection is detected in
- * less than 2 s.
+ * The leader of dqlite sends to each member every 500 ms, so with {@link retransmissionLimits} a broken connection is
+ * detected in less than 2 s.
  */
 const timingMs = { interval: 500, shortInterval: 200, timeout: 1000 };
 
@@ -59,12 +59,13 @@ export class PeerReachability {
   /** By connection: whether it works, and the number of the poll since which that has been so. */
   #connectionStates = new Map<string, { readonly works: boolean; readonly since: number }>();
   /** By peer: the number of the poll since which it has been unreachable. */
-  #unreachable = new Map<string, number>();
+  #unreachableSinceByPeer = new Map<string, number>();
 
   /**
    * Takes the connections of the next poll, and returns the peers that the node cannot reach. First each connection is
-   * classified as working, failing or undecided. Then each peer follows its connection that changed last. A peer
-   * without any working or failing connection keeps its state.
+   * classified as working, failing or undecided (still connecting, or retransmitting below the limit). Then each peer
+   * gets the state of its connection that changed last. A peer without any working or failing connection keeps its
+   * state.
    * @param linkDelayMs the delay of the lab's slowest link
    */
   update(connections: readonly TcpConnection[], linkDelayMs = 0): ReadonlySet<string> {
@@ -85,20 +86,20 @@ export class PeerReachability {
         continue;
       }
       connectionStates.set(key, { works, since });
-      const latest = latestChanges.get(peer) ?? { workingSince: 0, failingSince: 0 };
-      if (works) latest.workingSince = Math.max(latest.workingSince, since);
-      else latest.failingSince = Math.max(latest.failingSince, since);
-      latestChanges.set(peer, latest);
+      const latestChange = latestChanges.get(peer) ?? { workingSince: 0, failingSince: 0 };
+      if (works) latestChange.workingSince = Math.max(latestChange.workingSince, since);
+      else latestChange.failingSince = Math.max(latestChange.failingSince, since);
+      latestChanges.set(peer, latestChange);
     }
     this.#connectionStates = connectionStates;
     for (const [peer, { workingSince, failingSince }] of latestChanges) {
       // A tie counts as unreachable, except in the initial poll, where it is unknown which connection is newer.
       const initialPollNumber = 1;
       const isTieAfterInitialPoll = failingSince === workingSince && failingSince > initialPollNumber;
-      if (failingSince > workingSince || isTieAfterInitialPoll) this.#unreachable.set(peer, failingSince);
-      else if (workingSince > (this.#unreachable.get(peer) ?? 0)) this.#unreachable.delete(peer);
+      if (failingSince > workingSince || isTieAfterInitialPoll) this.#unreachableSinceByPeer.set(peer, failingSince);
+      else if (workingSince > (this.#unreachableSinceByPeer.get(peer) ?? 0)) this.#unreachableSinceByPeer.delete(peer);
     }
-    return new Set(this.#unreachable.keys());
+    return new Set(this.#unreachableSinceByPeer.keys());
   }
 }
 

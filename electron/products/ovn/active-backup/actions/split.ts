@@ -27,8 +27,8 @@ import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 
 /**
- * The action `start-active`: restarts a backup as an active server although it has a source, to provoke a split brain.
- * ovn-ctl only passes `--active` on if it follows `--`.
+ * The action `start-active`: restarts a backup as an active server although it has a source (a server to replicate
+ * from), to provoke a split brain. ovn-ctl only passes `--active` on to the server if the option comes after `--`.
  */
 export const startActiveAction = nodeAction({
   info: {
@@ -62,8 +62,8 @@ export const restartAloneAction = nodeAction({
 
 /**
  * Plans restarting a node's servers as active, without changing their saved roles.
- * @param withSource whether a server keeps its source, i.e. the server from which it replicated. It then needs
- *   `--active`
+ * @param withSource whether a server keeps its source, i.e. the server from which it replicated. A server with a source
+ *   needs `--active` to start as active.
  */
 function planRestartAsActive(request: NodeActionRequest, withSource: boolean): readonly Step[] {
   const { node } = request;
@@ -74,9 +74,9 @@ function planRestartAsActive(request: NodeActionRequest, withSource: boolean): r
     commandsStep('restart', `Restart the servers of ${node}`, [
       affectedDatabases.map(({ id }) => {
         const source = withSource ? sources[id] : null;
-        const sync = source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
+        const syncFromFlag = source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
         const activeFlag = source === null ? [] : ['--', '--active'];
-        return on(node, ovnCtl, ...sync, ...insecureRemoteOptions, `restart_${id}_ovsdb`, ...activeFlag);
+        return on(node, ovnCtl, ...syncFromFlag, ...insecureRemoteOptions, `restart_${id}_ovsdb`, ...activeFlag);
       }),
     ]),
     activeStep(node, affectedDatabases),
@@ -139,10 +139,10 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
     (database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true,
   );
   if (inactiveDatabase !== undefined) {
-    const names = formatList(listActiveNodes(view, inactiveDatabase), 'or');
+    const activeNodesText = formatList(listActiveNodes(view, inactiveDatabase), 'or');
     throw new LabError('input/invalid', `${node} is not active for ${inactiveDatabase.short}.`, {
       field: 'node',
-      fix: `Keep the rows of ${names}.`,
+      fix: `Keep the rows of ${activeNodesText}.`,
     });
   }
   const survivor = getActiveBackupNode(request, node);
@@ -169,6 +169,7 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
       'demote',
       `Let ${formatList(nodesToDemote)} replicate from ${node}`,
       [
+        // The last argument of `saveRoles` is the active nodes if northd will run on that node, and otherwise null.
         [saveRoles(node, survivorSources, activeAfterRepair?.nb.node === node ? activeAfterRepair : null)],
         ...nodesToDemote.map((other) => {
           const affectedDatabases = splitDatabases.filter((database) =>
@@ -184,6 +185,7 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
           ];
         }),
       ],
+      // A point of no return: earlier steps are not undone after it, and a cancellation waits for it to finish.
       { noWayBack: { mustFinish: true } },
     ),
     ...(activeAfterRepair === null || northdMove === null

@@ -47,13 +47,13 @@ export interface ChassisContext {
 }
 
 /**
- * A problem of a chassis: a fault of its daemons (`ChassisFault`, where `of` names the daemon), or one of these:
+ * A problem of a chassis: a fault of its daemons (`ChassisFault`), or one of these:
  * - `unregistered`: the Southbound does not list the chassis.
  * - `unconfigured`: its tunnel settings are missing or invalid.
  * - `older`: it runs an older release than northd.
  * - `other-bridge`: it programs a bridge other than br-int.
  * - `other-version`: it waits for a northd of its own version.
- * - `behind`: changes do not reach it. `has` is the `nb_cfg` that it has confirmed.
+ * - `behind`: changes do not reach it. `confirmedCfg` is the last `nb_cfg` that it has confirmed.
  */
 export type ChassisProblem =
   | ChassisFault
@@ -79,6 +79,8 @@ export function explainChassis(
 ): Advice & { readonly message: string } {
   const { lab, daemons, findQuote } = context;
   const { node } = chassis;
+  // Quotes a matching line of ovn-controller's log, with a `fix` that says that the cause is not known, since the list
+  // of known causes is empty. A repair that is spread after the quote overrides that `fix`.
   const quoteLog = (patterns: readonly RegExp[]) => explainError(findQuote(node, daemons.controller.log, patterns), []);
   switch (problem.kind) {
     case 'paused':
@@ -200,7 +202,8 @@ export const isOlderThanNorthd = ({ northdVersion }: ChassisContext, { version }
 
 /**
  * Finds the log line in which a chassis with `ovn-match-northd-version` reports that it waits for a matching version
- * (ovn-controller(8)). The line must be from after its last start, and about the current northd.
+ * (ovn-controller(8)). The line must be about the current northd, and newer than `OVN internal version is`, which
+ * ovn-controller logs when it starts.
  */
 export function findVersionMismatchLine(
   { findQuote, daemons, northdVersion }: ChassisContext,
@@ -226,8 +229,8 @@ function suggestSystemIdRepair(lab: string, facts: ChassisFacts): Advice | null 
 }
 
 /**
- * Suggests a new `ovn-remote` if this chassis lacks addresses of the Southbound, or returns null. The setting of a
- * working chassis is preferred over the servers' own addresses.
+ * Suggests a new `ovn-remote` if this chassis lacks addresses of the Southbound, or returns null. The suggested value
+ * is the `ovn-remote` of a working chassis, or failing that the servers' own addresses.
  */
 function suggestRemoteRepair({ lab, chassis, remotes }: ChassisContext, facts: ChassisFacts): Advice | null {
   const works = ({ fault, registered, lag }: ChassisFacts) => fault === null && registered && lag === null;

@@ -69,7 +69,10 @@ export class ChassisWatch implements ObserverPart {
     return this.lab.nodes.running.every((node) => this.switches.get(node)?.settled !== false);
   }
 
-  /** Whether a first result or a warning is imminent. */
+  /**
+   * Whether a first result (of a tunnel test, or of a chassis's initial poll) or a debounced warning is still
+   * outstanding.
+   */
   get waiting(): boolean {
     return this.#probe.isResultPending || this.#delays.waiting || this.#chassisSources.all.some(({ asking }) => asking);
   }
@@ -110,7 +113,7 @@ export class ChassisWatch implements ObserverPart {
    */
   evaluate(
     registry: ChassisRegistry,
-    find: FindQuote,
+    findLogQuote: FindQuote,
   ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
     const { nodes, request } = this.lab;
     const ends = nodes.all.map((node) => {
@@ -123,9 +126,9 @@ export class ChassisWatch implements ObserverPart {
         remotes: source?.ends ?? [],
       };
     });
-    const byName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
+    const nodesByName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
     const pairs = listTunnelPairs(ends, (address) => nodes.findByAddress(address));
-    const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, byName));
+    const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, nodesByName));
     if (!this.#closed) this.#probe.set(probedTunnels.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) =>
       buildTunnelView(
@@ -147,7 +150,7 @@ export class ChassisWatch implements ObserverPart {
       southboundWorks,
       northdVersion,
       remotes,
-      findQuote: find,
+      findQuote: findLogQuote,
     };
     return { tunnels, warnings: this.#delays.round((isDue) => listChassisWarnings(warningInputs, isDue)) };
   }
@@ -171,8 +174,8 @@ export class ChassisWatch implements ObserverPart {
     const isChassis = isEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
     const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
     const source = this.#chassisSources.get(node);
-    // Polling waits for the first response of the switch's database, because a poll needs to know whether that
-    // responds.
+    // Polling starts only once the initial poll of Open vSwitch's database has finished, because a poll of the daemons
+    // needs to know whether that database responds.
     source?.setEnabled(shouldPoll && this.switches.get(node)?.asking !== true);
     if (!shouldPoll) return null;
     // The chassis's own name is its `system-id`. While the settings are unknown, the Southbound's name is assumed.
@@ -206,6 +209,7 @@ export class ChassisWatch implements ObserverPart {
   /**
    * Returns the tunnel to test for a pair of nodes. Returns null if the tunnel's state is known without a test, or if
    * an end has no port to send from.
+   * Each of `pair.reports` describes one end: the node that reports it (`by`), its tunnel port, and the remote address.
    */
   #buildProbedTunnel(
     pair: TunnelPair,
@@ -219,7 +223,8 @@ export class ChassisWatch implements ObserverPart {
       return [{ ...node, bridge, port, key: [node.id, node.since, port, address].join(' ') }];
     });
     if (a === undefined || b === undefined) return null;
-    // Tunnels between neighbouring nodes come first, so that every node of a large lab is soon covered by a test.
+    // Tunnels with a lower rank are tested first. Those between nodes that are adjacent in the lab's list have the
+    // lowest, so that every node of a large lab is soon covered by a test.
     const rank = Math.abs(a.index - b.index);
     return {
       key: `${a.key} ${b.key}`,

@@ -24,12 +24,15 @@ const timingMs = {
   unwatched: 1000,
   /** The timeout of a poll. Each of the three tools that the node runs for it has 3 s. */
   response: 10_000,
-  /** The timeout of the request `why`, for the reasons of the placement. */
+  /** The timeout of the request `why`, which returns the reasons why resources run where they do. */
   why: 4000,
   /** How long a response waits for its reasons before it is shown without them. */
   reasons: 500,
 };
-/** How long a plan waits for a response that is late or incomplete. After that, it is made without the response. */
+/**
+ * How long the planning of a run waits for a response that is late or incomplete. After that, the plan is made without
+ * the response.
+ */
 const lateResponseTimeoutMs = 15_000;
 /**
  * The minimum time between two polls after a change: `factor` times as long as the last poll took, but between `minMs`
@@ -39,11 +42,11 @@ const pollThrottle = { factor: 2, minMs: 250, maxMs: 750 };
 
 export interface NodeSourceOptions extends SourceOptions {
   /**
-   * Called when the node reports a different membership. The others should then be polled too, because a node that
-   * hangs reports nothing.
+   * Called when the node reports a different membership. The other nodes should then be polled too, because a node that
+   * hangs reports nothing by itself.
    */
   readonly onMembers: () => void;
-  /** Called when the node has only confirmed the previous state (see `ObservedLab.confirmed`). */
+  /** Called when the node has sent a sign of life without a change, which confirms its previous state. */
   readonly onConfirm: () => void;
 }
 
@@ -51,12 +54,14 @@ export interface NodeSourceOptions extends SourceOptions {
 const socket = '/run/cluster-state.sock';
 
 /**
- * Observes one node's view of its Pacemaker cluster, through the node's service `cluster-state`. It has three requests.
+ * Observes one node's view of its Pacemaker cluster, through the node's service `cluster-state`, which takes three
+ * requests:
  * - `state`: a poll, which returns the node's view. The node is polled after each change, and at regular intervals.
  * - `watch`: stays open. The node's `cluster-watch` sends a line when something may have changed, and other lines as a
  *   sign of life.
- * - `why`: returns the *reasons*, i.e. the configuration and scores that explain where resources run. After a change,
- *   they are only requested from the node whose report stands for the whole cluster.
+ * - `why`: returns the *reasons* (`PlacementInputs`), i.e. the configuration and scores that explain where resources
+ *   run. After the initial poll, they are only requested from the node whose view stands for the whole cluster, see
+ *   `setRequestsReasons`.
  */
 export class PacemakerNodeSource extends PolledSource {
   #clusterView: NodeClusterView | null = null;
@@ -71,11 +76,11 @@ export class PacemakerNodeSource extends PolledSource {
   /** Whether something may have changed since the last poll. */
   #mayHaveChanged = false;
   #polledAt = Number.NEGATIVE_INFINITY;
-  #lastPollMs = 0;
+  #lastPollDurationMs = 0;
   #watch: NodeSocket | null = null;
   #isWatching = false;
   /** When `cluster-watch` last sent a line. */
-  #watchedAt = Number.NEGATIVE_INFINITY;
+  #lastWatchLineAt = Number.NEGATIVE_INFINITY;
   /** Since when there has been no complete response. Null if the last one was complete. */
   #lateSince: number | null = null;
   /** Whether the node has an older image without `cluster-watch`. */
@@ -100,14 +105,14 @@ export class PacemakerNodeSource extends PolledSource {
     return this.#explainedResponse === this.#response ? this.#reasons : null;
   }
 
-  /** Whether the reasons were requested and may still arrive. Plans wait for them. */
+  /** Whether the reasons were requested and may still arrive. The source is not settled until then. */
   get awaitsPlacementInputs(): boolean {
     return this.answers && this.#requestsReasons && this.#clusterView?.pacemaker != null && !this.#isExplained();
   }
 
   /**
-   * Whether the node has not responded completely, but may still do so. It is polled repeatedly, and plans wait for it
-   * up to a timeout.
+   * Whether the last poll got no response or an incomplete one (one of the node's daemons was unresponsive), and
+   * `lateResponseTimeoutMs` has not passed yet. The source is not settled meanwhile.
    */
   get late(): boolean {
     return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < lateResponseTimeoutMs;
@@ -148,7 +153,8 @@ export class PacemakerNodeSource extends PolledSource {
       // cluster.
       const needsReasons = this.#requestsReasons || this.#clusterView === null;
       if (needsReasons && clusterView?.pacemaker != null && this.#explainedResponse !== response) {
-        // The response and its reasons are shown together, unless crm_simulate takes long.
+        // The response is held back until its reasons arrive, so that both are shown together. If the reasons take
+        // long, this timer shows the response without them.
         const cancelTimer = nodeTimers.after(timingMs.reasons, () => {
           this.#acceptResponse(response, clusterView);
           this.recordResponse();
@@ -161,12 +167,13 @@ export class PacemakerNodeSource extends PolledSource {
       this.#noteLate(clusterView !== null && clusterView.unresponsiveDaemons.length > 0);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // A watch that failed on an unresponsive node proves nothing about its image, so it is tried again.
+      // A watch that failed on an unresponsive node does not prove that its image lacks `cluster-watch`, so the watch
+      // is tried again.
       this.#cannotWatch = false;
       this.recordNoResponse();
       this.#noteLate(true);
     } finally {
-      this.#lastPollMs = performance.now() - this.#polledAt;
+      this.#lastPollDurationMs = performance.now() - this.#polledAt;
     }
   }
 
@@ -182,7 +189,7 @@ export class PacemakerNodeSource extends PolledSource {
   /** Returns when the next poll is due if nothing changes. */
   #getRegularPollTime(): number {
     if (!this.answers || !this.#isWatching || this.#lateSince !== null) return this.#polledAt + timingMs.unwatched;
-    const lastSignOfLifeAt = Math.max(this.#polledAt, this.#watchedAt);
+    const lastSignOfLifeAt = Math.max(this.#polledAt, this.#lastWatchLineAt);
     return Math.min(this.#polledAt + timingMs.watched, lastSignOfLifeAt + timingMs.quiet);
   }
 
@@ -190,7 +197,7 @@ export class PacemakerNodeSource extends PolledSource {
   #getEarliestPollTime(): number {
     return (
       this.#polledAt +
-      Math.min(pollThrottle.maxMs, Math.max(pollThrottle.minMs, pollThrottle.factor * this.#lastPollMs))
+      Math.min(pollThrottle.maxMs, Math.max(pollThrottle.minMs, pollThrottle.factor * this.#lastPollDurationMs))
     );
   }
 
@@ -230,7 +237,7 @@ export class PacemakerNodeSource extends PolledSource {
     const watch = this.options.sockets.open(socket);
     this.#watch = watch;
     watch.onText((text) => {
-      this.#watchedAt = performance.now();
+      this.#lastWatchLineAt = performance.now();
       this.#isWatching = true;
       // The first line, `watching`, counts as a change, because earlier changes were not reported.
       if (/changed|watching/.test(text)) this.notifyChange();

@@ -45,8 +45,8 @@ export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): Pro
  * (DC), in the partition with a quorum. `mon` is the `crm_mon` output in that report.
  */
 class PacemakerWatch implements ProductWatch {
-  readonly #sources: NodeSources<PacemakerNodeSource>;
-  readonly #managed: () => Observations;
+  readonly #nodeSources: NodeSources<PacemakerNodeSource>;
+  readonly #getManagedObservations: () => Observations;
   readonly #forecaster: FailoverForecaster;
   readonly #failureLines: FailureLines;
   readonly #leaderless = new LeaderlessTimer();
@@ -56,12 +56,12 @@ class PacemakerWatch implements ProductWatch {
     private readonly lab: ObservedLab,
     private readonly sources: PacemakerSources,
   ) {
-    this.#sources = lab.openSources((options) => {
+    this.#nodeSources = lab.openSources((options) => {
       const onMembers = () =>
-        this.#sources.all.forEach((source) => source.node !== options.node && source.notifyChange());
+        this.#nodeSources.all.forEach((source) => source.node !== options.node && source.notifyChange());
       return new PacemakerNodeSource({ ...options, onMembers, onConfirm: lab.reportUnchanged });
     });
-    this.#managed = lab.nestWatch(sources.openDatabaseWatch);
+    this.#getManagedObservations = lab.nestWatch(sources.openDatabaseWatch);
     this.#forecaster = lab.add(new FailoverForecaster(lab, sources.resource));
     this.#failureLines = lab.add(new FailureLines(lab));
   }
@@ -76,9 +76,9 @@ class PacemakerWatch implements ProductWatch {
     const bestReport = chooseBestReport(this.#collectReports());
     const mon = bestReport?.clusterView?.pacemaker;
     const hasResource = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
-    // The forecast waits for the DC instead of using a node that only responds sooner, because the DC has the cached
-    // results of earlier simulations.
-    const awaitsDc = this.#sources.get(mon?.dc ?? '')?.asking === true && mon?.dc !== bestReport?.node;
+    // While the DC's first response is outstanding, the forecast waits for it instead of using a node that has
+    // responded sooner, because the DC has the cached results of earlier simulations.
+    const awaitsDc = this.#nodeSources.get(mon?.dc ?? '')?.asking === true && mon?.dc !== bestReport?.node;
     this.#forecaster.setState(bestReport !== null && hasResource && !awaitsDc ? { node: bestReport.node, mon } : null);
     if (mon != null) this.#failureLines.setFailures(mon.failures);
   }
@@ -88,11 +88,11 @@ class PacemakerWatch implements ProductWatch {
    * resources, the predicted failovers, outages of the virtual IP address, and the warnings about all of these.
    */
   current(hasPersisted: HasPersisted): Observations {
-    const managed = this.#managed();
+    const managedObservations = this.#getManagedObservations();
     const reports = this.#collectReports();
     const bestReport = chooseBestReport(reports);
-    for (const source of this.#sources.all) source.setRequestsReasons(source.node === bestReport?.node);
-    const source = bestReport === null ? undefined : this.#sources.get(bestReport.node);
+    for (const source of this.#nodeSources.all) source.setRequestsReasons(source.node === bestReport?.node);
+    const source = bestReport === null ? undefined : this.#nodeSources.get(bestReport.node);
     const observed: Observed = {
       source: bestReport === null ? 'crm_mon' : `crm_mon on ${bestReport.node}`,
       observedAt: source?.lastAnswerAt ?? null,
@@ -109,7 +109,7 @@ class PacemakerWatch implements ProductWatch {
       this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.sources.resource);
     const addresses = entities.filter(({ name }) => addressResourceNames.includes(name));
     const outlook = mon === null ? { forecast: null, failure: null } : this.#forecaster;
-    const databases = managed.databases.map((database): DatabaseView => {
+    const databases = managedObservations.databases.map((database): DatabaseView => {
       const outage = mon === null ? null : diagnoseAddressOutage(database, addresses);
       return {
         ...markOfflineReplicas(addFailoverPredictions(database, outlook), reports),
@@ -117,27 +117,30 @@ class PacemakerWatch implements ProductWatch {
       };
     });
     return {
-      ...managed,
+      ...managedObservations,
       databases: [corosync, ...databases],
       members,
       entities: { ...observed, entities },
       services: new Map(
         this.lab.nodes.all.map(({ node }) => [
           node,
-          [...this.#listServices(node), ...(managed.services.get(node) ?? [])],
+          [...this.#listServices(node), ...(managedObservations.services.get(node) ?? [])],
         ]),
       ),
       answers: new Map(
-        this.lab.nodes.all.map((node) => [node.node, this.#observeNode(node, managed.answers.get(node.node))]),
+        this.lab.nodes.all.map((node) => [
+          node.node,
+          this.#observeNode(node, managedObservations.answers.get(node.node)),
+        ]),
       ),
-      // A node's deploy is unfinished until ovn-controller, its last service, has been started.
+      // A node's deploy is unfinished until ovn-controller, the last of its services to start, has been started.
       unfinished: new Set(
         reports
           .filter(({ clusterView }) => clusterView?.unstartedServices.includes('ovn-controller'))
           .map(({ node }) => node)
-          // The Southbound database knows a new chassis immediately, whereas the node only reports it in its next
-          // response.
-          .filter((node) => managed.services.get(node)?.includes('chassis') !== true),
+          // The Southbound lists a new chassis immediately, whereas the node only reports the start in its next
+          // response. So a node that is a chassis counts as finished.
+          .filter((node) => managedObservations.services.get(node)?.includes('chassis') !== true),
       ),
       warnings: [
         ...listPacemakerWarnings(
@@ -153,19 +156,19 @@ class PacemakerWatch implements ProductWatch {
             roles: listSelfReportedRoles(databases),
             resource: this.sources.resource,
             running: this.lab.nodes.all
-              .filter(({ node }) => this.#sources.get(node)?.answers === true)
+              .filter(({ node }) => this.#nodeSources.get(node)?.answers === true)
               .map(({ node }) => node),
           },
           hasPersisted,
         ),
-        ...managed.warnings,
+        ...managedObservations.warnings,
       ],
     };
   }
 
   #collectReports(): readonly NodeReport[] {
     return this.lab.nodes.all.map((node) => {
-      const source = this.#sources.get(node.node);
+      const source = this.#nodeSources.get(node.node);
       return {
         node: node.node,
         answers: node.state === 'running' && source?.answers === true,
@@ -183,8 +186,8 @@ class PacemakerWatch implements ProductWatch {
         state: node.state,
         cut: isCut(node, reports[index]?.clusterView?.links?.links[0]?.address),
         answers: reports[index]?.answers === true,
-        asking: this.#sources.asking(node.node),
-        lastAnswerAt: this.#sources.get(node.node)?.lastAnswerAt ?? null,
+        asking: this.#nodeSources.asking(node.node),
+        lastAnswerAt: this.#nodeSources.get(node.node)?.lastAnswerAt ?? null,
         clusterView: reports[index]?.clusterView ?? null,
       })),
       this.#leaderless.since,
@@ -201,17 +204,17 @@ class PacemakerWatch implements ProductWatch {
   }
 
   #getCorosyncAddress(node: string): string {
-    return this.#sources.get(node)?.clusterView?.links?.links[0]?.address ?? '';
+    return this.#nodeSources.get(node)?.clusterView?.links?.links[0]?.address ?? '';
   }
 
   /** Returns whether and when a node has responded, either about the cluster or about a managed database. */
-  #observeNode(node: FoundNode, managed: Observed | undefined): Observed {
-    const source = this.#sources.get(node.node);
-    const lastResponseAt = Math.max(source?.lastAnswerAt ?? 0, managed?.observedAt ?? 0);
+  #observeNode(node: FoundNode, managedObservation: Observed | undefined): Observed {
+    const source = this.#nodeSources.get(node.node);
+    const lastResponseAt = Math.max(source?.lastAnswerAt ?? 0, managedObservation?.observedAt ?? 0);
     return toObserved('cluster-state', {
       lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,
-      answers: (node.state === 'running' && source?.answers === true) || managed?.answers === true,
-      asking: lastResponseAt === 0 && this.#sources.asking(node.node),
+      answers: (node.state === 'running' && source?.answers === true) || managedObservation?.answers === true,
+      asking: lastResponseAt === 0 && this.#nodeSources.asking(node.node),
     });
   }
 }
@@ -221,13 +224,13 @@ class PacemakerWatch implements ProductWatch {
  * network counts.
  */
 function isCut(node: FoundNode, linkAddress: string | undefined): boolean {
-  const detached = listDetachedAddresses(node);
-  return linkAddress === undefined ? detached.length > 0 : detached.includes(linkAddress);
+  const detachedAddresses = listDetachedAddresses(node);
+  return linkAddress === undefined ? detachedAddresses.length > 0 : detachedAddresses.includes(linkAddress);
 }
 
 /**
- * Diagnoses why clients cannot write although a server is active: they only know the virtual IP address, and it is not
- * on the active node. Returns null if it is.
+ * Diagnoses why clients cannot write although a server is active: they only know the virtual IP address, and that
+ * address is not on the active node. Returns null if the address is there, or if no server is active.
  * @param addresses the resources with that address; empty if they are not known
  */
 export function diagnoseAddressOutage(database: DatabaseView, addresses: readonly EntityView[]): DatabaseOutage | null {

@@ -209,16 +209,16 @@ async function reissue(
   localMember: NodeMember,
   requested: (typeof CERTIFICATE_NAMES)[number] | 'all',
 ): Promise<ReissueResult> {
-  const enabled = await localMember.certificateNames();
-  if (requested !== 'all' && !enabled.includes(requested))
+  const enabledCertificates = await localMember.certificateNames();
+  if (requested !== 'all' && !enabledCertificates.includes(requested))
     throw new DaemonApiError(
       400,
       `can't issue certificate for service '${requested}', service is not enabled on this member, enabled services: ` +
-        enabled.join(', '),
+        enabledCertificates.join(', '),
     );
   const reissued: (typeof CERTIFICATE_NAMES)[number][] = [];
   const failed: (typeof CERTIFICATE_NAMES)[number][] = [];
-  for (const name of requested === 'all' ? enabled : [requested]) {
+  for (const name of requested === 'all' ? enabledCertificates : [requested]) {
     try {
       await localMember.reissue([name]);
       reissued.push(name);

@@ -50,15 +50,18 @@ export class OvnServices {
     private readonly paths: MicroOvnPaths,
     private readonly member: OvnMemberSettings,
     private readonly pki: Pki,
-    /** Returns the database addresses for clients, or null until the cluster database has responded. */
+    /**
+     * Returns the addresses of the centrals according to MicroOVN's cluster database, or null until that database has
+     * responded.
+     */
     private readonly announced: () => readonly string[] | null,
   ) {
     this.#localAddress = bareAddress(member.address);
   }
 
   /**
-   * Starts services, and returns when they are ready. It issues their certificates, sets up the databases and Open
-   * vSwitch in parallel, and then starts the databases' clients.
+   * Starts services, and returns when they are ready. It issues their certificates, sets up the OVN databases and Open
+   * vSwitch in parallel, and then starts the databases' clients (northd and ovn-controller).
    * @param centrals addresses without port of the members that already run `central`
    * @param authority the CA that signs the certificates
    */
@@ -80,7 +83,8 @@ export class OvnServices {
     };
     const results = await Promise.allSettled([hasCentral ? this.#startDatabases(centrals) : null, setUpSwitch()]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
-    // The clients start last: a refused connection costs them a second, and a changed address restarts ovn-northd.
+    // The clients start last, because a refused connection costs them a second, and a change of the centrals restarts
+    // ovn-northd.
     const finalCentrals = listCurrentCentrals();
     this.writeEnvironment(finalCentrals);
     if (hasCentral) await supervisor.start('ovn-northd');
@@ -142,7 +146,10 @@ export class OvnServices {
     }
   }
 
-  /** Sets the address of the Southbound database in OVS. */
+  /**
+   * Sets `ovn-remote` in Open vSwitch to the Southbound addresses of the centrals, or removes it if there are none.
+   * Does nothing unless the database of Open vSwitch is enabled.
+   */
   async setRemote(centrals: readonly string[]): Promise<void> {
     if (!supervisor.isEnabled('switch-database')) return;
     const remote = buildOvsdbRemotes(centrals, SB_PORT);
@@ -192,7 +199,7 @@ export class OvnServices {
     const settings = Object.entries(externalIds).map(([key, value]) => `external_ids:${key}="${value}"`);
     const addBridgeCommand = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
     const args = ['set', 'Open_vSwitch', '.', ...settings, ...(withBridge ? addBridgeCommand.split(' ') : [])];
-    // The server may have created the socket without listening on it yet.
+    // `--retry` is needed because the server may have created the socket without listening on it yet.
     const options = ['--timeout=10', '--retry', '--no-wait', `--db=unix:${this.paths.switchSocket}`];
     await runSystemProgram('ovs-vsctl', [...options, '--', ...args]);
   }
@@ -228,9 +235,15 @@ export class OvnServices {
       return;
     }
     // bin/install.sh prepares these initial contents, which say where the servers listen for clients.
-    const contents = `/usr/local/lib/microovn/ovn-${database}.db`;
-    const timer = `--election-timer=${this.member.electionTimer}`;
-    await runSystemProgram('ovsdb-tool', [timer, 'create-cluster', file, contents, toRaftAddress(this.#localAddress)]);
+    const initialContentsFile = `/usr/local/lib/microovn/ovn-${database}.db`;
+    const electionTimerOption = `--election-timer=${this.member.electionTimer}`;
+    await runSystemProgram('ovsdb-tool', [
+      electionTimerOption,
+      'create-cluster',
+      file,
+      initialContentsFile,
+      toRaftAddress(this.#localAddress),
+    ]);
   }
 
   /**
