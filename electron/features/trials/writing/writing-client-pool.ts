@@ -162,9 +162,8 @@ export class WritingClientPool {
    * may be in flight.
    */
   async clear(): Promise<void> {
-    // The arguments are the replicas to wait for (none) and the time (infinite), so the ledger drops every tracked
-    // write that is not at risk.
-    // Only writes that a check has listed are affected.
+    // The arguments are the replicas to wait for (none) and the time (infinite). So the ledger drops every write that
+    // the last check found among the rows, unless it is at risk.
     this.ledger.settle([], Infinity);
     if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
   }
