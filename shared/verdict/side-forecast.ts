@@ -144,7 +144,8 @@ function forecastPrimaryWrites(
 /**
  * Whether a node is within the quorum of the failover manager (such as Patroni), which then promotes no replica on the
  * other side of the cut. `promotedBy` names the manager. `promotionNeeds` lists the ids of the voting databases that
- * the manager depends on; if it is missing, all of them count.
+ * the manager depends on; if it is missing, all of them count. A quorum gives no such protection if the manager also
+ * promotes without one (`withoutQuorum` is `continues`).
  */
 function isInManagerQuorum(
   { databases }: LabView,
@@ -167,6 +168,7 @@ function isInManagerQuorum(
  */
 function findSharedObstacle(view: LabView, database: DatabaseView): string | undefined {
   const reachMessages = database.replicas.map((replica) => describeClientReach(database, replica));
+  // The empty list means that no further nodes are assumed to fail.
   const currentObstacles = listObstacles(listWriteRequirements(view), []);
   return currentObstacles.find((obstacle) => {
     const concernsDatabase = obstacle.database === undefined || obstacle.database === database.id;

@@ -103,6 +103,7 @@ export async function addMember(
 ): Promise<void> {
   await requireEngine(cli);
   const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
+  // `keep` leaves a failed run as it is, rather than undoing it. `lines` would make `--json` print the run's events.
   await followRun(cli, runId, { keep: options.keep === true, lines: false });
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
 }
@@ -145,7 +146,8 @@ export async function replaceMember(
 }
 
 /**
- * Runs `quorate finish`: completes a partly deployed lab, and runs the remaining actions of its `then:` list.
+ * Runs `quorate finish`: completes a partly deployed lab, and runs the remaining actions of its lab file's `then:`
+ * list. A lab that an interrupted recipe test has left behind is destroyed instead.
  * @throws LabError 'input/invalid' with field `from` if the user has to say where to continue
  */
 export async function runFinishCommand(
@@ -195,15 +197,15 @@ export async function warnOfSecondPrimary(
   );
   // For nodes that are already up and connected, only a restart changes anything.
   if (!isDownOrDisconnected && action !== 'restart') return;
-  const info = findLabRecipe(cli.recipes, readRequestOrGuess(lab, labObjects), labObjects)?.info;
+  const recipeInfo = findLabRecipe(cli.recipes, readRequestOrGuess(lab, labObjects), labObjects)?.info;
   // Inspecting a lab takes longer than starting a node, so skip it for recipes that have no manual promotion.
-  if (info === undefined || !hasManualPromotion(info)) return;
+  if (recipeInfo === undefined || !hasManualPromotion(recipeInfo)) return;
   try {
     const view = await cli.client.call('lab.inspect', { lab, usage: false, warnings: false }, cli.signal);
-    const risk = findSecondPrimaryRisk(view, action, nodes, info.actions);
+    const risk = findSecondPrimaryRisk(view, action, nodes, recipeInfo.actions);
     if (risk === null) return;
     printNote(cli, `warning: ${risk.caution}`);
-    const repairAction = info.actions.find(({ repairs }) => repairs === 'old primary')?.id;
+    const repairAction = recipeInfo.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     // The repair is only suggested if there is exactly one old primary.
     const [node, secondOldPrimary] = risk.nodes;
     if (repairAction !== undefined && node !== undefined && secondOldPrimary === undefined)

@@ -131,6 +131,7 @@ async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partitio
     : await deps.labs.inspect(lab, { timeout: rolesTimeoutMs });
   const { title, links } = planPartition(view, partition);
   const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
+  // A pair of nodes without a link between them is skipped, instead of causing an error.
   const cuts = resolveRequestedLinks(lab, resources, links.map(inNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
   return buildChange(network === undefined ? title : `${title} (in ${network})`, applyPartition, cuts, seconds);
@@ -188,6 +189,7 @@ async function applyChange(
     startedAt = Date.now();
     return editAt(startedAt)(current);
   };
+  // The second argument discards the build's output.
   const ensureSidecarImage = () => images.ensure(netImage, () => undefined, signal, engine);
   const links = await engine.links.change(lab, edit, { signal, onCommand, image: ensureSidecarImage });
   return { title, links, startedAt, endedAt: Date.now() };

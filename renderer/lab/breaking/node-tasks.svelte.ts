@@ -84,6 +84,7 @@ export class NodeTasks {
   /** Whether an action would bring back a former primary as a second primary. Reactive. */
   isRisky(node: string, action: NodeAction): boolean {
     const { liveView } = this.lab;
+    // The empty list stands for the recipe's actions, which do not affect whether there is a risk.
     return liveView !== null && isReturnAction(action) && findSecondPrimaryRisk(liveView, action, [node], []) !== null;
   }
 
@@ -99,13 +100,14 @@ export class NodeTasks {
     const view = this.lab.liveView;
     if (view === null || this.isBusy(node)) return;
     const remedies = new RemedyRunner(this.shell);
-    // An action that brings a node back can create a second primary. The check then asks the user, and returns `agreed`
-    // or `no`.
+    // An action that brings a node back can create a second primary. If it would, the check asks the user, and returns
+    // `agreed` or `no`. Otherwise the result is `harmless`.
     const riskDecision = isReturnAction(action)
       ? await remedies.check(this.lab.name, { do: action, nodes: [node] })
       : 'harmless';
     if (riskDecision === 'no') return;
     if (isDisruptiveAction(action) && riskDecision !== 'agreed') {
+      // `lines` has the engine's command templates. `measured` is false because this fault is not part of a drill.
       const question = buildFaultConfirmation(view, node, action, { lines: this.lab.nodeLines, measured: false });
       if (!(await this.shell.questions.ask(question))) return;
     }
@@ -133,8 +135,8 @@ export class NodeTasks {
   }
 
   async addMember(): Promise<void> {
-    const started = await this.shell.attempt(this.shell.callApproved('member.add', { lab: this.lab.name }));
-    if (started !== undefined) this.shell.followRun(this.lab.name, started.runId);
+    const startedRun = await this.shell.attempt(this.shell.callApproved('member.add', { lab: this.lab.name }));
+    if (startedRun !== undefined) this.shell.followRun(this.lab.name, startedRun.runId);
   }
 
   async removeMember(node: string, force = false): Promise<void> {
@@ -151,10 +153,10 @@ export class NodeTasks {
       danger: true,
     });
     if (!agreed) return;
-    const started = await this.shell.attempt(
+    const startedRun = await this.shell.attempt(
       this.lab.client.call('member.remove', { lab: this.lab.name, node, ...(force ? { force } : {}) }),
     );
-    if (started !== undefined) this.shell.followRun(this.lab.name, started.runId);
+    if (startedRun !== undefined) this.shell.followRun(this.lab.name, startedRun.runId);
   }
 
   async replaceMember(node: string, force = false): Promise<void> {
@@ -170,8 +172,8 @@ export class NodeTasks {
       danger: true,
     });
     if (!agreed) return;
-    const started = await this.shell.attempt(this.shell.callApproved('member.replace', { lab, node, force }));
-    if (started !== undefined) this.shell.followRun(lab, started.runId);
+    const startedRun = await this.shell.attempt(this.shell.callApproved('member.replace', { lab, node, force }));
+    if (startedRun !== undefined) this.shell.followRun(lab, startedRun.runId);
   }
 
   /** Returns a short title for a button next to the node's name, e.g. `Reconnect`. */

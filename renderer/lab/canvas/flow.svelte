@@ -138,9 +138,10 @@
     if (at === undefined) return;
     const x = at.x * viewport.zoom + viewport.x;
     const y = at.y * viewport.zoom + viewport.y;
-    const half = { x: canvas.nodeScreenSize.width / 2, y: canvas.nodeScreenSize.height / 2 };
+    const halfNodeSize = { x: canvas.nodeScreenSize.width / 2, y: canvas.nodeScreenSize.height / 2 };
     const { width, height } = canvas.screen;
-    const isFullyVisible = x - half.x >= 0 && y - half.y >= 0 && x + half.x <= width && y + half.y <= height;
+    const isFullyVisible =
+      x - halfNodeSize.x >= 0 && y - halfNodeSize.y >= 0 && x + halfNodeSize.x <= width && y + halfNodeSize.y <= height;
     if (isFullyVisible) return;
     hasUserMovedView = true;
     void flow.setCenter(at.x, at.y, { zoom: viewport.zoom, ...getTransition() });
@@ -226,8 +227,8 @@
     onpaneclick={() => lab.deselect()}
     onnodeclick={({ node, event }) => {
       canvas.focused = node.id;
-      const add = event instanceof MouseEvent && (event.ctrlKey || event.metaKey);
-      lab.selectNode(node.id, add);
+      const extendsSelection = event instanceof MouseEvent && (event.ctrlKey || event.metaKey);
+      lab.selectNode(node.id, extendsSelection);
     }}
     onnodecontextmenu={({ node, event }) => {
       event.preventDefault();

@@ -46,14 +46,16 @@ const findSoleProgram = (script: string): string | undefined =>
  * seconds. The loop is a single line, so that errors report the script's own line numbers.
  *
  * Descriptors:
- * - 3 and 4 are the real stdout and stderr.
+ * - 3 first brings in the loop's stdin (see `keepInput`). After that, 3 and 4 are the real stdout and stderr.
  * - 5 carries the script's process id, and then its result, to the loop.
  * - 7 and 6 are the write and read ends of a pipe from the loop to the script.
  *
  * A resident program stays running between runs, to save the cost of starting again:
- * 1. It may do so if its process id and name are in `QUORATE_MAY_STAY`.
+ * 1. It may stay if its process id and name are in `QUORATE_MAY_STAY`.
  * 2. After a run, it writes `stays` to descriptor 5 instead of exiting with 0.
- * 3. For the next run it receives a line on descriptor 6, and either writes `runs` or exits.
+ * 3. For the next run it receives a line on descriptor 6. It either accepts the run by writing `runs` to descriptor 5,
+ *    or exits, and the loop then starts the script afresh.
+ *
  * `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` is an example.
  */
 const buildLoop = (mayBecomeResident: boolean): string =>
@@ -198,7 +200,10 @@ export class StatusShell {
     void shell?.kill();
   }
 
-  /** Forgets the shell and resolves the current run. The next run starts a new shell. */
+  /**
+   * Forgets the shell and resolves the current run. The next run starts a new shell.
+   * @param end the shell's exit code, or why it was killed. Null makes the run fail as if the node had stopped
+   */
   #releaseShell(end: StatusScriptRun['end'] | null): void {
     this.#shell = null;
     this.#resolveRun(end === null ? null : { ...this.#output, end, isMarked: null });

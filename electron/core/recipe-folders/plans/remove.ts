@@ -34,6 +34,7 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
   refuseUnsafeRemoval(file, lab);
   const planner = new LeavePlanner(file, lab, [node]);
   // Remove the member marker first, so that `quorate finish` replaces the node if its removal is interrupted.
+  // With `undoAtOnce`, a failed run restores the marker without asking the user.
   const unmarkStep = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmarkMemberCommand(node)]], {
     undo: [markMemberCommand(node)],
     undoAtOnce: true,
@@ -153,6 +154,8 @@ class LeavePlanner {
 
   leave(node: string): readonly Step[] {
     const members = withMember(getStepMembers(this.file, this.#view), node);
+    // `isNodeDown` omits the steps that would run on the node itself. With `isSwitchover`, a cancellation waits
+    // until the steps have finished, since they may have stopped writes.
     const { leave: steps } = this.file;
     return this.#stepPlanner.plan({
       id: `leave:${node}`,
@@ -220,12 +223,12 @@ class LeavePlanner {
    * not waited for.
    */
   #describeUnmet({ databases }: LabView): string | null {
-    const workedBefore = this.#view.databases.filter((one) => getTally(one).state === 'quorum');
-    for (const { id } of workedBefore) {
-      const current = databases.find((one) => one.id === id);
-      if (current === undefined) return 'no response yet';
-      const staying = listAwaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));
-      const missing = describeUnformedDatabase(current, staying, this.nodes);
+    const previouslyWorkingDatabases = this.#view.databases.filter((one) => getTally(one).state === 'quorum');
+    for (const { id } of previouslyWorkingDatabases) {
+      const currentDatabase = databases.find((one) => one.id === id);
+      if (currentDatabase === undefined) return 'no response yet';
+      const remainingMembers = listAwaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));
+      const missing = describeUnformedDatabase(currentDatabase, remainingMembers, this.nodes);
       if (missing !== null) return missing;
     }
     return null;

@@ -102,8 +102,8 @@ export class PacketDecoder {
   }
 
   #getFlow(key: string, tcp: TcpSegment, knownPort: KnownPort | undefined): TcpFlow {
-    const existing = this.#flows.get(key);
-    const flow = existing?.owns(tcp) === true ? existing : new TcpFlow(tcp, knownPort);
+    const existingFlow = this.#flows.get(key);
+    const flow = existingFlow?.owns(tcp) === true ? existingFlow : new TcpFlow(tcp, knownPort);
     // Move the flow to the end of the map, and evict the least recently used flow if there are too many.
     this.#flows.delete(key);
     this.#flows.set(key, flow);
@@ -142,8 +142,8 @@ function formatMessages(messages: readonly ProtocolMessage[]): string {
   const texts = messages
     .slice(0, limits.messagesInRow)
     .map(({ name, text }) => (text === '' ? name : `${name}: ${text}`));
-  const more = messages.length - texts.length;
-  return [...texts, ...(more > 0 ? [`${more} more`] : [])].join('; ');
+  const omittedCount = messages.length - texts.length;
+  return [...texts, ...(omittedCount > 0 ? [`${omittedCount} more`] : [])].join('; ');
 }
 
 /** Describes a UDP payload by its size, or for a tunnel such as Geneve by the frame inside. */

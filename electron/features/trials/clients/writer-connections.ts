@@ -80,10 +80,10 @@ export class WriterConnections {
       const isStalledWithoutLeader = sessions.some((session) => session.open && session.isClustered);
       const wasDialledRecently = Date.now() - (this.#lastDialledAt.get(remote) ?? 0) < reconnectIntervalMs;
       if ((hasWritableServer || isStalledWithoutLeader) && wasDialledRecently) continue;
-      const connecting = sessions.filter(({ open }) => !open);
+      const connectingSessions = sessions.filter(({ open }) => !open);
       // Before the first write there is no hurry, and on a busy machine several connections would delay each other.
-      if (!this.options.hasWritten() && connecting.length > 0) continue;
-      if (connecting.length >= maxPendingConnections) connecting[0]?.close();
+      if (!this.options.hasWritten() && connectingSessions.length > 0) continue;
+      if (connectingSessions.length >= maxPendingConnections) connectingSessions[0]?.close();
       this.#lastDialledAt.set(remote, Date.now());
       sessions.push(this.#dial(remote));
     }
@@ -97,12 +97,12 @@ export class WriterConnections {
   listWriteTargets(): readonly ServerSession[] {
     const candidates = this.#rankWritableSessions();
     if (candidates.some((session) => !this.#isStalled(session))) return candidates;
-    const connecting = this.options.client.remotes.flatMap((remote) => {
+    const connectingSessions = this.options.client.remotes.flatMap((remote) => {
       const session = this.#sessions.get(remote)?.findLast(({ open, ended }) => !open && !ended);
       const isVirtualAddress = remote.node === null;
       return isVirtualAddress && session !== undefined ? [session] : [];
     });
-    return [...connecting, ...candidates];
+    return [...connectingSessions, ...candidates];
   }
 
   /**
@@ -184,9 +184,10 @@ export class WriterConnections {
   }
 
   /**
-   * Returns the writable servers, best first: responsive ones, then those that refused recently, then stalled ones.
-   * Within a rank, the server that accepted the last write comes first, then the newest leader. Without that
-   * preference, a promoted server that is slow for a moment would lose its writes to the frozen old primary.
+   * Returns the writable servers, best first: responsive ones, then those that refused recently, then slow ones (see
+   * `slowResponseMs`). Within a rank, the server that accepted the last write comes first, then the newest leader.
+   * Without the preference for the last accepting server, a promoted server that is slow for a moment would lose its
+   * writes to the frozen old primary.
    */
   #rankWritableSessions(): readonly ServerSession[] {
     const now = Date.now();

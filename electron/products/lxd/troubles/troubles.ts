@@ -45,7 +45,8 @@ export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
  */
 const buildClientScripts = ({ client, folder }: LxdDialect): ClientScripts => ({
   database: 'dqlite',
-  // After the node of a leader has vanished, a daemon keeps its connection to it for up to 40 s.
+  // The number of seconds that a failover may take. After the node of a leader has vanished, a daemon keeps its
+  // connection to it for up to 40 s.
   failover: 60,
   write: `timeout ${clientTimeoutExpression(8)} ${client} profile create "q.$drill.$n.row"`,
   has: `grep -RqaF "q.$drill.$n.row" ${folder}/database/global/`,
@@ -54,6 +55,8 @@ const buildClientScripts = ({ client, folder }: LxdDialect): ClientScripts => ({
 
 /**
  * Declares a trouble that runs one script on a follower.
+ * @param says the expected warning, which is about the follower. `texts` must occur in its message or advice, and
+ *   `quote` in the log line that it quotes. `{}` accepts any warning about the follower
  * @param repairScript does what the warning's advice describes, if that is not an action
  */
 const onFollower = (

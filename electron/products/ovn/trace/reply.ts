@@ -79,8 +79,8 @@ function buildReplyFrom(
   // A reply on the sender's own switch goes straight to the sender's MAC address.
   const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
   const mac = isNeighbour ? probe.sourceMac : nextMac;
-  const next = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
-  return { ...reply, from, to: { kind: 'switch', ...probe.from }, nextHop: next };
+  const nextHop = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
+  return { ...reply, from, to: { kind: 'switch', ...probe.from }, nextHop: nextHop };
 }
 
 /**
@@ -108,8 +108,10 @@ function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, 
 }
 
 /**
- * Creates the translation with which `simulatePacket` undoes source NAT for the reply: each router that has changed the
- * source on the forward path restores that address as the reply's destination.
+ * Creates the function with which `simulatePacket` undoes source NAT for the reply: each router that has changed the
+ * source on the forward path restores that address as the reply's destination. Each call undoes one NAT. It returns the
+ * index of the reply's passage through that router (`at`), and the translated packet with which the trace resumes
+ * there. It returns null if no NAT is left, or if the reply does not enter that router by a port with a MAC address.
  */
 export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardPath) {
   const ports = indexPortsByName(network);
@@ -137,9 +139,9 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
 }
 
 /**
- * Returns a function that explains why ovn-trace may be wrong about the reply in a switch, or returns null. There are
- * two cases:
- * 1. The switch tracks the reply, although a stateless ACL has let the packet pass untracked.
+ * Returns a check for each passage of the reply through a switch. The check explains why ovn-trace may be wrong about
+ * that passage, and returns null if there is no such doubt. There are two cases:
+ * 1. The switch tracks the reply, although a stateless ACL has let the original packet pass untracked.
  * 2. An earlier router restores the reply's source address, and the switch's ACLs would see that address.
  */
 export function createReplyUncertaintyCheck(

@@ -9,9 +9,13 @@ export interface DaemonStopCommands {
 }
 
 /**
- * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises. In each, `stage`
- * causes the fault, `says` is the warning that must appear (`*` matches any text), and `mend` repairs the fault. A
- * `challenge` offers the trouble as an exercise, with the user's complaint (`report`) and a hint (`look`).
+ * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises. In each trouble:
+ * - `stage` causes the fault, and `mend` repairs it by hand;
+ * - `says` is the warning that must appear. Its `texts` must occur in the message or advice, and its `quote` in the
+ *   quoted log line; `*` matches any text;
+ * - `expect: 'no-writes'` means that the headline must say that clients cannot write;
+ * - `leavesNoTrace` means that the repair restores the lab completely, so that the next test case can reuse the lab;
+ * - `challenge` offers the trouble as an exercise, with the user's complaint (`report`) and a hint (`look`).
  * @param runFolder the folder with the pid files
  */
 export const daemonTroubles = (runFolder: string, stopCommands: DaemonStopCommands): readonly Trouble[] => [

@@ -88,21 +88,24 @@ export class NorthdWatch implements ObserverPart {
   evaluate(
     databases: readonly DatabaseView[],
     contents: { readonly backlog: NorthdBacklog | null; readonly revision: unknown },
-    find: FindQuote,
+    findLogLine: FindQuote,
   ): NorthdResult {
     const [nb, sb] = ['nb', 'sb'].map((id) => databases.find((one) => one.id === id));
     if (nb === undefined || sb === undefined) return { databases, warnings: [] };
     this.#pollOnLeaderChange(nb, sb);
     const instances = this.#collectInstances(nb);
+    // A `state` is northd's status (an object), the reason why it does not respond (a string), or null before the
+    // initial poll.
     const activeNode = instances.find(({ state }) => typeof state === 'object' && state?.role === 'active')?.node;
     const findInActiveLog = (patterns: readonly RegExp[]) =>
-      activeNode === undefined ? null : find(activeNode, this.ovn.northd.log, patterns);
+      activeNode === undefined ? null : findLogLine(activeNode, this.ovn.northd.log, patterns);
     const failedCommits = this.#commits.check(this.lab.now(), contents.revision, findInActiveLog);
     // While commits fail, the key of the compared backlog changes with every write, which would look like progress. So
     // the backlog then gets the constant key of the failed commits.
     const backlog =
       failedCommits === null ? contents.backlog : { ...(contents.backlog ?? failedCommits), key: failedCommits.key };
     const inputs = { instances, databases: { nb, sb }, backlog };
+    // `isDue` tells whether a problem has persisted for long enough to be reported.
     const judgement = this.#delays.round((isDue) => judgeNorthd(inputs, isDue));
     // Without a server that accepts writes, it is unknown where northd should run.
     if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
@@ -131,7 +134,7 @@ export class NorthdWatch implements ObserverPart {
       warnings: listNorthdWarnings(judgement, {
         lab: this.lab.request.name,
         setup,
-        findQuote: find,
+        findQuote: findLogLine,
         getCorrectRemotes,
       }).map((warning) => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning)),
     };
@@ -143,9 +146,9 @@ export class NorthdWatch implements ObserverPart {
 
   /** Polls every northd at once when a database has a new leader, because another northd may then become active. */
   #pollOnLeaderChange(...databases: readonly DatabaseView[]): void {
-    const leaders = databases.map((one) => getQuorum(one).leader).join();
-    if (leaders !== this.#leaders) for (const source of this.#sources.all) source.pollNow();
-    this.#leaders = leaders;
+    const currentLeaders = databases.map((one) => getQuorum(one).leader).join();
+    if (currentLeaders !== this.#leaders) for (const source of this.#sources.all) source.pollNow();
+    this.#leaders = currentLeaders;
   }
 
   /**

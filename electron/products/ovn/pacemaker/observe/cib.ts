@@ -65,7 +65,7 @@ export function parseCib(text: string): Cib {
         xmlChildren(element, 'meta_attributes')
           .flatMap(listNameValuePairs)
           .some(([name, value]) => name === 'notify' && isTrueValue(value));
-      // `notify` on the clone takes precedence, and is checked below.
+      // The value of `notify` if the clone does not set it.
       const notifyOutsideClone = notifies(primitive) ? 'primitive' : 'none';
       return {
         id: xmlAttribute(primitive, 'id'),

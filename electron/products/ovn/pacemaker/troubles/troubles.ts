@@ -30,7 +30,7 @@ const commandTrouble = (
   stage: [configureCluster(run)],
   says: diagnosis,
   expect,
-  // Following the warning's advice reverts the setting.
+  // Following the warning's advice reverts the setting, so the next test case can reuse the lab.
   leavesNoTrace: true,
 });
 
@@ -246,6 +246,7 @@ const balancerTroubles: readonly Trouble[] = [
  * `quorate recipe test`.
  */
 export const pacemakerTroubles: RecipeTroubles = {
+  // A failover may take 60 seconds.
   client: chassisClient(debianOvnFolders.runDir, 60),
   // The address is monitored so rarely that Pacemaker does not repair a fault before it has been inspected.
   settings: { token: 3000, monitorAddress: 600 },

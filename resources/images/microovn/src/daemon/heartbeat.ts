@@ -82,22 +82,22 @@ export class Heartbeat {
     const { database, identity } = this.member;
     const initialSnapshot = database.snapshot;
     if (!database.isLeader || initialSnapshot === null) return;
-    const responded = new Set<string>();
+    const respondingNames = new Set<string>();
     await Promise.all(
       initialSnapshot.members.map(async (other) => {
-        if (await this.member.isResponsive(other, PROBE_TIMEOUT_MS)) responded.add(other.name);
+        if (await this.member.isResponsive(other, PROBE_TIMEOUT_MS)) respondingNames.add(other.name);
       }),
     );
     for (const { name } of initialSnapshot.members) {
-      if (responded.has(name)) this.#missedRoundsByMember.delete(name);
+      if (respondingNames.has(name)) this.#missedRoundsByMember.delete(name);
       else if (isRegularRound) this.#missedRoundsByMember.set(name, (this.#missedRoundsByMember.get(name) ?? 0) + 1);
     }
     if (this.#stopped || !database.isLeader) return;
-    await this.#removeServers(database.snapshot ?? initialSnapshot, responded, isRegularRound);
-    await database.change((snapshot) => this.#planUpdates(snapshot, responded, identity.name));
+    await this.#removeServers(database.snapshot ?? initialSnapshot, respondingNames, isRegularRound);
+    await database.change((snapshot) => this.#planUpdates(snapshot, respondingNames, identity.name));
     // On a busy machine, a joining member can miss its first round. It should not have to wait for the next
     // regular one.
-    if (initialSnapshot.members.some(({ name, role }) => role === 'PENDING' && !responded.has(name)))
+    if (initialSnapshot.members.some(({ name, role }) => role === 'PENDING' && !respondingNames.has(name)))
       this.#scheduleRetry();
   }
 
@@ -111,8 +111,8 @@ export class Heartbeat {
    * Whether a member responded in this round, or has missed too few rounds to count as offline. A new member must have
    * responded.
    */
-  #isOnline(member: ClusterMemberRow, responded: ReadonlySet<string>): boolean {
-    if (responded.has(member.name)) return true;
+  #isOnline(member: ClusterMemberRow, respondingNames: ReadonlySet<string>): boolean {
+    if (respondingNames.has(member.name)) return true;
     return member.role !== 'PENDING' && (this.#missedRoundsByMember.get(member.name) ?? 0) < MAX_MISSED_ROUNDS;
   }
 
@@ -120,14 +120,17 @@ export class Heartbeat {
    * Computes the role that each member should have. A member that is leaving and still responds is treated as already
    * gone. While there is such a member, only members that responded in this round count as online.
    */
-  #assignRoles(snapshot: ClusterContents, responded: ReadonlySet<string>): ReadonlyMap<string, AssignedMemberRole> {
-    const staying = snapshot.members.filter(({ name, leaving }) => !leaving || !responded.has(name));
-    const isMemberLeaving = staying.length < snapshot.members.length;
-    const candidates = staying.map((member): RoleCandidate => ({
+  #assignRoles(
+    snapshot: ClusterContents,
+    respondingNames: ReadonlySet<string>,
+  ): ReadonlyMap<string, AssignedMemberRole> {
+    const stayingMembers = snapshot.members.filter(({ name, leaving }) => !leaving || !respondingNames.has(name));
+    const isMemberLeaving = stayingMembers.length < snapshot.members.length;
+    const candidates = stayingMembers.map((member): RoleCandidate => ({
       name: member.name,
       // A new member that is still applying its first assignment counts as having that role.
       role: member.role === 'PENDING' ? (member.assignment ?? 'PENDING') : member.role,
-      online: isMemberLeaving ? responded.has(member.name) : this.#isOnline(member, responded),
+      online: isMemberLeaving ? respondingNames.has(member.name) : this.#isOnline(member, respondingNames),
     }));
     return assignRoles(candidates, this.member.identity.name);
   }
@@ -136,22 +139,27 @@ export class Heartbeat {
    * Returns the database operations that record the result of a round: the heartbeat times, the new assignments, and
    * the deletion of new members that never responded.
    */
-  #planUpdates(snapshot: ClusterContents, responded: ReadonlySet<string>, ownName: string): readonly OvsdbOperation[] {
+  #planUpdates(
+    snapshot: ClusterContents,
+    respondingNames: ReadonlySet<string>,
+    ownName: string,
+  ): readonly OvsdbOperation[] {
     const now = Date.now();
-    const roles = this.#assignRoles(snapshot, responded);
+    const roles = this.#assignRoles(snapshot, respondingNames);
     const updates = snapshot.members.flatMap((member) => {
       const hasJoinTimedOut =
-        member.role === 'PENDING' && !responded.has(member.name) && member.joined < now - PENDING_TIMEOUT_MS;
+        member.role === 'PENDING' && !respondingNames.has(member.name) && member.joined < now - PENDING_TIMEOUT_MS;
       if (hasJoinTimedOut) return [deleteMember(member.name)];
       const assignment = roles.get(member.name);
       const changedColumns: { [column: string]: string | number } = {};
-      if (responded.has(member.name)) changedColumns['last_heartbeat'] = now;
+      if (respondingNames.has(member.name)) changedColumns['last_heartbeat'] = now;
       if (assignment !== undefined && assignment !== member.assignment) changedColumns['assignment'] = assignment;
       // In three cases the role takes effect without any action by the member.
       const isLeaderThatAlreadyVotes = assignment === 'voter' && member.name === ownName;
       const isNewSpareWithoutReplica =
         assignment === 'spare' && member.role === 'PENDING' && member.assignment === null;
-      const isVoterRemovedFromRaft = assignment !== 'voter' && member.role === 'voter' && !responded.has(member.name);
+      const isVoterRemovedFromRaft =
+        assignment !== 'voter' && member.role === 'voter' && !respondingNames.has(member.name);
       const takesEffectAtOnce = isLeaderThatAlreadyVotes || isNewSpareWithoutReplica || isVoterRemovedFromRaft;
       if (assignment !== undefined && takesEffectAtOnce && member.role !== assignment)
         changedColumns['role'] = assignment;
@@ -167,13 +175,13 @@ export class Heartbeat {
    */
   async #removeServers(
     snapshot: ClusterContents,
-    responded: ReadonlySet<string>,
+    respondingNames: ReadonlySet<string>,
     isRegularRound: boolean,
   ): Promise<void> {
     const { server, database } = this.member;
-    const roles = this.#assignRoles(snapshot, responded);
+    const roles = this.#assignRoles(snapshot, respondingNames);
     for (const other of snapshot.members) {
-      if (other.role === 'voter' && roles.get(other.name) !== 'voter' && !responded.has(other.name)) {
+      if (other.role === 'voter' && roles.get(other.name) !== 'voter' && !respondingNames.has(other.name)) {
         writeDaemonLog(`heartbeat: ${other.name} is offline and loses its vote`);
         await server.kickMember(other.address);
       }
