@@ -79,8 +79,8 @@ function buildReplyFrom(
   // A reply on the sender's own switch goes straight to the sender's MAC address.
   const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
   const mac = isNeighbour ? probe.sourceMac : nextMac;
-  const nextHop = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
-  return { ...reply, from, to: { kind: 'switch', ...probe.from }, nextHop: nextHop };
+  const replyNextHop = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
+  return { ...reply, from, to: { kind: 'switch', ...probe.from }, nextHop: replyNextHop };
 }
 
 /**
