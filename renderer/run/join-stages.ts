@@ -55,13 +55,13 @@ export function findJoiningNode(step: StepView): string | null {
 
 /**
  * Lists the stages of a node's join with their state, so that the user can see how far the join has come. Empty if no
- * node joins in this step, or the step has not begun.
- * The stages are, in order:
+ * node joins in this step, or the step has not begun. The stages are, in order:
  * 1. Token: the command that creates the join token has finished.
  * 2. Trust: the node appears in the product's member list.
  * 3. Member: the member list shows the node as online.
- * 4. One stage for each further database: the node has a replica of it.
+ * 4. One stage for each database other than the one that stores the member list: the node has a replica of it.
  * 5. Role: the node has its final role, such as voter.
+ *
  * All stages but the first are done when an event or the current view of the lab shows it.
  */
 export function listJoinStages(
@@ -86,13 +86,13 @@ export function listJoinStages(
   ];
   const { startedAt } = step;
   const eventsSinceStart = events.filter(({ timestamp }) => Date.parse(timestamp) >= startedAt);
-  const evaluated = stages.map((stage) => {
+  const evaluations = stages.map((stage) => {
     const event = stage.event === undefined ? undefined : eventsSinceStart.find(stage.event);
     const at = event === undefined ? (stage.at ?? null) : Date.parse(event.timestamp);
     return { stage, at, done: event !== undefined || stage.isDoneInView };
   });
-  const currentStage = step.state === 'running' ? evaluated.find(({ done }) => !done) : undefined;
-  return evaluated.map((evaluation): JoinStage => {
+  const currentStage = step.state === 'running' ? evaluations.find(({ done }) => !done) : undefined;
+  return evaluations.map((evaluation): JoinStage => {
     const { id, title, when, none: hasNoReplica } = evaluation.stage;
     if (evaluation.done) return { id, title, when, state: 'done', at: evaluation.at };
     if (hasNoReplica === true) return { id, title, when, state: 'none', at: null };

@@ -32,15 +32,16 @@ export function buildMarginVerdict(
   cells: readonly StripCell[],
   requirements: readonly WriteRequirement[],
 ): Omit<Verdict, 'cells' | 'healthy'> {
+  // A node is `outside` if it has not joined the cluster yet, or was removed from it.
   const members = lab.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
-  const running = members.filter(({ state }) => state === 'running').map(({ name }) => name);
-  const obstaclesByNode = running.map((node) => listObstacles(requirements, [node]));
-  const expendable = running.filter((_, index) => obstaclesByNode[index]?.length === 0);
+  const runningMembers = members.filter(({ state }) => state === 'running').map(({ name }) => name);
+  const obstaclesByNode = runningMembers.map((node) => listObstacles(requirements, [node]));
+  const expendable = runningMembers.filter((_, index) => obstaclesByNode[index]?.length === 0);
   const auxiliary = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
   const margin = Math.min(computeMargin(requirements, auxiliary), Math.max(0, members.length - 1));
   const marginFields = { expendable, margin };
   const fault = describeFirstFault(lab);
-  const bestColour = fault === null ? green : amber;
+  const baseColour = fault === null ? green : amber;
 
   const hasOneReplicaEach = cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1);
   if (hasOneReplicaEach) {
@@ -48,7 +49,7 @@ export function buildMarginVerdict(
     if (lab.state === 'forming' && lab.nodes.length - auxiliary.length > 1)
       return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...marginFields };
     if (lab.nodes.filter(({ outside }) => outside !== true).length === 1)
-      return { text: 'Single node, no redundancy', detail: fault ?? '', ...bestColour, ...marginFields };
+      return { text: 'Single node, no redundancy', detail: fault ?? '', ...baseColour, ...marginFields };
   }
   const detail = buildDetail(lab, cells, obstaclesByNode.flat());
   if (margin > 0) {
@@ -56,7 +57,7 @@ export function buildMarginVerdict(
     return {
       ...headline(clause),
       detail,
-      ...(lab.databases.some(hasStaleBackup) ? amber : bestColour),
+      ...(lab.databases.some(hasStaleBackup) ? amber : baseColour),
       ...marginFields,
     };
   }
@@ -69,12 +70,13 @@ export function buildMarginVerdict(
       ...amber,
       ...marginFields,
     };
-  // Also list the expendable voters that are only cut from some others. In a ring partition, such a voter can help to
-  // elect the next leader. If the headline left that voter out, users would think that the lab cannot lose it.
-  const listedNodes = expendable.filter((node) => nodesWorthNaming.includes(node) || isOnlyCutOff(node, lab));
+  // Also list the expendable voters that are cut from some other voters, but not from all. In a ring partition, such a
+  // voter can help to elect the next leader. If the headline left that voter out, users would think that the lab cannot
+  // lose it.
+  const listedNodes = expendable.filter((node) => nodesWorthNaming.includes(node) || isPartlyCutOff(node, lab));
   const shownNames =
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
-  const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? bestColour : amber;
+  const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? baseColour : amber;
   const unavailable = describeUnavailableNodes(lab.nodes).map(({ words }) => words);
   const fullDetail = [...unavailable, detail].filter((part) => part !== '').join(' · ');
   return {
@@ -102,7 +104,7 @@ function isWorthNaming(node: string, { state }: VerdictInput, cells: readonly St
 }
 
 /** Whether the servers of a node work, and reach some others but not all. */
-function isOnlyCutOff(node: string, { databases }: VerdictInput): boolean {
+function isPartlyCutOff(node: string, { databases }: VerdictInput): boolean {
   return databases.some(({ replicas }) => {
     const otherVoterCount = replicas.filter(({ votes }) => votes === true).length - 1;
     const { answers, impaired, cutFrom } = replicas.find((one) => one.node === node) ?? {};
@@ -159,6 +161,8 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     ignoredQuorumNote(cells) ||
     describeLinkFault(lab, 'link/cut') ||
     describeImpairedServers(cells) ||
+    // The failover manager predicts that a failover fails, the successor lacks writes or refuses clients, or a program
+    // that applies writes (such as northd) would be missing.
     findReason('predicted', 'bad-successor', 'part') ||
     explainNoSuccessor() ||
     describeLeftoverServers(lab.databases) ||
@@ -168,6 +172,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     manualPromotionNote(
       cells.filter(({ id }) => obstacles.some((one) => one.cause === 'by-hand' && one.database === id)),
     ) ||
+    // The failover manager would have no quorum, or too few standbys would confirm commits.
     findReason('no-promotion', 'unconfirmed')
   );
 }

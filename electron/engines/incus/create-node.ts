@@ -60,7 +60,8 @@ export class IncusNodeCreator {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const networks = await this.#buildAttachments(spec, records);
     const savedRecord = spec.snapshot === undefined ? null : getSavedNodeRecord(records, spec, spec.snapshot);
-    // A node must run where its data is: on the host of its saved disk, or of the volumes that it takes over.
+    // A node must run where its data is: on the host of its saved disk, or on the host of the existing volumes that it
+    // takes over.
     const pinnedHost = savedRecord?.facts['host'] ?? (await this.#findVolumeHost(spec));
     const role = spec.labels[labelKeys.role] ?? 'node';
     const eligibleHosts = spec.vm
@@ -204,14 +205,14 @@ function getSavedNodeRecord(
   { lab, node }: NodeSpec,
   snapshotName: string,
 ): IncusRecord {
-  const saved = records.find(
+  const savedRecord = records.find(
     ({ kind, labels }) =>
       kind === 'saved' &&
       labels[labelKeys.snapshotOf] === lab &&
       labels[labelKeys.snapshot] === snapshotName &&
       labels[labelKeys.node] === node,
   );
-  if (saved !== undefined) return saved;
+  if (savedRecord !== undefined) return savedRecord;
   throw new LabError('engine/not-found', `The snapshot ${snapshotName} of ${lab} does not have ${node}.`);
 }
 

@@ -22,8 +22,8 @@ import { describeLostRedundancy } from './redundancy.ts';
 type Actions = RecipeInfo['actions'];
 
 /**
- * Returns the lab's warnings that are about a challenge's trouble. Two codes are left out, because a learner's own
- * changes, such as adding a fourth voter, can cause them.
+ * Returns the lab's warnings that are about a challenge's trouble. Two codes are left out, because the user's own
+ * changes during the challenge, such as adding a fourth voter, can cause them.
  */
 export const findTroubleWarnings = (
   view: LabView,
@@ -64,8 +64,8 @@ export function buildInitialHints(
 }
 
 /**
- * Adds the hints that come from the trouble's warning: the log line, and the repair. Returns null while the lab shows
- * no such warning, or no repair.
+ * Adds the hints that come from the trouble's warning: the log line, and the repair. Returns null while the lab does
+ * not show that warning, or while no repair is known.
  */
 export function addHintsFromWarning(
   view: LabView,
@@ -93,8 +93,8 @@ const pickClearestWarning = (warnings: readonly Warning[]): Warning | undefined 
   warnings.find(({ quote }) => quote !== undefined) ?? warnings[0];
 
 /**
- * Returns the hint with the evidence: the quoted log line or error, or else the warnings' messages. A client's error
- * comes from another node than the broken one, so it is preceded by its warning's message.
+ * Returns the hint with the evidence: the quoted log line or error, or else the warnings' messages. A quote without a
+ * log is a client's error. That error does not come from the broken node, so the warning's message is put before it.
  */
 function buildEvidenceLine(warnings: readonly Warning[]): string {
   const { message = '', quote } = pickClearestWarning(warnings) ?? {};
@@ -135,8 +135,9 @@ export function listRepairCommands(
 }
 
 /**
- * Returns the symptom that a user of the lab would report, with which a challenge opens. Of several troubles, pass the
- * one staged last.
+ * Returns the symptom that a user of the lab would report, with which a challenge opens. If the challenge has several
+ * troubles, pass the one that was staged last.
+ * @param before the lab's redundancy before the trouble
  */
 export function buildSymptomReport(
   view: LabView,
@@ -145,6 +146,7 @@ export function buildSymptomReport(
   before: LabRedundancy,
 ): string {
   if (challenge?.report != null) return substituteVariables(challenge.report, roles.values);
+  // The empty list means that no further node is assumed to be lost.
   const writes = canWrite(view, []);
   if (!writes.can) return writes.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
   return describeLostRedundancy(view, before) === null

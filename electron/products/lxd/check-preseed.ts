@@ -25,7 +25,8 @@ const clusterKeys = [
 export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSettings): readonly WireError[] {
   const preseed = new PreseedText(text, key);
   const { yaml } = preseed;
-  // The text has syntax errors, is empty, or is not a map. An `undefined` position refers to the whole preseed.
+  // The text has syntax errors (`yaml.faults`), is empty, or is not a map. An `undefined` position refers to the whole
+  // preseed.
   if (yaml.map === null) {
     for (const { at, message, fix } of yaml.faults) preseed.refuse(at, message, fix);
     const fix = `Write its lines below \`${key}: |\`, or pass a file with \`quorate deploy … --set-file ${key}=FILE\`.`;
@@ -96,8 +97,8 @@ function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): voi
 function refuseStandalone(preseed: PreseedText, message: string, ...lines: readonly string[]): void {
   const hasClusterKey = preseed.yaml.find(['cluster']) !== undefined;
   const instruction = hasClusterKey ? 'Replace this line with:' : 'Add these lines at the end:';
-  const missing = preseed.formatLines('cluster:', ...lines.map((line) => `  ${line}`));
-  preseed.refuse(hasClusterKey ? ['cluster'] : undefined, message, `${instruction}${missing}`);
+  const missingLines = preseed.formatLines('cluster:', ...lines.map((line) => `  ${line}`));
+  preseed.refuse(hasClusterKey ? ['cluster'] : undefined, message, `${instruction}${missingLines}`);
 }
 
 const describeWrongName = (name: string) =>

@@ -80,8 +80,8 @@
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
   /**
-   * Set if the action could create a second primary. It has a warning (`caution`) and perhaps a `safeRemedy` remedy to
-   * run instead.
+   * Set if the action could create a second primary. It has a warning (`caution`), and perhaps a remedy to run instead
+   * (`safeRemedy`).
    */
   const secondPrimaryRisk = $derived(
     lab.liveView && findRemedySecondPrimaryRisk(lab.liveView, { do: 'action', action: action.id, node }, recipeActions),
@@ -89,9 +89,10 @@
   const splitWarning = $derived(forecast?.splitBrainWarning ?? secondPrimaryRisk?.caution ?? null);
   const isRisky = $derived(splitWarning !== null || action.splits === true);
   /**
-   * The parameters to show. When the action runs on all nodes at once, only `force` is shown.
-   * A promotion normally hides `force`. It is shown if it was preset, if it is set now, or if it would overrule the
-   * check that no other node (`forecast.comparedNodes`) has newer writes.
+   * The parameters to show. When the action runs on all nodes at once, only `force` is shown. For a promotion, `force`
+   * is hidden unless one of these applies:
+   * - It was preset, or is set now.
+   * - The promotion checks that other nodes (`forecast.comparedNodes`) have no newer writes, which `force` overrules.
    */
   const parameters = $derived(
     action.parameters.flatMap((parameter) => {
@@ -104,15 +105,16 @@
   );
   /**
    * The action's general warning about data loss. It is omitted if the forecast of a promotion lists the losses itself.
-   * A forecast does so unless the action's `promotes.ends` is empty.
+   * A forecast cannot list them if `promotes.ends` is empty, which means that Quorate does not know what the promotion
+   * does to an old primary.
    */
   const generalLossWarning = $derived.by(() => {
     const doesForecastListLosses = forecast !== null && action.promotes?.ends.length !== 0;
     return doesForecastListLosses ? undefined : action.loses;
   });
   /**
-   * The data loss warning. When a refused action is forced on the same node, the refusal is shown, because it has the
-   * count of that node's lost writes.
+   * The data loss warning. If the backend has refused the action, and the user now forces it on the same node, the
+   * warning is the text of that refusal, because it says how many writes would be lost.
    */
   const lossWarning = $derived.by(() => {
     const isForcingRefusedAction = isForced && asked.refusal !== '' && node === (asked.node ?? node);

@@ -41,8 +41,8 @@ export function buildFolderActions(file: RecipeFile): readonly RecipeAction[] {
 
 /**
  * Converts an action declared in `recipe.yaml` to a `RecipeAction`. An action that the guard checks for data loss gets
- * the setting `force`. An action that demotes an old primary gets a caution if the recipe cannot hold (block) that
- * primary's writes meanwhile.
+ * the setting `force`. An action that demotes an old primary gets a caution if the recipe cannot block that primary's
+ * writes during the action (`holdWrites`). `warns` announces that caution.
  */
 function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
@@ -64,7 +64,9 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
       ...(loses === null ? {} : { loses }),
       ...(cannotHoldWrites && { warns: true }),
       ...(repairs === null ? {} : { repairs }),
-      // Marks the action that a database names as its manual promotion.
+      // Marks the action that a database names as its manual promotion. `ends` is empty because Quorate does not know
+      // whether the recipe's steps demote or kill an old primary. The forecast shows the action's help text instead
+      // (`also`).
       ...(file.databases.some(({ promote }) => promote === id) ? { promotes: { ends: [], also: help } } : {}),
     },
     ...(needs === null ? {} : { needs }),
@@ -95,7 +97,7 @@ function planFileAction(file: RecipeFile, action: FileAction, request: ActionReq
   // This needs the recipe's `digest` script. Without that script, the guard runs before the start, so that the node is
   // not started only to be refused.
   const isComparable = getCanaryDigest(file) !== undefined;
-  // The callback gets the request with the view that is predicted once the node runs.
+  // The callback gets a request whose view is the one predicted for when the old primary runs.
   const steps = planOldPrimaryRejoin(file, request, (runningRequest) => ({
     guard: isComparable ? buildActionGuard(file, action, runningRequest) : [],
     steps: planDeclaredSteps(file, action, runningRequest),
@@ -112,19 +114,19 @@ function promotionSteps(
 ): readonly Step[] {
   const view = requireView(request);
   const node = request.node ?? '';
-  const unreachable = listNodesBeyondCut(view, node);
+  const unreachableNodes = listNodesBeyondCut(view, node);
   const database = view.databases.find((one) => one.id === id);
   const unreachablePrimaries =
-    database === undefined ? [] : getTally(database).leaders.filter((one) => unreachable.includes(one));
+    database === undefined ? [] : getTally(database).leaders.filter((one) => unreachableNodes.includes(one));
   return [
-    ...unreachableNodesSteps(node, unreachable, unreachablePrimaries),
-    ...planDeclaredSteps(file, action, request, { without: unreachable }),
+    ...unreachableNodesSteps(node, unreachableNodes, unreachablePrimaries),
+    ...planDeclaredSteps(file, action, request, { without: unreachableNodes }),
   ];
 }
 
 /**
- * Converts the steps that an action declares to plan steps for the lab's current state. An action on the whole lab runs
- * for the first usable member, or else for any running node.
+ * Converts the steps that an action declares to plan steps for the lab's current state. An action on the whole lab has
+ * no node of its own, so the first usable member acts as its node, or else any running node.
  * @param leader the node to use as the leader, instead of the observed one
  * @param without the nodes that steps with `on: others`, `on: all` or `on: peer` leave out
  * @throws LabError 'input/invalid' if a node that the action needs is not running
@@ -160,8 +162,8 @@ export function planDeclaredSteps(
 }
 
 /**
- * Returns the primary that an old primary is to follow. It cannot be taken from the lab's leader, since a split brain
- * has no single one.
+ * Returns the primary that an old primary is to follow. The lab's leader is of no use here, because a lab in a split
+ * brain has no single leader.
  * @throws LabError 'input/invalid' unless exactly one other node accepts writes
  */
 function getOtherPrimary(file: RecipeFile, view: LabView, node: string): string {
@@ -205,22 +207,24 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       const { node } = request;
       const view = requireView(request);
       if (view.nodes.every(({ name, state }) => name !== node || state !== 'running')) refuseNotRunning(view, node);
-      const stopped = listDatabasesInState(view, node, 'stopped');
-      const unresponsive = listDatabasesInState(view, node, 'unknown');
+      const stoppedDatabases = listDatabasesInState(view, node, 'stopped');
+      const unresponsiveDatabases = listDatabasesInState(view, node, 'unknown');
       const commands = [
-        ...unresponsive.flatMap(({ service }) => (service === null ? [] : [on(node, 'systemctl', 'restart', service)])),
-        ...stopped.flatMap(({ service }) =>
+        ...unresponsiveDatabases.flatMap(({ service }) =>
+          service === null ? [] : [on(node, 'systemctl', 'restart', service)],
+        ),
+        ...stoppedDatabases.flatMap(({ service }) =>
           service === null ? [] : [on(node, 'systemctl', 'enable', '--now', service)],
         ),
         // Starts all other services that are enabled.
         on(node, 'systemctl', 'default'),
       ];
-      const startedDatabaseIds = [...stopped, ...unresponsive].map(({ id }) => id);
+      const startedDatabaseIds = [...stoppedDatabases, ...unresponsiveDatabases].map(({ id }) => id);
       // Ends the wait early if the server keeps crashing, or if the node gets one of these warnings.
       const refuseCrashing = createCrashCheck([node], ['node/removed', 'replica/lost']);
-      const unmet = (current: LabView) => {
-        refuseCrashing(current);
-        const downDatabase = current.databases.find(
+      const unmet = (latestView: LabView) => {
+        refuseCrashing(latestView);
+        const downDatabase = latestView.databases.find(
           (one) => startedDatabaseIds.includes(one.id) && findReplica(one, node)?.answers !== true,
         );
         return downDatabase === undefined
@@ -230,6 +234,7 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       return [
         ...buildStartGuard(file, startServicesId, request),
         commandsStep('start', `Start the services of ${node}`, [commands]),
+        // `script` is empty, so an exported shell script has no commands for this wait.
         { kind: 'wait', id: 'responds', title: 'Wait until its servers respond', timeout: 60_000, unmet, script: [] },
       ];
     },

@@ -25,8 +25,8 @@ export async function findPromotionLosses(
   change: Promotion,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  // `exceptNodes` lists the nodes on the other side of a partition. `afterFaults` is set if faults can take the best
-  // replica away first.
+  // `exceptNodes` lists the nodes on the other side of a partition. `afterFaults` is set if faults can make the most
+  // up-to-date replica unavailable before the promotion.
   const { database, candidate: requestedNode, exceptNodes = [], afterFaults } = change;
   if (hasVotes(database)) return [];
   const reachable = database.replicas.filter(({ node }) => !exceptNodes.includes(node));
@@ -104,10 +104,10 @@ async function findCandidateLosses(
     .map(({ node }) => node);
   const losses: DataLoss[] = [];
   for (const source of primaries.length > 0 ? primaries : otherStandbys) {
-    const what = await comparer.findMissingWrites(operator, { database, source, survivor: candidateNode });
-    if (what !== null)
+    const missingWrites = await comparer.findMissingWrites(operator, { database, source, survivor: candidateNode });
+    if (missingWrites !== null)
       losses.push({
-        description: what,
+        description: missingWrites,
         advice: primaries.length > 0 ? repairAdvice : `Promote the node with the newest copy.`,
       });
   }
@@ -140,13 +140,15 @@ function findUnresponsivePrimaryLosses(
   candidates: readonly Replica[],
 ): readonly DataLoss[] {
   const { promotedBy, short } = database;
-  const unresponsive = reachable.filter(({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false);
-  if (promotedBy === undefined || unresponsive.length === 0) return [];
+  const possiblePrimaries = reachable.filter(
+    ({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false,
+  );
+  if (promotedBy === undefined || possiblePrimaries.length === 0) return [];
   // Any of these may be the primary. Prefer those that were last seen leading, or that a follower names as its source.
-  const likelyPrimaries = unresponsive.filter(
+  const likelyPrimaries = possiblePrimaries.filter(
     ({ node, leads }) => leads === true || reachable.some(({ sync }) => sync?.node === node),
   );
-  const nodes = (likelyPrimaries.length > 0 ? likelyPrimaries : unresponsive).map(({ node }) => node);
+  const nodes = (likelyPrimaries.length > 0 ? likelyPrimaries : possiblePrimaries).map(({ node }) => node);
   const candidateNames = formatList(
     candidates.map(({ node }) => node),
     'or',

@@ -75,8 +75,8 @@ export type SequelStep =
     }
   | {
       /**
-       * Checks that the clients on the nodes of `writeOn` can write, and that those of `failOn` cannot. The first
-       * writing client that can list records must also find the earlier writes.
+       * Checks that the clients on the nodes of `writeOn` can write, and that those on the nodes of `failOn` cannot. Of
+       * the clients that can write, the first one that can list records must also find the earlier writes.
        */
       readonly writeOn: readonly NodeSelector[];
       readonly failOn?: readonly NodeSelector[];
@@ -114,7 +114,10 @@ export interface ChallengeSpec {
   readonly level: 'easy' | 'medium';
   /** The symptom that a user would report. Default: what clients experience. */
   readonly report?: string | null;
-  /** The first hint. Default: the nodes that its warning names, and the log that it quotes. */
+  /**
+   * The first hint, which says where to look. Default: the nodes that the trouble's warning names, and the log that the
+   * warning quotes.
+   */
   readonly look?: string | null;
   /**
    * Never combine this trouble with another in one challenge, because the warning of one would hide that of the other.
@@ -184,8 +187,11 @@ export interface ClientScripts {
   readonly has: Script;
   /** Prints a line `DRILL N` for each stored write. */
   readonly list: Script;
+  /** Removes the writes of the series `$drill`. */
   readonly remove?: Script;
+  /** Checks whether the server at `$server` would accept a write from this node, without committing one. */
   readonly probe?: Script | null;
+  /** Checks whether the follower at `$server` accepts a client connection from this node. */
   readonly probeFollower?: string | null;
   /** Checks anything else that works on every node of a healthy lab, e.g. that its OVN chassis receives a change. */
   readonly works?: Script;
@@ -194,7 +200,7 @@ export interface ClientScripts {
 /** What `quorate recipe test` needs of a recipe. */
 export interface RecipeTroubles {
   readonly client: ClientScripts;
-  /** The settings of all its labs, e.g. shorter timers. */
+  /** The settings of all labs that the recipe test deploys, e.g. shorter timers. */
   readonly settings?: Settings;
   readonly troubles: readonly Trouble[];
 }

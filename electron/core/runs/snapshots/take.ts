@@ -30,7 +30,7 @@ const saveTimeoutMs = 900_000;
  * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if the nodes cannot be paused
  */
 export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
-  const plan = async () => {
+  const planSteps = async () => {
     // Observe the lab briefly first, since the state of an OVN chassis is known only a moment after observation starts.
     await deps.labs.inspect(lab, { timeout: 1500, warnings: true });
     const labState = await readLab(deps, lab);
@@ -43,8 +43,8 @@ export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string
     lab,
     title: takeSnapshotTitle(lab, name),
     snapshot: name,
-    steps: await plan(),
-    replan: plan,
+    steps: await planSteps(),
+    replan: planSteps,
     closeTerminals: () => 0,
   };
 }
@@ -54,8 +54,9 @@ export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string
  * @throws LabError 'input/invalid' if a primary's files do not contain its writes
  */
 async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
-  // A restore starts every node, so run the guard on a start of each. Give the guard only the check for servers that
-  // start without their data, because the other checks would write to the lab that is about to be saved.
+  // A restore starts every node, so the guard is run as if each node were being started. The guard only gets the check
+  // for servers that start without their data, because the other checks would write to the lab that is about to be
+  // saved.
   const explainEmptyStart = lab.recipe.createComparer?.(lab).explainEmptyStart;
   if (explainEmptyStart === undefined) return;
   await runGuard(createUnrecordedOperator(engine, lab.found), {
@@ -73,9 +74,9 @@ async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe,
  * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused
  */
 export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, nodes: readonly FoundNode[]): void {
-  const unstarted = nodes.filter(({ state }) => state === 'created').map(({ node }) => node);
-  if (nodes.length === 0 || unstarted.length > 0) {
-    const why = nodes.length === 0 ? 'it has no nodes' : `${unstarted.join(', ')} never started`;
+  const unstartedNames = nodes.filter(({ state }) => state === 'created').map(({ node }) => node);
+  if (nodes.length === 0 || unstartedNames.length > 0) {
+    const why = nodes.length === 0 ? 'it has no nodes' : `${unstartedNames.join(', ')} never started`;
     throw new LabError('input/invalid', `${lab} is only partly deployed: ${why}.`, {
       field: 'lab',
       fix: `Finish it first: \`quorate finish ${lab}\``,
@@ -99,7 +100,7 @@ export function takeSnapshotStep(
   const { nodes } = lab.found;
   refuseUnsaveable(engine, lab.request.name, nodes);
   const snapshot = { lab: lab.request.name, name };
-  const running = nodes.filter(({ state }) => state === 'running');
+  const runningNodes = nodes.filter(({ state }) => state === 'running');
   return {
     kind: 'work',
     id: 'save',
@@ -114,14 +115,14 @@ export function takeSnapshotStep(
       await engine.snapshots.markOperation(snapshot, 'take');
       const pausedAt = performance.now();
       try {
-        await waitForAll(running.map(({ id }) => engine.nodes.pause(id)));
+        await waitForAll(runningNodes.map(({ id }) => engine.nodes.pause(id)));
         await waitForAll(nodes.map(({ id }) => engine.snapshots.save(id, snapshot, signal)));
       } finally {
-        await waitForAll(running.map(({ id }) => engine.nodes.unpause(id)));
+        await waitForAll(runningNodes.map(({ id }) => engine.nodes.unpause(id)));
       }
       await engine.snapshots.markOperation(snapshot, null);
       const seconds = ((performance.now() - pausedAt) / 1000).toFixed(1);
-      if (running.length > 0) note(`paused for ${seconds} s`);
+      if (runningNodes.length > 0) note(`paused for ${seconds} s`);
     },
     undo: async () => {
       await engine.snapshots.markOperation(snapshot, null);
@@ -138,9 +139,9 @@ export function listSnapshotCommands(
 ): readonly string[] {
   const snapshot = { lab: request.name, name };
   const { nodes } = found;
-  const running = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
+  const runningNames = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
   const linesForRunning = (verb: 'pause' | 'resume') =>
-    running.length === 0 ? [] : fillNodeCommandTemplates(lines.actions, verb, running.join(' '));
+    runningNames.length === 0 ? [] : fillNodeCommandTemplates(lines.actions, verb, runningNames.join(' '));
   return [
     lines.record('create', getRecordVolumeName(snapshot)),
     ...linesForRunning('pause'),
@@ -190,6 +191,7 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
       ),
     };
   });
+  // Without a view, nothing is known to work: no database with a leader, no responding server and no member.
   const settled = view === null ? { leading: [], answering: {}, members: {} } : captureSettledState(view);
   // Timed link faults (those with `until`) are not saved.
   const links = listFoundLinks(found).filter(({ until }) => until === undefined);

@@ -19,7 +19,10 @@ export interface HistoryCheckResult extends Pick<
   readonly clients: readonly Omit<ClientSummary, 'server' | 'why'>[];
 }
 
-/** Returns when a write ended. `ms` is when it was sent, counted from the start of the experiment. */
+/**
+ * Returns when a write ended. `ms` is when it was sent, counted from the start of the experiment, and `took` is its
+ * duration.
+ */
 const getEndMs = ({ ms, took }: Write) => ms + took;
 
 /**
@@ -162,14 +165,20 @@ function groupLostWrites(
   return ranges;
 }
 
-/** Returns the periods in which no client had a write acknowledged, if they are long enough to count as a pause. */
-const findWriteGaps = (latenciesMs: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
-  splitTimeSpan(latenciesMs, { from: 0, to: durationMs }).filter(
+/**
+ * Returns the periods in which no client had a surviving write acknowledged, if they are long enough to count as a
+ * pause. The threshold for a pause depends only on the default interval between writes (`pace`), not on their latency
+ * (`roundTrip`).
+ */
+const findWriteGaps = (acknowledgedAtMs: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
+  splitTimeSpan(acknowledgedAtMs, { from: 0, to: durationMs }).filter(
     ({ from, to }) => to - from > getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 }),
   );
 
 function computeLatency(writes: readonly Write[]): ClientSummary['latency'] {
-  const times = writes.flatMap(({ result, took }) => (result === 'acknowledged' ? took : [])).toSorted((a, b) => a - b);
-  const percentile = (share: number) => times[Math.ceil(share * times.length) - 1] ?? 0;
-  return times.length === 0 ? null : { median: percentile(0.5), p99: percentile(0.99), max: percentile(1) };
+  const latenciesMs = writes
+    .flatMap(({ result, took }) => (result === 'acknowledged' ? took : []))
+    .toSorted((a, b) => a - b);
+  const percentile = (share: number) => latenciesMs[Math.ceil(share * latenciesMs.length) - 1] ?? 0;
+  return latenciesMs.length === 0 ? null : { median: percentile(0.5), p99: percentile(0.99), max: percentile(1) };
 }

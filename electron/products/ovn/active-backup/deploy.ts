@@ -47,24 +47,27 @@ export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode
 export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
   const labNodes = placesOf(listNodesToDeploy(request, lab.found), subnets);
-  const active = chooseActiveNodes(labNodes, lab);
+  const activeNodes = chooseActiveNodes(labNodes, lab);
   const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
-  const hasNorthd = isNorthdRunning(lab, active.nb);
+  const hasNorthd = isNorthdRunning(lab, activeNodes.nb);
   const chains = unstartedNodes.map((labNode) => [
-    ...backUpStoppedServers(labNode, active, lab),
-    ...buildServerStartChain(labNode, active),
-    ...(labNode === active.nb ? northdChain(active, labNodes, request.settings['demo'] === true) : []),
-    ...(isActiveForBoth(labNode, active) ? [saveNodeOptions(labNode, active)] : []),
+    ...backUpStoppedServers(labNode, activeNodes, lab),
+    ...buildServerStartChain(labNode, activeNodes),
+    ...(labNode === activeNodes.nb ? northdChain(activeNodes, labNodes, request.settings['demo'] === true) : []),
+    ...(isActiveForBoth(labNode, activeNodes) ? [saveNodeOptions(labNode, activeNodes)] : []),
   ]);
   // If the servers of the active node already run, northd may still be missing. The demo is not created in that case.
   const northdOnlyChains =
-    unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, labNodes, /* createsDemo */ false)];
+    unstartedNodes.includes(activeNodes.nb) || hasNorthd
+      ? []
+      : [northdChain(activeNodes, labNodes, /* createsDemo */ false)];
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', activeBackupNodeKind(image)),
-    nodesStep(request, labNodes, activeBackupNodeKind(image), active.nb.node),
+    // The last argument is the node that starts before the others.
+    nodesStep(request, labNodes, activeBackupNodeKind(image), activeNodes.nb.node),
     commandsStep(
       'form',
-      `Start the servers with ${active.nb.node} as the active one`,
+      `Start the servers with ${activeNodes.nb.node} as the active one`,
       [...chains, ...northdOnlyChains],
       {
         asNodesStart: true,
@@ -79,17 +82,20 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
  * backup first waits for its source. For a node that is active for both databases, the caller saves the options later,
  * once northd runs.
  */
-export function buildServerStartChain(labNode: ActiveBackupNode, active: ActiveNodeByDatabase): readonly NodeCommand[] {
-  const sources = getSources(labNode, active);
+export function buildServerStartChain(
+  labNode: ActiveBackupNode,
+  activeNodes: ActiveNodeByDatabase,
+): readonly NodeCommand[] {
+  const sources = getSources(labNode, activeNodes);
   const waits = activeBackupDatabases.flatMap(({ id, port }) => {
     const source = sources[id];
     return source === null ? [] : [on(labNode.node, 'await-server', source.address.mgmt, String(port))];
   });
   const start = startServers(labNode.node, sources);
   const hasNoBackupServer = waits.length === 0;
-  // A backup waits for its source before it starts, because after connecting too early it would only retry a second
-  // later. Only the port of the last database is awaited.
-  return hasNoBackupServer ? [start] : [saveNodeOptions(labNode, active), ...waits.slice(-1), start];
+  // A backup waits for its source before it starts. If it connected too early, it would not retry until a second later.
+  // Only the port of the last database is awaited.
+  return hasNoBackupServer ? [start] : [saveNodeOptions(labNode, activeNodes), ...waits.slice(-1), start];
 }
 
 /**
@@ -98,48 +104,51 @@ export function buildServerStartChain(labNode: ActiveBackupNode, active: ActiveN
  */
 function backUpStoppedServers(
   labNode: ActiveBackupNode,
-  active: ActiveNodeByDatabase,
+  activeNodes: ActiveNodeByDatabase,
   { view }: CurrentLabState,
 ): readonly NodeCommand[] {
   return activeBackupDatabases
     .filter(
       (database) =>
-        active[database.id] !== labNode &&
+        activeNodes[database.id] !== labNode &&
         findReplica(findOvnDatabaseView(view, database), labNode.node)?.kind === 'stopped',
     )
     .map((database) => backUpDatabaseFile(labNode.node, database));
 }
 
 /** Whether both servers of the node are active. */
-const isActiveForBoth = (labNode: ActiveBackupNode, active: ActiveNodeByDatabase) =>
-  Object.values(getSources(labNode, active)).every((one) => one === null);
+const isActiveForBoth = (labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase) =>
+  Object.values(getSources(labNode, activeNodes)).every((one) => one === null);
 
-/** Returns the node from which each server of this node replicates. */
-function getSources(labNode: ActiveBackupNode, active: ActiveNodeByDatabase): ReplicationSources {
-  const source = ({ id }: OvnDatabase) => (active[id].node === labNode.node ? null : active[id]);
+/** Returns the node from which each server of this node replicates, or null for a server that is active. */
+function getSources(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase): ReplicationSources {
+  const source = ({ id }: OvnDatabase) => (activeNodes[id].node === labNode.node ? null : activeNodes[id]);
   const [nb, sb] = activeBackupDatabases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
 /**
- * Builds the command that saves a node's `ovn-ctl` options for its next start. They include northd's on the node with
- * the active Northbound.
+ * Builds the command that saves a node's `ovn-ctl` options for its next start. On the node with the active Northbound,
+ * the options include those for northd.
  */
-export function saveNodeOptions(labNode: ActiveBackupNode, active: ActiveNodeByDatabase): NodeCommand {
-  const northd = labNode.node === active.nb.node ? northdOptions(active.nb, active.sb) : [];
-  return saveOptions(labNode.node, [...serverOptions(getSources(labNode, active)), ...northd]);
+export function saveNodeOptions(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase): NodeCommand {
+  const northd = labNode.node === activeNodes.nb.node ? northdOptions(activeNodes.nb, activeNodes.sb) : [];
+  return saveOptions(labNode.node, [...serverOptions(getSources(labNode, activeNodes)), ...northd]);
 }
 
 /**
  * Returns the commands that start northd on the node with the active Northbound, and optionally create the demo switch.
  */
 function northdChain(
-  active: ActiveNodeByDatabase,
+  activeNodes: ActiveNodeByDatabase,
   labNodes: readonly ActiveBackupNode[],
   createsDemo: boolean,
 ): readonly NodeCommand[] {
-  const { node } = active.nb;
-  return [startNorthd(node, active.nb, active.sb), ...(createsDemo ? [createDemoSwitch(node, labNodes)] : [])];
+  const { node } = activeNodes.nb;
+  return [
+    startNorthd(node, activeNodes.nb, activeNodes.sb),
+    ...(createsDemo ? [createDemoSwitch(node, labNodes)] : []),
+  ];
 }
 
 /**
@@ -151,8 +160,8 @@ function northdChain(
  *   have rows and neither 1 nor 2 applies
  */
 function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: CurrentLabState): ActiveNodeByDatabase {
-  const [first] = labNodes;
-  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
+  const [firstNode] = labNodes;
+  if (firstNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const chooseActiveNode = (database: OvnDatabase) => {
     const [activeNode, secondActiveNode] = listActiveNodes(view, database);
     if (secondActiveNode !== undefined) {
@@ -180,9 +189,9 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
         fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
       });
     }
-    return labNodes.find((labNode) => labNode.node === (activeNode ?? stoppedNode)) ?? first;
+    return labNodes.find((labNode) => labNode.node === (activeNode ?? stoppedNode)) ?? firstNode;
   };
-  const [nb = first, sb = first] = activeBackupDatabases.map(chooseActiveNode);
+  const [nb = firstNode, sb = firstNode] = activeBackupDatabases.map(chooseActiveNode);
   return { nb, sb };
 }
 

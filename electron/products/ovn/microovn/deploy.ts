@@ -64,39 +64,40 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   const isNewCluster = members.size === 0;
   const seedNode = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
   if (seedNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const joining = labNodes.filter(({ node }) => node !== seedNode.node && !members.has(node));
-  // The first three members get the service `central` (OVN's databases) and the votes, so the others join in a second
-  // wave. The seed node counts as a member even before its bootstrap.
+  const joiningNodes = labNodes.filter(({ node }) => node !== seedNode.node && !members.has(node));
+  // The first three members get the service `central` (OVN's databases) and the votes. They join in a first wave, and
+  // the others in a second. The seed node counts as a member even before its bootstrap.
   const maxVoters = 3;
   const freeVoterSlots = Math.max(0, maxVoters - Math.max(1, members.size));
-  const waves = [joining.slice(0, freeVoterSlots), joining.slice(freeVoterSlots)];
-  const tokenSteps = joining.map(({ node }) => microovnTokenStep(seedNode.node, node, !isNewCluster));
-  // A new cluster gets its ports first, so that ovn-northd processes them during the joins. An existing cluster may
-  // have no quorum until the joins are done.
+  const waves = [joiningNodes.slice(0, freeVoterSlots), joiningNodes.slice(freeVoterSlots)];
+  const tokenSteps = joiningNodes.map(({ node }) => microovnTokenStep(seedNode.node, node, !isNewCluster));
+  // A new cluster gets its logical ports before the joins, so that ovn-northd processes the ports meanwhile. An
+  // existing cluster gets them afterwards, because it may have no quorum until the joins are done.
   const portSteps = microovnSwitchSteps(request, seedNode.node, labNodes);
   const [portStepsBeforeJoins, portStepsAfterJoins] = isNewCluster ? [portSteps, []] : [[], portSteps];
-  const health = microovnHealthStep(labNodes, demo);
+  const healthStep = microovnHealthStep(labNodes, demo);
   return [
     ...infrastructureSteps,
     ...(members.has(seedNode.node) ? [] : [bootstrapStep(seedNode.node)]),
-    ...(isNewCluster ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
+    ...(isNewCluster ? [] : joiningNodes.flatMap(({ node }) => resetSteps(lab.view, node))),
     ...runConcurrently([...tokenSteps, ...portStepsBeforeJoins]),
     ...waves.flatMap((wave) => runConcurrently(wave.map(({ node }) => microovnJoinStep(node)))),
     ...runConcurrently([...portStepsAfterJoins, microovnWorkloadStep(request, labNodes)]),
-    ...healthAndPacketSteps(lab, labNodes, demo, health),
+    ...healthAndPacketSteps(lab, labNodes, demo, healthStep),
     ...exampleNetworkSteps(lab, 'microovn.', labNodes),
   ];
 }
 
 /**
  * Plans the reset of a node that was removed by force, before it joins again. Such a node still has its old state, and
- * its servers still vote in OVN's databases. The reset is only planned if those votes exist, because they prove that
- * the node's data belongs to this cluster. MicroOVN moves the data to a backup folder.
+ * its servers still vote in OVN's databases. The step kicks those servers out (`cluster/kick`), and resets the node. It
+ * is only planned if there are servers to kick, because they prove that the node's data belongs to this cluster.
+ * MicroOVN moves the data to a backup folder.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
   const leavesByItself = false;
-  const kicks = view === null ? [] : buildMicroovnKickCommands(view, node, leavesByItself);
-  if (kicks.length === 0) return [];
+  const kickCommands = view === null ? [] : buildMicroovnKickCommands(view, node, leavesByItself);
+  if (kickCommands.length === 0) return [];
   // Only a node that still has its cluster certificate has state to reset.
   const reset = on(
     node,
@@ -106,7 +107,7 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
   );
   const title = `Reset ${node}, which was removed from the cluster`;
   return [
-    commandsStep(`reset:${node}`, title, [[...kicks, reset, waitReady(node)]], {
+    commandsStep(`reset:${node}`, title, [[...kickCommands, reset, waitReady(node)]], {
       timeout: 120_000,
       explainFailure: explainMicroovnError,
     }),
@@ -200,24 +201,29 @@ export function microovnNodeKind(request: LabRequest, image: string): NodeKind {
  */
 export function listMicroovnMembers({ found, view }: CurrentLabState): ReadonlySet<string> {
   const startedNodes = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
-  const unresponsive = view?.nodes
+  const unresponsiveNodes = view?.nodes
     .filter(({ name, answers }) => startedNodes.includes(name) && !answers.answers)
     .map(({ name }) => name);
   const hasJoined = (node: string) =>
     view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
-  // Unresponsive nodes are no obstacle if there is clearly no cluster: every node runs, and either has never responded
-  // or responds without having joined. A node that has never responded is probably no member, because no database
-  // listens before the join. If this conclusion is wrong, `cluster bootstrap` fails by itself.
+  // Unresponsive nodes are no obstacle if there is clearly no cluster: every node runs, and each one either has never
+  // responded, or responds but has not joined. A node that has never responded is probably not a member, because no
+  // database listens before the join. If this conclusion is wrong, `cluster bootstrap` fails by itself.
   const isUnformed = view?.nodes.every(
     ({ name, state, answers: observed }) =>
       state === 'running' && (observed.observedAt === null || (observed.answers && !hasJoined(name))),
   );
-  if (unresponsive !== undefined && unresponsive.length > 0 && view?.members.length === 0 && isUnformed !== true) {
+  if (
+    unresponsiveNodes !== undefined &&
+    unresponsiveNodes.length > 0 &&
+    view?.members.length === 0 &&
+    isUnformed !== true
+  ) {
     throw new LabError(
       'source/silent',
-      `${unresponsive.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
+      `${unresponsiveNodes.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
       {
-        fix: `Restart ${unresponsive.join(', ')}, then finish the lab.`,
+        fix: `Restart ${unresponsiveNodes.join(', ')}, then finish the lab.`,
       },
     );
   }

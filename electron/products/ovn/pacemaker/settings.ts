@@ -225,7 +225,7 @@ export function parsePacemakerSettings(request: LabRequest): PacemakerSettings {
   const monitor = {
     unpromoted: Number(settings['monitorInterval']),
     promoted: Number(settings['monitorPromoted']),
-    // Labs from before this setting existed use the value from OVN's documentation.
+    // A lab whose request does not have this setting uses the value from OVN's documentation.
     address: Number(settings['monitorAddress'] ?? 30),
   };
   if (monitor.unpromoted === monitor.promoted)
@@ -237,10 +237,10 @@ export function parsePacemakerSettings(request: LabRequest): PacemakerSettings {
         ...suggestValue(monitor.promoted + 1),
       },
     );
-  const balanced = settings['address'] === 'haproxy';
-  if (balanced) checkBalancerSettings(request, nbPort, sbPort);
+  const usesHaproxy = settings['address'] === 'haproxy';
+  if (usesHaproxy) checkBalancerSettings(request, nbPort, sbPort);
   return {
-    hasLoadBalancer: balanced,
+    hasLoadBalancer: usesHaproxy,
     token: Number(settings['token']),
     masterIp: Number(settings['master_ip']),
     ovnCtl,

@@ -12,9 +12,9 @@ import {
 } from './packet-commands.ts';
 import type { TraceProbe, PacketHeaders } from './probe.ts';
 
-/** How long a command may take to start, and again to exit. */
+/** How long a command may take to start. It may take equally long to exit. */
 const commandTimeoutMs = 20_000;
-/** How often the frame is sent, because the first frames into a tunnel may be dropped. */
+/** How many times the frame is sent. Once is not enough, because the first frames into a tunnel may be dropped. */
 const sendCount = 15;
 
 /** An interface on a node at which the packet may arrive. */
@@ -131,7 +131,8 @@ const createCommandError = (message: string, detail: string) => new LabError('co
 /**
  * Builds the Ethernet frame of a ping, a TCP SYN or a UDP datagram. Its checksums must be right, because connection
  * tracking drops it otherwise.
- * @param marker four bytes that no NAT changes: the sequence number of the SYN, or the data
+ * @param marker four bytes that no NAT changes. They become the sequence number of a SYN, or the data of a ping or
+ *   datagram
  */
 function buildFrame(packet: PacketHeaders, nextMac: string, marker: readonly number[]): Buffer {
   const isV6 = isIpv6(packet.source);

@@ -86,10 +86,10 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
 
 /**
  * Plans `demote` or `repoint`, which both give a node's servers a new source to replicate from. The steps are:
- * 1. Compare the rows of each server that may have the only copy of a write.
+ * 1. For each of the node's servers that may have the only copy of a write, compare its rows with those of the source.
  * 2. For a demotion: stop northd if it has to move, hold the servers (make them read-only), and save the rows that the
  *    source lacks.
- * 3. Let the servers follow the source, start northd if it moves, and wait until they replicate.
+ * 3. Let the servers follow the source, start northd if it moves, and wait until the servers replicate.
  * @param isDemotion whether the node's active servers get the new source, rather than its backups
  */
 function planSourceChange(request: NodeActionRequest, isDemotion: boolean): readonly Step[] {
@@ -122,6 +122,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
     ...getCurrentSources(request, view, node),
     ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
   };
+  // Null if a database would have no active node, or several. northd runs beside the active Northbound.
   const activeAfterChange = predictActiveNodes(request, view, changedDatabases, source);
   const givesUpNorthd = isDemotion && changedDatabases.some(({ id }) => id === 'nb');
   const northdMove =
@@ -131,7 +132,8 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
   const keepsNorthd = !givesUpNorthd && activeAfterChange !== null && activeAfterChange.nb.node === node;
   const servers = changedDatabases.map((database) => ({ node, database }));
   const settings = { source: source.node, database: String(request.settings['database']) };
-  // Without an active server, or while it is held read-only, a backup can be the only server that has a write.
+  // The node's server can have the only copy of a write if the database has no active server, or if the node's server
+  // is held read-only.
   const serversToCompare = servers.filter(
     ({ database }) =>
       listActiveNodes(view, database).length === 0 ||
@@ -160,6 +162,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
           saveRoles(node, sources, keepsNorthd ? activeAfterChange : null),
         ],
       ],
+      // Once this step has had its effect, earlier steps are not undone. A cancellation is deferred until the wait.
       { noWayBack: { mustFinish: true } },
     ),
     ...(northdMove === null

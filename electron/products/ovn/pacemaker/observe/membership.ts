@@ -43,19 +43,19 @@ export interface MembershipFacts {
 export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = listKnownServers(nodeFacts);
   // Corosync's own number of needed votes is used, because with `two_node` one of two is enough (votequorum(5)).
-  const responding = nodeFacts.filter(({ answers, clusterView }) => answers && clusterView?.corosync != null);
-  const referenceNode = responding.find(({ clusterView }) => clusterView?.corosync?.quorate) ?? responding[0];
+  const respondingNodes = nodeFacts.filter(({ answers, clusterView }) => answers && clusterView?.corosync != null);
+  const referenceNode = respondingNodes.find(({ clusterView }) => clusterView?.corosync?.quorate) ?? respondingNodes[0];
   const needed = referenceNode?.clusterView?.corosync?.needed;
   // Only Pacemaker knows the DC, so the DC is unknown if Pacemaker responds on no node.
   const isDcUnknown = !nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
-  // If too few nodes respond to Quorate, but Corosync on one node has a quorum, then the members that this node lists
-  // are present and only respond late.
+  // If too few nodes respond to Quorate for a quorum, but Corosync on the reference node has one, then the members that
+  // it lists must be present. Their responses are only late.
   const lateMembers =
-    referenceNode?.clusterView?.corosync?.quorate === true && responding.length < (needed ?? 0)
+    referenceNode?.clusterView?.corosync?.quorate === true && respondingNodes.length < (needed ?? 0)
       ? referenceNode.clusterView.corosync.members
       : [];
-  // A node whose Pacemaker does not respond is still expected if it may be the DC: either the DC is unknown, or other
-  // nodes name this node.
+  // If a node's Pacemaker does not respond, the node is marked as `asking` if it may be the DC: either the DC is
+  // unknown, or other nodes name this node as the DC.
   const isNamedAsDc = (node: string) =>
     nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker?.dc === node);
   const replicas = nodeFacts.map((facts): Replica => {
@@ -148,8 +148,8 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
         .filter(({ id }) => id !== ownServer?.id)
         .map(({ id, state }) => (state === 'connected' ? `->${id}` : `(->${id})`)),
     ),
-    // The list is empty for a node outside the cluster. It is also empty for a listed node without a configuration of
-    // its own, which happens if pcs was interrupted.
+    // The list of servers is empty for a node outside the cluster. It is also empty for a node that the others list,
+    // but that has no configuration of its own, which happens if pcs was interrupted.
     servers: corosync === null && (!isConfigured || clusterView?.configuredNodes.length === 0) ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
     observedAt: facts.lastAnswerAt,
