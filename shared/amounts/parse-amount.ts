@@ -6,8 +6,8 @@ import { findMeasure, type Measure } from './units.ts';
 /** The unit and range that an option, a setting, a field or a key accepts. */
 export interface AmountSpec {
   /**
-   * The unit of the result, of the limits, and of a number without a unit: e.g. `ms`, `MiB`, `kbit` or `%`. Any other
-   * value means a plain count.
+   * The unit of the result, of the limits, and of a number without a unit: e.g. `ms`, `MiB`, `kbit` or `%`. A text that
+   * is no known unit, such as `replicas` or the empty string, means a plain count.
    */
   readonly unit: string;
   readonly min: number;
@@ -20,7 +20,7 @@ export interface AmountSpec {
 
 /** Why a text is not an acceptable amount. */
 export interface AmountError {
-  /** Follows the name of the value, e.g. `must be at most 600 s, not 11m`. */
+  /** The rest of a sentence that begins with the value's name, e.g. `must be at most 600 s, not 11m`. */
   readonly reason: string;
   /**
    * Advice on how to write it. It never suggests a different amount than the one written, except the nearest limit for
@@ -60,30 +60,32 @@ export function parseAmount(
 ): { readonly value: number } | AmountError {
   const { unit, min, max } = spec;
   const text = toHalfWidth(String(given)).trim();
-  const notGiven = `not ${sanitiseInput(text)}`;
+  const notInputPhrase = `not ${sanitiseInput(text)}`;
   const unitlessValue = parseYamlNumber(text);
   const value = Number.isNaN(unitlessValue) ? parseWithUnits(text, unit) : unitlessValue;
   if (!Number.isFinite(value)) return describeUnreadable(text, spec);
   const isUnitless = value === unitlessValue;
   if (spec.needsUnit && isUnitless && unitlessValue !== 0) return describeMissingUnit(text, spec);
-  // `1.000` could mean 1 or 1000, so it is rejected. With a unit, it is read as 1 if 1000 would be out of range, since
-  // scripts print seconds with three decimals.
+  // Where an integer is required, `1.000` could mean 1 or 1000, so it is rejected. The exception is a `spec` that has a
+  // unit, and for which 1000 is out of range. The text is then read as 1, since scripts print seconds with three
+  // decimals.
   if (!spec.allowsFractions && hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max))
-    return { reason: `must be ${describeInteger(unit)}, ${notGiven}`, fix: `Use ${value * 1000} or ${value}` };
+    return { reason: `must be ${describeInteger(unit)}, ${notInputPhrase}`, fix: `Use ${value * 1000} or ${value}` };
   if (value < min || value > max) {
     const [side, limit] = value < min ? ['least', min] : ['most', max];
-    const why = `must be at ${side} ${formatAmount(limit, unit)}, ${notGiven}`;
+    const why = `must be at ${side} ${formatAmount(limit, unit)}, ${notInputPhrase}`;
     return findMeasure(unit) === null ? { reason: why, ...suggestValue(limit) } : { reason: why };
   }
   // The comparison with 0 turns -0 into 0.
   if (spec.allowsFractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
   return {
-    reason: `must be ${describeInteger(unit)}, ${notGiven}${isUnitless ? '' : ` (${value} ${unit})`}`,
+    reason: `must be ${describeInteger(unit)}, ${notInputPhrase}${isUnitless ? '' : ` (${value} ${unit})`}`,
   };
 }
 
 /**
- * Like {@link parseAmount}, but throws. For one value of a call.
+ * Like {@link parseAmount}, but throws.
+ * @param field the input field that the error refers to
  * @param name the value's name in the message. Default: the field
  * @throws LabError 'input/invalid' with this field
  */
@@ -96,8 +98,8 @@ export function requireAmount(given: string | number | boolean, spec: AmountSpec
 
 /**
  * Parses the value of a command line option.
- * @param option without `--`
- * @throws LabError 'input/invalid' with it as the field
+ * @param option the option's name, without `--`
+ * @throws LabError 'input/invalid' with that name as the field
  */
 export const parseOptionAmount = (option: string, text: string, spec: AmountSpec): number =>
   requireAmount(text, spec, option, `--${option}`);
@@ -111,11 +113,11 @@ export function formatAmount(value: number, unit: string): string {
   if (measure === null || Math.abs(value) < 1000) return `${value} ${unit}`.trim();
   const isBinary = (unitName: string) => unitName.endsWith('iB');
   // Days are not used, and binary units (MiB) are not mixed with decimal ones (MB).
-  const larger = measure.units
+  const inLargerUnit = measure.units
     .filter((unitName) => unitName !== 'd' && isBinary(unitName) === isBinary(unit))
     .map((unitName) => ({ unitName, count: value / parseWithUnits(`1${unitName}`, unit) }))
     .findLast(({ count }) => Number.isInteger(count) && Math.abs(count) < Math.abs(value));
-  return larger === undefined ? `${value} ${unit}` : `${larger.count} ${larger.unitName}`;
+  return inLargerUnit === undefined ? `${value} ${unit}` : `${inLargerUnit.count} ${inLargerUnit.unitName}`;
 }
 
 /** Converts the full-width digits and letters of Asian keyboards to ASCII. Other signs stay: `10²` is not 102. */
@@ -154,8 +156,8 @@ function parseWithUnits(text: string, unit: string): number {
 /** Builds the error for a text that is no amount at all, with advice on how to write one. */
 function describeUnreadable(text: string, spec: AmountSpec): AmountError {
   const measure = findMeasure(spec.unit);
-  const what = measure?.description ?? (spec.allowsFractions ? 'a number' : describeInteger(spec.unit));
-  const why = `must be ${what}, not ${text === '' ? 'empty' : `"${sanitiseInput(text)}"`}`;
+  const expectedKind = measure?.description ?? (spec.allowsFractions ? 'a number' : describeInteger(spec.unit));
+  const why = `must be ${expectedKind}, not ${text === '' ? 'empty' : `"${sanitiseInput(text)}"`}`;
   // Suggest `1.5` for `1,5`. Nothing is suggested for `1,500`, where the comma can also separate thousands.
   const withPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
   if (withPoint !== text && 'value' in parseAmount(withPoint, spec)) return { reason: why, ...suggestValue(withPoint) };
@@ -169,10 +171,12 @@ function howToWrite({ units }: Measure, { unit, needsUnit }: AmountSpec): string
 
 /** Builds the error for a missing unit, which offers the same number with each unit that would be valid. */
 function describeMissingUnit(text: string, spec: AmountSpec): AmountError {
-  const valid = (findMeasure(spec.unit)?.units ?? [])
+  const validSpellings = (findMeasure(spec.unit)?.units ?? [])
     .filter((unit) => unit !== 'us')
     .map((unit) => `${text}${unit}`)
     .filter((one) => 'value' in parseAmount(one, spec));
   const why = `must be a number with its unit, not "${sanitiseInput(text)}"`;
-  return valid.length === 0 ? { reason: why } : { reason: why, fix: `Write ${formatList(valid, 'or')}.` };
+  return validSpellings.length === 0
+    ? { reason: why }
+    : { reason: why, fix: `Write ${formatList(validSpellings, 'or')}.` };
 }

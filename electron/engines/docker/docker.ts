@@ -49,7 +49,7 @@ export interface DockerEngineOptions {
   /** The address as shown in messages. */
   readonly text?: string;
   readonly kind: 'docker' | 'podman';
-  /** The `EngineTraits.cli`. Defaults to `kind`. */
+  /** The command line program, see `EngineTraits.cli`. Defaults to `kind`. */
   readonly cli?: string;
   /** False for an engine on another machine. */
   readonly isLocal?: boolean;
@@ -74,10 +74,9 @@ const startGapMs = 50;
 
 /**
  * Creates the `Engine` for Docker, or for Podman, whose service has the same API (v1.41). Does not connect until the
- * first call.
- * The engine mostly delegates to the other modules of this folder. It adds three things: checks that a call needs no
- * unsupported feature (`lacks`), throttling of node starts and removals, and `links`, which applies link faults and so
- * takes part in starting and removing nodes.
+ * first call. The engine mostly delegates to the other modules of this folder. It adds three things: checks that a call
+ * needs no unsupported feature (`assertSupported`), throttling of node starts and removals, and `links`, which applies
+ * link faults and so takes part in starting and removing nodes.
  */
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
@@ -161,7 +160,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     exec: (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
-    // Returning false declines the upload. A remote engine declines because there the network is the bottleneck, so
+    // Returning false declines the upload. A remote engine declines because the network to it is the bottleneck, so
     // this method would be no faster than a command in the node.
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
     copyFrom: async (id, path) => requireWholeFile(await copyEndFrom(api, id, path, maxWholeFileBytes), path),
@@ -186,13 +185,18 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
 
 function buildTraits(
   { kind, cli = kind }: DockerEngineOptions,
-  lacks: readonly UnsupportedFeature[] = [],
+  unsupportedFeatures: readonly UnsupportedFeature[] = [],
 ): EngineTraits {
-  const lines = createDockerCommandLines(cli, lacks);
+  const lines = createDockerCommandLines(cli, unsupportedFeatures);
+  // `script` has the command lines for exported scripts, which are the same as the engine's own.
   const traits = { kind, cli, lines, script: lines, hasSidecars: true as const };
-  if (lacks.length === 0) return traits;
-  const hasNoMemoryLimit = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
-  return { ...traits, unsupportedFeatures: lacks, ...(hasNoMemoryLimit ? { note: 'no memory limit' } : {}) };
+  if (unsupportedFeatures.length === 0) return traits;
+  const hasNoMemoryLimit = unsupportedFeatures.some(({ abilities }) => abilities.includes('memory-limit'));
+  return {
+    ...traits,
+    unsupportedFeatures: unsupportedFeatures,
+    ...(hasNoMemoryLimit ? { note: 'no memory limit' } : {}),
+  };
 }
 
 /**

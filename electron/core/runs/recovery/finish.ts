@@ -54,6 +54,7 @@ export async function planFinishSteps(
   const recipe = getLabRecipe(recipes, request, found);
   const view = hasRunningNode(found) ? await waitForNodesToRespond(labs, lab, recipe) : null;
   const roles = listNetworkRoles(recipe, request);
+  // If the subnets cannot be derived from the lab's objects, choose new ones, with no further subnets to avoid.
   const subnets = deriveLabSubnets(found, roles) ?? (await subnetChoice.choose(lab, roles, []));
   const labState = { request, subnets, found, view, ...(await resolveImageTags(images, recipe, request)) };
   const imageInUse = await findImageInUse(engine, recipe, labState);
@@ -73,22 +74,23 @@ export async function planFinishSteps(
 async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
   const { engine, labs, recipes } = deps;
   const found = await labs.find(lab);
-  const stopped = found.nodes.filter(({ state }) => state === 'stopped');
-  if (stopped.length === 0) return;
+  const stoppedNodes = found.nodes.filter(({ state }) => state === 'stopped');
+  if (stoppedNodes.length === 0) return;
   const recipe = getLabRecipe(recipes, readLabRequest(lab, found), found);
   // A recipe has `startsActive` if a server can start as a primary, and so become a second one.
   if (recipe.startsActive !== undefined) {
     const view = hasRunningNode(found) ? await labs.inspect(lab, { timeout: planInspectTimeoutMs }) : null;
     await refuseSecondActive(engine, { lab, recipe, nodes: found.nodes, view });
   }
+  // `isImplied` tells the guard that the start is a side effect of what the user requested.
   await guardNodeReturn(
     deps,
     lab,
     'start',
-    stopped.map(({ node }) => node),
+    stoppedNodes.map(({ node }) => node),
     { isImplied: true },
   );
-  await Promise.all(stopped.map(({ id }) => engine.nodes.start(id)));
+  await Promise.all(stoppedNodes.map(({ id }) => engine.nodes.start(id)));
 }
 
 /** Recreates and starts missing nodes whose data still exists. */
@@ -101,29 +103,29 @@ export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise
   if (recipe.upgrade === undefined || subnets === null) return;
   const images = await getLabImages(deps, recipe, { request, found });
   // Only a recipe with an `upgrade` gets here. Such a recipe stores its data in volumes, which outlive the containers.
-  const remains = { recipe, request, subnets, found, volumes, images };
-  if (!needsRecreation(remains)) return;
+  const labRemnants = { recipe, request, subnets, found, volumes, images };
+  if (!needsRecreation(labRemnants)) return;
   const view = hasRunningNode(found) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
   const hasRespondingNode = view?.nodes.some(({ answers }) => answers.answers) === true;
   const members = hasRespondingNode ? listCountedNodes(view, subnets) : null;
   // Null means that the membership is unknown. A lab without any container has no cluster, and so no members.
-  await recreateNodes(deps, { ...remains, members: found.nodes.length === 0 ? [] : members });
+  await recreateNodes(deps, { ...labRemnants, members: found.nodes.length === 0 ? [] : members });
 }
 
 const hasRunningNode = ({ nodes }: FoundResources): boolean => nodes.some(({ state }) => state === 'running');
 
 /**
- * How long a node may take to respond once its daemons listen. The daemons get the same time to begin listening after
- * the node's start. A busy machine needs this much.
+ * How long a node may take to respond once its daemons listen. It is also how long the daemons may take to begin
+ * listening after the node's start. A busy machine needs this much.
  */
 const responseTimeoutMs = 10_000;
 
 /**
- * Waits until all running nodes of a lab have responded or have timed out, and returns a view of the lab. What an
- * unresponsive node means is left to the recipe.
+ * Waits until all running nodes of a lab have responded or have timed out, and returns a view of the lab. The recipe
+ * decides what an unresponsive node means.
  *
- * A node whose daemons still do not listen a while after its start belongs to no cluster yet, so it is not waited for.
- * The exception is a recipe with `respondsUnformed`, whose nodes listen even outside a cluster.
+ * A node whose daemons still do not listen `responseTimeoutMs` after its start belongs to no cluster yet, so it is not
+ * waited for. The exception is a recipe with `respondsUnformed`, whose nodes listen even outside a cluster.
  * @throws LabError 'input/unknown' | 'engine/unreachable'
  */
 export async function waitForNodesToRespond(

@@ -89,7 +89,7 @@ export class TrialRows {
   }
 
   /**
-   * Waits until the server of each node has the last mark, and therefore all earlier writes.
+   * Waits until the server of each node has the mark of the last series, and therefore all earlier writes.
    * @returns false on timeout
    */
   async waitUntilReplicated(task: Cancellable): Promise<boolean> {

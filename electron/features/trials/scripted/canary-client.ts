@@ -18,7 +18,10 @@ const scriptTimeoutMs = 10_000;
 /** The delay between two attempts at a script that has failed. */
 const retryDelayMs = 500;
 
-/** Roughly the duration of a few writes. A `slowdown` of n extends the failover time by n - 1 times this. */
+/**
+ * Roughly the duration of a few writes. For each unit by which `slowdown` exceeds 1, the failover time grows by this
+ * much.
+ */
 const slowdownGraceMs = 3000;
 
 type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'probeFollower' | 'works';
@@ -84,8 +87,8 @@ export class CanaryClient {
   }
 
   /**
-   * Runs a script once. A script that the recipe does not define succeeds, and one on a node that has just stopped
-   * fails.
+   * Runs a script once. If the recipe does not define the script, the result is a success. If the node has just
+   * stopped, the result is a failure.
    */
   async run(name: ScriptName, node: string, values: ScriptVariables = {}, signal?: AbortSignal) {
     const text = this.canary[name] ?? null;
@@ -101,7 +104,12 @@ export class CanaryClient {
     return result;
   }
 
-  /** Runs a script on one node after another, until it succeeds. @returns its output; null on timeout */
+  /**
+   * Runs a script on one node after another, until it succeeds.
+   * @param getValues returns the variables for each attempt
+   * @param nodes the nodes to try; by default the lab's members
+   * @returns the script's output; null on timeout
+   */
   async runUntilSuccess(
     name: ScriptName,
     getValues = (): ScriptVariables => ({}),
@@ -183,14 +191,14 @@ export class CanaryClient {
 
   /** Returns those of `numbers` that the `list` script does not print. Null if no node can list the writes. */
   async #findUnlisted(numbers: readonly number[], nodes?: readonly string[]): Promise<readonly number[] | null> {
-    let lost: readonly number[] | null = null;
+    let lostNumbers: readonly number[] | null = null;
     // Retry, because a client may read from a replica that is still catching up.
     await this.#retry(async () => {
-      const stored = await this.list(nodes);
-      lost = stored === null ? null : numbers.filter((n) => !stored.has(n));
-      return lost === null || lost.length === 0;
+      const storedNumbers = await this.list(nodes);
+      lostNumbers = storedNumbers === null ? null : numbers.filter((n) => !storedNumbers.has(n));
+      return lostNumbers === null || lostNumbers.length === 0;
     });
-    return lost;
+    return lostNumbers;
   }
 
   /** Repeats `attempt`, with a delay in between, until it returns true. Returns false on timeout. */

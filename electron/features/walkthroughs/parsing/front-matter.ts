@@ -29,14 +29,17 @@ export interface FrontMatter {
   /** The `find` entries: for each variable, the path in the lab's view that yields its node. */
   readonly find: Readonly<Record<string, string>>;
   readonly learned: readonly string[];
-  /** Returns the position of a value in the file, e.g. for the path `find`, `leader`. */
+  /**
+   * Returns the position of a value in the file, e.g. `findPosition('find', 'leader')` for the key `leader` under
+   * `find`.
+   */
   findPosition(...path: readonly string[]): TextPosition;
 }
 
 /**
  * Parses the front matter, the YAML between the `---` lines at the top of a walkthrough: its title, its duration, and
- * the lab that it needs, in the keys of a lab file. Keys of other programs are skipped. Returns null if the recipe is
- * unknown, which is always reported as a validation error.
+ * the lab that it needs, in the keys of a lab file. Keys of other programs are skipped. Returns null if the front
+ * matter is missing or unreadable, or if its recipe is unknown. Each of these is reported as a validation error.
  */
 export function parseFrontMatter(
   yaml: Yaml | undefined,
@@ -84,6 +87,7 @@ function buildFrontMatter(
   const nodes = [...listNumberedNodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
   const defaultNode = readDefaultNode(values.node, findings, { nodes, recipe });
   const findPosition = (...path: readonly string[]) => findings.getValuePosition(path);
+  // `wasRead` is false for a value that could not be parsed, and has been replaced by a placeholder.
   const findEntries = Object.entries(find).filter(([name]) => findings.wasRead(['find', name]));
   return {
     title,
@@ -100,7 +104,8 @@ function buildFrontMatter(
 
 /**
  * Parses the YAML and reports its syntax errors. Returns null if the errors leave it unclear which lab is meant. An
- * error in the title or summary does not, so the text is parsed again with those values replaced.
+ * error in the title, summary or description does not affect the lab, so the text is parsed again with those values
+ * replaced.
  */
 function readYaml(text: string, firstLine: number, problems: ProblemCollector): YamlText | null {
   const source = new YamlText(text, { firstLine });
@@ -137,11 +142,12 @@ function readDefaultNode(
   const key = findings.has(['node'])
     ? 'node'
     : (findings.listKeys([]).find((one) => defaultNodeKeyPattern.test(one)) ?? 'node');
-  const why = /^\d+$/.test(node)
+  const problem = /^\d+$/.test(node)
     ? (['`node` is the node on which commands run, e.g. `node-1`.', 'Did you mean "nodes"?'] as const)
     : validateNodeName(node, lab);
-  if (why === null) return node;
-  if (findings.wasRead(['node'])) findings.refuse([key], why, 0);
+  if (problem === null) return node;
+  // The offset 0 places the error at the start of the value.
+  if (findings.wasRead(['node'])) findings.refuse([key], problem, 0);
   // Go on with a valid node, so that the commands cause no further errors.
   return 'node-1';
 }

@@ -50,7 +50,8 @@ const readDigest = async (operator: Operator, node: string): Promise<string> =>
  * all servers, and backups refuse its writes. Nothing fails over automatically, so a drill runs the commands that an
  * administrator would run: `promote` makes a backup (the successor) active, and `rejoin` later makes the lost node its
  * backup. The source of a backup is the server from which it replicates. `byHand` names the actions with which an
- * experiment promotes and rejoins. Its `replaceCopies` lists the actions that erase a replica, which the guard checks.
+ * experiment promotes and rejoins. Its `replaceCopies` lists the actions that overwrite replicas without having a
+ * `force` setting.
  */
 export const activeBackupCanary: CanarySpec = {
   database: 'nb',

@@ -49,10 +49,11 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
   const peer = choosePacemakerPeer(lab, corosyncNodes, node);
   assertMembersReachable(lab, corosyncNodes, node);
   const { demo } = settings;
-  const names = [...new Set([...corosyncNodes, node])].toSorted();
+  const membersAfterJoin = [...new Set([...corosyncNodes, node])].toSorted();
   const isNewCluster = false;
   return [
-    // A constraint outlives the removal of its node, so an old one could promote the new, empty node of the same name.
+    // A Pacemaker constraint outlives the removal of its node, so an old constraint could promote the new, empty node
+    // of the same name. Adding a node has no `force`, hence `noConsent`.
     ...staleTakeoverGuardSteps(lab.view, [node], noConsent),
     nodesStep(request, [labNode], pacemakerNode(request, image)),
     ...(corosyncNodes.has(node)
@@ -72,15 +73,16 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
         ]),
     ...(settings.hasLoadBalancer
       ? [
-          configureHaproxyStep(`Add ${node} to HAProxy`, names, subnets, settings, {
+          configureHaproxyStep(`Add ${node} to HAProxy`, membersAfterJoin, subnets, settings, {
             reload: true,
+            // The servers of the configuration that a rollback restores.
             before: [...corosyncNodes].toSorted(),
           }),
         ]
       : []),
     startOvnClientsStep([labNode], getMasterIp(subnets, settings), settings),
     chassisOptionsStep(lab, node),
-    pacemakerHealthStep(names, demo),
+    pacemakerHealthStep(membersAfterJoin, demo),
     joinedPacketStep(labNode, getNodeAddresses(peer, subnets)),
   ];
 }
@@ -92,12 +94,12 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
 function assertMembersReachable(
   { request, found, view }: OvnLab,
   corosyncNodes: ReadonlySet<string>,
-  joining: string,
+  joiningNode: string,
 ): void {
   const isReachable = (member: string) =>
     found.nodes.some(({ node: name, state }) => name === member && state === 'running') &&
     view?.nodes.find(({ name }) => name === member)?.cut !== true;
-  const unreachableMember = [...corosyncNodes].find((member) => member !== joining && !isReachable(member));
+  const unreachableMember = [...corosyncNodes].find((member) => member !== joiningNode && !isReachable(member));
   if (unreachableMember === undefined) return;
   throw new LabError('input/invalid', `No node can join, because pcs cannot reach ${unreachableMember}.`, {
     field: 'node',
@@ -107,9 +109,10 @@ function assertMembersReachable(
 
 /**
  * Plans the removal of a node. After the guard, another member (the peer) runs `pcs cluster node remove`, which also
- * deletes the cluster's files on the node. Then Pacemaker, HAProxy and OVN forget the node. The container is removed
- * last, so that an interrupted removal is visible and can be repeated.
- * @throws LabError 'input/invalid' if the cluster would lose its quorum
+ * deletes the cluster's files on the node. Then the node is deleted from Pacemaker's memory, HAProxy's configuration
+ * and OVN's databases. The container is removed last, so that an interrupted removal is visible and can be repeated.
+ * @throws LabError 'input/invalid' if the node is the load balancer or the certificate authority, or if the cluster
+ *   would lose its quorum
  */
 export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly Step[] {
   const { request, subnets, node } = lab;
@@ -134,7 +137,7 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
   const settings = getPacemakerSettings(request);
   const { demo } = settings;
   assertNotCertificateAuthority(settings, node);
-  const others = [...corosyncNodes].filter((name) => name !== node);
+  const remainingMembers = [...corosyncNodes].filter((name) => name !== node);
   return [
     ...pacemakerSwitchoverGuardSteps(view, { from: node }, getRemovalConsent(lab)),
     ...(corosyncNodes.has(node)
@@ -157,14 +160,18 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
       { note: 'The request of pcs can get lost. Then the node would come back.' },
     ),
     ...(settings.hasLoadBalancer
-      ? [configureHaproxyStep(`Remove ${node} from HAProxy`, others.toSorted(), subnets, settings, { reload: true })]
+      ? [
+          configureHaproxyStep(`Remove ${node} from HAProxy`, remainingMembers.toSorted(), subnets, settings, {
+            reload: true,
+          }),
+        ]
       : []),
     {
       kind: 'wait',
       id: `without:${node}`,
       title: `Wait until the cluster no longer counts ${node}`,
       timeout: 60_000,
-      unmet: (latestView) => describeIncompleteRemoval(latestView, node, others),
+      unmet: (latestView) => describeIncompleteRemoval(latestView, node, remainingMembers),
       script: [on(peer, 'crm_resource', '--wait', '--timeout=60')],
     },
     commandsStep(`forget:${node}`, `Remove ${node} from OVN`, [
@@ -184,23 +191,25 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
 }
 
 /**
- * Returns null once the cluster has dropped the node, otherwise what is missing. It also waits until the databases are
- * promoted elsewhere, because the next step writes to them.
+ * Returns null once the cluster has dropped the node, otherwise what is missing. It also requires that the databases
+ * are promoted elsewhere, because the next step writes to them, and that the servers of the online members are in sync.
  */
-function describeIncompleteRemoval(view: LabView, node: string, others: readonly string[]): string | null {
+function describeIncompleteRemoval(view: LabView, node: string, remainingMembers: readonly string[]): string | null {
   // Only Corosync is checked, because the node keeps its replicas of the databases until its container is removed.
   const remainingVote = checkVoterRemoved(
     { ...view, databases: view.databases.filter(({ id }) => id === corosyncMembership.id) },
     node,
   );
   if (remainingVote !== null) return remainingVote;
-  const online = view.members.filter(({ name, status }) => others.includes(name) && status === 'online');
+  const onlineMembers = view.members.filter(
+    ({ name, status }) => remainingMembers.includes(name) && status === 'online',
+  );
   return (
-    checkMembership(view, others) ??
+    checkMembership(view, remainingMembers) ??
     describeMissingPromotion(view) ??
     describeUnsyncedServers(
       view,
-      online.map(({ name }) => name),
+      onlineMembers.map(({ name }) => name),
     )
   );
 }

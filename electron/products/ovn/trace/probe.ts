@@ -51,8 +51,9 @@ export const isDhcpRequest = ({ protocol, port }: Pick<PacketHeaders, 'protocol'
   protocol === 'udp' && port === dhcp.server;
 
 /**
- * Builds the packet to trace from the user's input, by resolving its ports, addresses and next hop.
- * @throws LabError 'input/*' if there is no such port, or the addresses or the port number do not fit
+ * Builds the packet to trace from the user's input, by resolving its logical ports, addresses and next hop.
+ * `input.port` is the TCP or UDP port number.
+ * @throws LabError 'input/*' if there is no such logical port, or the addresses or the port number do not fit
  */
 export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): TraceProbe {
   const { protocol, port = null } = input;
@@ -92,7 +93,7 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
     protocol,
     sourceMac: from.port.mac ?? unknownHostMacs.sender,
     source,
-    // Other clients use a port from Linux's ephemeral range.
+    // Clients other than DHCP's use a port from Linux's ephemeral range.
     sourcePort: isDhcp ? dhcp.client : randomInt(32_768, 61_000),
     destination,
     port,
@@ -101,8 +102,9 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
 }
 
 /**
- * Lists the addresses that the packet may be sent from. The first of these that exists is used: the input's `source`,
- * the address given as `from`, the addresses of the sending port, or a free address of its switch.
+ * Lists the addresses that the packet may be sent from. The first of these that applies is used: the input's `source`,
+ * `0.0.0.0` for a DHCP broadcast, the address given as `from`, the addresses of the sending port, or a free address of
+ * its switch.
  */
 function listSourceAddresses(
   network: LogicalNetwork,
@@ -144,8 +146,8 @@ export function getMulticastMac(logicalSwitch: LogicalSwitch, address: string): 
 }
 
 /**
- * Returns what ARP or neighbour discovery would find: the destination itself if it is on the switch, otherwise a
- * router.
+ * Returns the MAC address that ARP or neighbour discovery would find: that of the destination if it is on the switch,
+ * otherwise that of a router. Failing both, it guesses a host that OVN does not know, or says why there is no next hop.
  */
 export function resolveNextHop(
   network: LogicalNetwork,
@@ -158,12 +160,12 @@ export function resolveNextHop(
     getMulticastMac(logicalSwitch, destination) ??
     logicalSwitch.ports.find(({ ips, mac }) => mac !== null && ips.some(isDestination))?.mac;
   if (directMac !== undefined && directMac !== null) return { mac: directMac };
-  const routers = listConnectedRouterPorts(ports, logicalSwitch);
-  const routerWithDestination = routers.find((one) =>
+  const routerPorts = listConnectedRouterPorts(ports, logicalSwitch);
+  const routerWithDestination = routerPorts.find((one) =>
     [...listPortIps(one), ...listVirtualAddresses(network, one.owner)].some(isDestination),
   );
   const defaultGateway =
-    routers.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routers[0];
+    routerPorts.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routerPorts[0];
   // A workload does not use its default gateway for a destination in its own subnet.
   const isOnLink = logicalSwitch.subnets.some((subnet) => isInSubnet(subnet, source) && isDestination(subnet));
   const router = routerWithDestination ?? (isOnLink ? undefined : defaultGateway);

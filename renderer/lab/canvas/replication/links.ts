@@ -70,20 +70,20 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
     }
   }
   return [...streamGroups].flatMap(([key, { from, to, streams }]): ReplicationLink[] => {
-    const [worst] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
-    if (worst === undefined) return [];
-    const { state } = worst;
-    const [head, worstDetail] = getLabelLines(worst);
+    const [worstStream] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
+    if (worstStream === undefined) return [];
+    const { state } = worstStream;
+    const [head, worstDetail] = getLabelLines(worstStream);
     // Name the database if the label is not true for all of them.
     const appliesToAll =
       streams.length === databases.length &&
       streams.every((one) => getLabelLines(one).join() === [head, worstDetail].join());
     const detail = appliesToAll
       ? worstDetail
-      : [worst.database.short, worstDetail].filter((part) => part !== '').join(': ');
-    const description = [head, detail, worst.why].filter((part) => part !== '').join(', ');
-    const synchronous = state === 'up' && worst.sync.synchronous === true;
-    const isDegraded = state === 'up' && isPausedOrImpaired(worst);
+      : [worstStream.database.short, worstDetail].filter((part) => part !== '').join(': ');
+    const description = [head, detail, worstStream.why].filter((part) => part !== '').join(', ');
+    const synchronous = state === 'up' && worstStream.sync.synchronous === true;
+    const isDegraded = state === 'up' && isPausedOrImpaired(worstStream);
     return [
       {
         key,
@@ -103,7 +103,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
 
 /**
  * Resolves the node that a replica replicates from, or null if that is not clear. The source's address may be a virtual
- * IP, or that of a load balancer, which leads to the primary.
+ * IP address, which stands for the node that holds it, or that of a load balancer, which stands for the primary.
  */
 function findSourceNode(
   { node, from, connected }: ReplicaSync,
@@ -118,19 +118,23 @@ function findSourceNode(
     ({ entry, addresses }) => entry === true && addresses.some(({ address }) => addressParts.includes(address)),
   );
   const primaries = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
-  // While the cluster manager does not report where a virtual IP is, a standby that is connected to it is taken to
-  // replicate from the primary.
+  // While the failover manager does not report where a virtual IP address is, a standby that is connected to that
+  // address is taken to replicate from the primary.
   const leadsToPrimary = virtualIp === undefined ? isLoadBalancer : !virtualIp.isKnown && connected === true;
   const nodes = leadsToPrimary ? primaries.map((one) => one.node) : (virtualIp?.nodes ?? []);
   return nodes.length === 1 ? (nodes[0] ?? null) : null;
 }
 
-/** Returns whether a replica's stream works. If the replica is out of sync but still connected, it is `ignored`. */
+/**
+ * Returns whether a replica's stream works. A replica that is out of sync but still connected to its source gets the
+ * state `ignored`.
+ */
 function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<ReplicationStream, 'state' | 'why'> {
   const { kind, node, sync } = replica;
   if (kind === 'gone' || kind === 'stopped') return { state: 'down', why: words.ended(node) };
   const source = replicas.find((one) => one.node === sync?.node && one !== replica);
-  // In cascading replication, a link works whatever happens upstream of its source, so treat that source as a primary.
+  // In cascading replication, the source is itself a standby. The stream works whatever happens upstream of that
+  // source, so treat the source as a primary.
   const isCascading = sync?.cascades === true && source?.kind === 'standby';
   const status = getReplicationStatus(replica, {
     replicas: replicas.map((one) => (isCascading && one === source ? { ...one, leads: true } : one)),
@@ -162,6 +166,7 @@ function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [h
   if (replica.impaired !== undefined) return [head, words.impaired[replica.impaired.cause]];
   if (sync.paused === true) return [head, labWords.sync.replayPaused];
   const { lag, behind } = sync;
+  // PostgreSQL reports `lag`, in bytes. Other databases report `behind`, a number of rows.
   const lagAmount = lag === undefined ? behind : lag?.bytes;
   if (lagAmount === 0) return [head, words.noLag];
   // Omit the lag in seconds, which the side panel shows.

@@ -39,7 +39,10 @@
   const network = getNetwork();
   const words = networkWords.view;
   const layout = $derived(picture.layout);
-  /** The height in CSS pixels that the list of events at the recorder's cursor covers at the lower edge. */
+  /**
+   * The height, in CSS pixels, of the diagram's lower edge that the flight recorder's list of events covers while the
+   * past is shown.
+   */
   const below = $derived(lab.past.cursor === null ? 0 : 40);
   const framing = $derived({ layout, above, below });
   const flow = useSvelteFlow();
@@ -53,7 +56,9 @@
   let lastFocusedKey = $state<string | null>(null);
   const allFigures = $derived(listPlacedFigures(picture));
   const scale = $derived(getTextScale(camera.renderedRegion.zoom));
-  /** The diagram is a single tab stop. It is in the figure that was focused last, or else in the first box. */
+  /**
+   * The diagram is a single tab stop. This is the figure that holds it: the one focused last, or else the first box.
+   */
   const tabStopFigure = $derived(
     allFigures.find(({ key, ids }) => key === lastFocusedKey || ids.includes(lastFocusedKey ?? '')) ??
       allFigures.find(({ kind }) => kind !== 'line'),

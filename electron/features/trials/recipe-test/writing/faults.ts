@@ -28,7 +28,7 @@ export function quoteHeadline({ view }: Pick<TestedLab, 'view'>): string {
 /**
  * Prepares a healthy lab for a case of a recipe test, and returns a test client whose first write has reached all
  * replicas.
- * @throws LabError if that write fails or is not replicated, or of the deploy
+ * @throws LabError if the deploy fails, or if that write fails or is not replicated
  */
 export async function prepareLabWithWrite(
   { recipe, labFixture, note }: CaseContext,
@@ -39,12 +39,13 @@ export async function prepareLabWithWrite(
   const createFailure = (message: string) =>
     new LabError('command/failed', message, { detail: client.lastFailure.join('\n') });
   if ((await client.runUntilSuccess('prepare')) === null) throw createFailure('canary.prepare fails in a healthy lab.');
-  const n = await client.write();
-  if (n === null) throw createFailure(`No write works, although the verdict is ${quoteHeadline(client.lab)}.`);
-  const nodesMissingWrite = await client.findNodesMissingWrite(n);
+  const writeNumber = await client.write();
+  if (writeNumber === null)
+    throw createFailure(`No write works, although the verdict is ${quoteHeadline(client.lab)}.`);
+  const nodesMissingWrite = await client.findNodesMissingWrite(writeNumber);
   if (nodesMissingWrite.length > 0)
     throw createFailure(`${describeNodesMissingWrite(nodesMissingWrite)} in a healthy lab.`);
-  client.rows.add(n);
+  client.rows.add(writeNumber);
   return client;
 }
 
@@ -69,22 +70,22 @@ export async function tryNodeLoss(
   const unresponsiveBefore = listUnresponsiveServers(lab);
   context.note(what);
   await lab.act(action, nodes);
-  // An old leader can accept writes until it notices that it has lost its quorum, so early writes prove little
-  // (`mayStopLater`). That does not apply if the leader is among the lost nodes, because a new leader needs a quorum to
-  // be elected.
+  // An old leader can accept writes until it notices that it has lost its quorum, so early writes prove little. With
+  // `mayStopLater`, only late writes count. That is not needed if the leader is among the lost nodes, because a new
+  // leader needs a quorum to be elected.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
   const isConfirmedLater = isFirstStep && prediction.can;
   const mayStopLater = !needsNewLeader && !isConfirmedLater;
-  const watched = await watchWrites(client, mayStopLater);
-  const lost = await reportFault(
+  const observedWrites = await watchWrites(client, mayStopLater);
+  const lostCount = await reportFault(
     context,
     client,
     { what, prediction, headlineLines: [headlineLine], unresponsiveBefore },
-    watched,
+    observedWrites,
   );
-  const hasSurvived = watched.writes !== 'stop' && lost === 0;
+  const hasSurvived = observedWrites.writes !== 'stop' && lostCount === 0;
   context.onJudgedMoment({ is: 'before kill', view, nodes, hasSurvived });
-  context.onJudgedMoment({ is: 'after kill', view: watched.view, writes: watched.writes });
+  context.onJudgedMoment({ is: 'after kill', view: observedWrites.view, writes: observedWrites.writes });
   return hasSurvived;
 }
 
@@ -96,8 +97,13 @@ export async function tryWritesInState(context: CaseContext, client: CanaryClien
   context.note(what);
   // If the headline says that writes fail, a few successful writes are not enough to refute it.
   const mayStopLater = !canWrite(client.lab.view, []).can;
-  const watched = await watchWrites(client, mayStopLater);
-  await reportFault(context, client, { what, prediction: null, headlineLines: [], unresponsiveBefore: [] }, watched);
+  const observedWrites = await watchWrites(client, mayStopLater);
+  await reportFault(
+    context,
+    client,
+    { what, prediction: null, headlineLines: [], unresponsiveBefore: [] },
+    observedWrites,
+  );
 }
 
 interface InjectedFault extends Pick<FaultEvidence, 'prediction'> {
@@ -109,9 +115,14 @@ interface InjectedFault extends Pick<FaultEvidence, 'prediction'> {
 }
 
 /** Judges a fault, and reports the checks. @returns how many earlier writes are known to be lost */
-async function reportFault(context: CaseContext, client: CanaryClient, fault: InjectedFault, watched: ObservedWrites) {
+async function reportFault(
+  context: CaseContext,
+  client: CanaryClient,
+  fault: InjectedFault,
+  observedWrites: ObservedWrites,
+) {
   const { what, prediction, headlineLines, unresponsiveBefore } = fault;
-  const { writes, pause, last: lastWrite, view } = watched;
+  const { writes, pause, last: lastWrite, view } = observedWrites;
   const writability = canWrite(view, []);
   const rowsField =
     writes === 'stop' || lastWrite === null
@@ -122,7 +133,7 @@ async function reportFault(context: CaseContext, client: CanaryClient, fault: In
   context.report({
     what,
     ...outcome,
-    details: [...headlineLines, `Afterwards it was ${quoteHeadline(watched)}.`, ...failureOutput],
+    details: [...headlineLines, `Afterwards it was ${quoteHeadline(observedWrites)}.`, ...failureOutput],
   });
   for (const check of await checkFailingStatusScripts(context.recipe, client.lab, unresponsiveBefore))
     context.report(check);
@@ -141,22 +152,23 @@ async function inspectRowsAfterFault(
 ): Promise<RowsAfterFault> {
   const { lab } = client;
   const laggingNodes = writability.can ? await client.findNodesMissingWrite(lastWrite) : [];
-  const running = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
-  const nodesWithWrite = await client.findNodesWithWrite(lastWrite, running);
+  const runningNodes = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
+  const nodesWithWrite = await client.findNodesWithWrite(lastWrite, runningNodes);
   if (nodesWithWrite.length === 0) return { isStored: false, nodesMissingWrite: [], lost: null };
   if (!writability.can && writability.cause === 'split') {
     const { leaders } = getTally(client.roles.database);
     return { isStored: true, nodesMissingWrite: leaders.filter((node) => !nodesWithWrite.includes(node)), lost: null };
   }
-  const lost = await client.countLostRows();
+  const lostCount = await client.countLostRows();
   if (writability.can) client.rows.add(lastWrite);
-  return { isStored: true, nodesMissingWrite: laggingNodes, lost };
+  return { isStored: true, nodesMissingWrite: laggingNodes, lost: lostCount };
 }
 
 /**
- * Runs a schedule of faults, ends them, and waits until the lab is healthy. A lab that stays broken is destroyed. That
- * is only a warning, since no headline promises that nodes recover by themselves.
- * @param schedule returns false to leave the lab as it is
+ * Runs a schedule of faults, ends them, and waits until the lab is healthy. A lab that stays broken or has lost writes
+ * is destroyed. It is reported as a warning and not as a failure, since no headline promises that nodes recover by
+ * themselves.
+ * @param schedule injects the faults, and returns false to skip the recovery
  */
 export async function runFaultsAndRecover(
   { labFixture, report, note }: CaseContext,
@@ -181,9 +193,9 @@ export async function runFaultsAndRecover(
       return problem === null;
     },
     check: async () => {
-      const lost = await client.countLostRows();
-      if (lost === null) warn('no node can list the writes', client.lastFailure);
-      else if (lost > 0) warn(describeLostWriteCount(lost));
+      const lostCount = await client.countLostRows();
+      if (lostCount === null) warn('no node can list the writes', client.lastFailure);
+      else if (lostCount > 0) warn(describeLostWriteCount(lostCount));
     },
   });
   if (mustDiscardLab) await labFixture.discard();
