@@ -41,7 +41,10 @@
   let { shell }: Props = $props();
   setShell(untrack(() => shell));
 
-  /** The content of the options dialog: a recipe, the prefilled request, and an optional introduction. */
+  /**
+   * The content of the options dialog: a recipe, the prefilled request (`asked`), and an optional introduction
+   * (`lead`).
+   */
   interface OptionsDialogContent {
     readonly recipe: RecipeCard;
     readonly asked: Partial<LabRequest>;
@@ -170,9 +173,9 @@
   }
 
   /**
-   * Handles the global shortcuts: the command palette, the next region, the manual, and (in the last branch) the list
-   * of keys. In a terminal, only the palette's shortcut works. The list of keys has a plain character as its shortcut,
-   * so it is ignored where the user types text.
+   * Handles the global shortcuts: opening the command palette, moving the focus to the next region, opening the manual,
+   * and (in the last branch) opening the list of keys. In a terminal, only the palette's shortcut works. The shortcut
+   * of the list of keys is a plain character, so it is ignored where the user types text.
    */
   function onkeydown(event: KeyboardEvent): void {
     const shortcut = findShortcut('page', event);

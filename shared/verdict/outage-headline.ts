@@ -26,15 +26,15 @@ export function buildOutageHeadline(
   obstacles: readonly WriteObstacle[],
   unformed: readonly DatabaseView[],
 ): HeadlineWording {
-  const relevant = obstacles.filter(({ database }) =>
-    // An obstacle without a database is about the whole lab. During a run, it only counts once some database has
-    // formed.
+  const relevantObstacles = obstacles.filter(({ database }) =>
+    // An obstacle without a database is about the whole lab. While the lab is forming, such an obstacle only counts
+    // once some database has formed.
     database === undefined
       ? lab.state !== 'forming' || unformed.length < cells.length
       : !unformed.some(({ id }) => id === database),
   );
   const obstaclesWithCause = (...causes: readonly ObstacleCause[]) =>
-    relevant.filter(({ cause }) => causes.includes(cause));
+    relevantObstacles.filter(({ cause }) => causes.includes(cause));
   const cellsWithCause = (...causes: readonly ObstacleCause[]) =>
     cells.filter(({ id }) => obstaclesWithCause(...causes).some(({ database }) => database === id));
 
@@ -54,10 +54,10 @@ export function buildOutageHeadline(
   }
   if (cells.length === 0 || obstaclesWithCause('unknown').length > 0)
     return { ...describeUnknown(lab, cellsWithCause('unknown')), ground: 'none' };
-  const electing = cellsWithCause('electing');
-  if (electing.length > 0) {
-    const term = electing.length === 1 ? (electing[0]?.quorum.term ?? null) : null;
-    const detail = `${formatNames(electing)}${term === null ? '' : `, term ${term}`}`;
+  const electingCells = cellsWithCause('electing');
+  if (electingCells.length > 0) {
+    const term = electingCells.length === 1 ? (electingCells[0]?.quorum.term ?? null) : null;
+    const detail = `${formatNames(electingCells)}${term === null ? '' : `, term ${term}`}`;
     return { text: 'Electing a leader', detail, mark: 'warn', ground: 'none' };
   }
   // `parts` are further components that writes depend on, e.g. northd. `initial` marks one that has never worked.
@@ -69,7 +69,12 @@ export function buildOutageHeadline(
       mark: 'run',
       ground: 'none',
     };
-  return { text: 'Changes do not take effect', detail: joinReasons(relevant), mark: 'danger', ground: 'danger' };
+  return {
+    text: 'Changes do not take effect',
+    detail: joinReasons(relevantObstacles),
+    mark: 'danger',
+    ground: 'danger',
+  };
 }
 
 /** The causes that make writes fail although the database has its leader. */
@@ -93,16 +98,16 @@ const listCellDatabases = (lab: VerdictInput, cells: readonly StripCell[]) =>
   lab.databases.filter(({ id }) => cells.some((cell) => cell.id === id));
 
 /** Returns the headline for databases that have lost their quorum, or null if there are none. */
-function describeNoQuorum(lab: VerdictInput, lost: readonly StripCell[]): HeadlineLines | null {
-  const [first] = lost;
+function describeNoQuorum(lab: VerdictInput, lostCells: readonly StripCell[]): HeadlineLines | null {
+  const [first] = lostCells;
   if (first === undefined) return null;
-  const waitReasons = listCellDatabases(lab, lost).map(findQuorumWaitReason);
+  const waitReasons = listCellDatabases(lab, lostCells).map(findQuorumWaitReason);
   const [reason] = waitReasons;
   // All of these databases are only waiting for something, e.g. the upgrade of a node.
   if (typeof reason === 'string' && !waitReasons.includes(null))
     return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
   const { answering, voters, needed } = first.quorum;
-  const isCut = listCellDatabases(lab, lost).some(({ replicas }) =>
+  const isCut = listCellDatabases(lab, lostCells).some(({ replicas }) =>
     replicas.some(({ cutFrom }) => cutFrom !== undefined),
   );
   const verbPhrase =
@@ -110,7 +115,7 @@ function describeNoQuorum(lab: VerdictInput, lost: readonly StripCell[]): Headli
       ? `${plural(answering, 'is', 'are')} in a group`
       : plural(answering, 'responds', 'respond');
   return {
-    text: `${formatNames(lost)} ${plural(lost.length, 'has', 'have')} no quorum`,
+    text: `${formatNames(lostCells)} ${plural(lostCells.length, 'has', 'have')} no quorum`,
     detail:
       (isCut ? describeLinkFault(lab, 'link/cut') : '') ||
       describeImpairedServers([first]) ||
@@ -140,18 +145,22 @@ function describeUnknown(lab: VerdictInput, unknown: readonly StripCell[]): Omit
     };
   }
   if (unknown.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
-  const unresponsive = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
-  if (unresponsive.length === 0) {
+  const unresponsiveCells = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
+  if (unresponsiveCells.length === 0) {
     // All servers have responded, so only a component such as northd is still being polled.
     const parts = lab.databases.flatMap((database) => database.parts ?? []).filter(({ asking }) => asking === true);
     return { text: 'Checking…', detail: `Waiting for ${formatList(parts.map(({ name }) => name))}`, mark: 'run' };
   }
-  const names = formatNames(unresponsive);
-  if (unresponsive.some(({ quorum }) => quorum.asking))
+  const names = formatNames(unresponsiveCells);
+  if (unresponsiveCells.some(({ quorum }) => quorum.asking))
     return { text: 'Checking…', detail: `Waiting for ${names}`, mark: 'run' };
-  if (unresponsive.some(({ quorum }) => quorum.answering > 0))
+  if (unresponsiveCells.some(({ quorum }) => quorum.answering > 0))
     return { text: 'Unknown', detail: `Some servers of ${names} do not report their state`, mark: 'todo' };
-  if (listCellDatabases(lab, unresponsive).some(({ replicas }) => replicas.some(({ refusesStatus }) => refusesStatus)))
+  if (
+    listCellDatabases(lab, unresponsiveCells).some(({ replicas }) =>
+      replicas.some(({ refusesStatus }) => refusesStatus),
+    )
+  )
     return { text: 'Unknown', detail: `The servers of ${names} refuse to report their state`, mark: 'todo' };
   return { text: 'No response', detail: names, mark: 'todo' };
 }

@@ -33,8 +33,8 @@ export interface RecipeTestOptions extends ApprovalOptions {
 }
 
 /**
- * Caps on the number of labs in parallel: `usual` for the default of one per core, `most` for `--jobs`. The labs mostly
- * wait, so one core each is enough.
+ * Caps on the number of labs in parallel. By default, one lab runs per core, but at most `usual`. `most` is the highest
+ * value of `--jobs`. The labs mostly wait, so one core each is enough.
  */
 const jobLimits = { usual: 4, most: 16 } as const;
 
@@ -103,9 +103,9 @@ function findBuiltInTarget({ recipes }: CliContext, target: string, selection: C
   // Only built-in recipes define their troubles in code.
   const troubles = recipe?.troubles;
   if (recipe === undefined || troubles === undefined) return null;
-  const tested = toRecipeUnderTest(recipe.info, troubles);
-  const plan = planBuiltInTest(tested, recipe, troubles.troubles, selection);
-  return { recipeUnderTest: tested, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
+  const testedRecipe = toRecipeUnderTest(recipe.info, troubles);
+  const plan = planBuiltInTest(testedRecipe, recipe, troubles.troubles, selection);
+  return { recipeUnderTest: testedRecipe, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
 }
 
 /** Reads a recipe folder, and plans its test. Approval is deferred, since `--list` needs none. */

@@ -28,8 +28,8 @@ export interface Recipe {
   /** The description that the Home screen, the command line and lab files show. */
   readonly info: RecipeInfo;
   /**
-   * If the recipe is a folder: the hash of its files. Its image is only built when a lab needs it, and a lab keeps that
-   * image.
+   * Only for a recipe folder: the hash of its files. The image of a version is only built when a lab needs it, and that
+   * lab keeps using the image.
    */
   readonly version?: string;
   /** The name of the node image. For a built-in recipe, this is a folder in `resources/images/`. */
@@ -37,8 +37,8 @@ export interface Recipe {
   /** Folders of the images of nodes that are not members, e.g. a load balancer. */
   readonly otherImages?: readonly string[];
   /**
-   * Present if the containers of nodes can be replaced by those of the product's next version. Their data must be in
-   * volumes (`NodeKind.data`).
+   * Present if the containers of nodes can be replaced by those of the product's next version. The nodes' data must be
+   * in volumes (`NodeKind.data`).
    */
   readonly upgrade?: {
     /** Folder of the next version's image. */
@@ -83,8 +83,8 @@ export interface Recipe {
   /** The logs that its nodes can have, the most important first. */
   readonly logs?: readonly LogFile[];
   /**
-   * Returns the ports that packet captures can name and decode. Sequence diagrams begin with the first one that has
-   * messages.
+   * Returns the ports that packet captures can name and decode. A sequence diagram initially shows the first of these
+   * ports on which messages were captured.
    */
   ports?(request: LabRequest): readonly KnownPort[];
   /** Matches the names of the product's programs. Walkthroughs use it to tell commands from prose. */
@@ -94,8 +94,9 @@ export interface Recipe {
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
   listDocuments?(lab: Pick<LabContext, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**
-   * Returns a command that waits in a node until the commands of a killed backend have exited, and prints those that
-   * are running. It fails if they take too long. Needed if such commands could disturb the next plan.
+   * Returns a command that waits in a node until all commands that a killed backend left there have exited. It prints
+   * the commands that are still running, and fails if they take too long. Needed if such leftover commands could
+   * disturb the next plan.
    */
   waitUntilIdle?(node: string): NodeCommand;
   /**
@@ -144,23 +145,23 @@ export interface RecipeAction {
    */
   hasNothingToDo?(request: ActionRequest): boolean;
   /**
-   * The id of a database that the action needs. Menus leave the action out while that has no quorum or no active
-   * replica, because its commands would fail or hang.
+   * The id of a database that the action needs. Menus leave the action out while that database has no quorum or no
+   * active replica, because the action's commands would fail or hang.
    */
   readonly needs?: string;
   /**
-   * Set if the action changes nothing, so it may query nodes on both sides of a cut link. Other plans that would do so
-   * are refused.
+   * Set if the action changes nothing, so it may query nodes on both sides of a cut link. Any other plan that would run
+   * commands on both sides is refused.
    */
   readonly onlyReads?: true;
   /**
-   * Returns what the user has to know before the action runs in this lab, in whole sentences, or null. `info.warns`
-   * announces that an action has this.
+   * Returns what the user has to know before the action runs in this lab, in whole sentences, or null. An action with
+   * this method also sets `info.warns`.
    */
   caution?(request: ActionRequest): string | null;
   /**
    * Lists the nodes that the action deletes at its end. If the action is interrupted after its checks, `quorate finish`
-   * plans it again, and passes this list as `ActionRequest.gaveUp`.
+   * plans it again. The new plan gets the list of the first attempt as `ActionRequest.gaveUp`.
    */
   listDeletedNodes?(request: ActionRequest): readonly string[];
 }
@@ -205,6 +206,7 @@ export interface CanarySpec {
    * writes need many round trips. Default 1.
    */
   readonly linkWeight?: number;
+  /** The user traffic, e.g. through OVN gateways, that drills measure in addition to the database writes. */
   readonly workloads?: DrillWorkloads;
   /**
    * Names the route by which clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only
@@ -221,13 +223,13 @@ export interface CanarySpec {
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
    * The commands that an administrator types when the broken node is back and still acts as the primary.
-   * @param typed the commands of `promote` that were run, which show the databases that were promoted. In any other
-   *   database, the broken node still has the only active replica
+   * @param typed the commands returned by `promote` that were run. They show which databases were promoted. In a
+   *   database that was not promoted, the broken node still has the only active replica
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
   /**
-   * Returns the observed values of the recipe's settings that can change after the deploy. Reports of experiments name
-   * them.
+   * Returns the current values of those settings that can change after the deploy, as observed in the database. The
+   * report of an experiment lists them.
    */
   getObservedSettings?(database: DatabaseView): LabRequest['settings'];
   /** What experiments need if the product has no automatic failover. */
@@ -238,22 +240,28 @@ export interface CanarySpec {
 export interface ManualFailover {
   /** Id of the action that promotes its node. */
   readonly promoteActionId: string;
-  /** Returns the action that makes a node follow `survivor`. @param leads whether the node accepts writes, too */
+  /**
+   * Returns the action that makes `node` follow `survivor`.
+   * @param leads whether `node` currently accepts writes, as `survivor` does
+   */
   chooseFollowAction(
     node: string,
     survivor: string,
     leads: boolean,
   ): { readonly action: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
   /**
-   * Ids of the actions that overwrite replicas without having a `force` setting. Such an action can only lose data that
-   * some replicas have and others do not.
+   * Ids of the actions that overwrite replicas, but have no `force` setting. Data that all replicas have is safe from
+   * such an action; data that only some have can be lost.
    */
   readonly replaceCopies: readonly string[];
-  /** Computes a digest of a replica's data. Missing if replicas cannot be compared without the rows of test clients. */
+  /**
+   * Computes a digest of a replica's data that leaves out the rows of test clients. Missing if the product cannot
+   * compute such a digest.
+   */
   readonly digest?: ReplicaDigester;
   /**
-   * Returns the commands that make an old primary read-only (`hold`), and those that undo this (`release`).
-   * `chooseFollowAction` and `rejoin` still work on a held node.
+   * Returns the commands that make an old primary read-only (`hold`), and those that undo this (`release`). The action
+   * from `chooseFollowAction` and the commands of `CanarySpec.rejoin` still work on such a read-only node.
    */
   readonly holdWrites?: (node: string) => {
     readonly hold: readonly NodeCommand[];

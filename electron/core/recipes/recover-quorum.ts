@@ -19,8 +19,8 @@ import { nodeAction, type RecipeAction } from './recipe.ts';
 /** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
 export interface QuorumRecovery {
   /**
-   * Ids of the databases whose replicas can be compared by their files, even on stopped nodes. The method `copies`
-   * returns the object that compares them.
+   * Ids of the databases whose replicas can be compared by their files, even on stopped nodes. `createComparer` returns
+   * the object that compares them.
    */
   readonly comparedByFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
@@ -73,7 +73,8 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
       refuseOtherPrimary(requireView(request), request.node);
       const steps = recovery.steps(request, lost);
       return [
-        // An interrupted recovery has already passed the checks, and the survivor's new log can no longer be compared.
+        // An interrupted recovery has already passed the checks, and may have rewritten the survivor's log, which can
+        // then no longer be compared.
         ...(isResumed ? [] : [...steps.filter(isCheckStep), ...compareSteps(recovery, request, lostWithContainer)]),
         ...turnOffSteps(request, lostWithContainer),
         ...steps.filter((step) => !isCheckStep(step)),
@@ -83,7 +84,10 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
     },
   });
 
-/** Lists the members that the recovery gives up: all other nodes that vote or have a replica. */
+/**
+ * Lists the members that the recovery gives up: all other nodes that vote or have a replica. A resumed recovery reuses
+ * the list of its first attempt (`gaveUp`).
+ */
 function listLostMembers(request: NodeActionRequest): readonly string[] {
   if (request.gaveUp !== undefined) return request.gaveUp;
   const listReplicaNodes = ({ replicas }: DatabaseView) =>
@@ -99,17 +103,18 @@ function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, node
   const { node: survivor } = request;
   const listChanges = (database: DatabaseView, node: string): readonly GuardedChange[] => {
     if (recovery.disposableDatabases.includes(database.id)) return [];
-    // A replica that cannot be compared with the survivor's counts as simply erased.
+    // For `replace`, the guard compares the node's replica with the survivor's. A replica that cannot be compared
+    // counts as simply erased.
     const canCompare = hasVotes(database) || recovery.comparedByFiles.includes(database.id);
     return canCompare ? [{ does: 'replace', database, source: node, survivor }] : [{ does: 'erase', database, node }];
   };
-  const guarded = {
+  const guardRequest = {
     changes: requireView(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
     comparer: recovery.createComparer(request),
     consent: getActionConsent(recoverQuorumId, request),
     advice: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
   };
-  return guardSteps('compare', guarded, `Check that ${survivor} has every write`);
+  return guardSteps('compare', guardRequest, `Check that ${survivor} has every write`);
 }
 
 const turnOffSteps = ({ found }: NodeActionRequest, lost: readonly string[]): readonly Step[] =>
@@ -122,6 +127,7 @@ const turnOffSteps = ({ found }: NodeActionRequest, lost: readonly string[]): re
       timeout: 60_000,
       node,
       action: 'kill',
+      // The addresses only serve the displayed commands, and a kill needs none.
       addresses: [],
     }));
 
@@ -201,6 +207,7 @@ function waitUntilAloneStep(node: string, lost: readonly string[]): Step {
     node,
     timeout: 120_000,
     unmet: ({ databases }) => databases.map(checkDatabase).find((missing) => missing !== null) ?? null,
+    // No shell commands stand for this wait in an exported script.
     script: [],
   };
 }

@@ -74,9 +74,10 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
 /**
  * Creates a node without starting it: first its volumes (filled from the snapshot, if any), then its container, then
  * its other networks. On failure, the container and the newly created volumes are removed.
- * Programs in a node must find their interfaces by subnet, because the names differ. Podman names interfaces in the
- * given order. Docker names them at each start: external networks before internal ones, then by name (libnetwork
- * sandbox.go `epHeap.Less`).
+ *
+ * Programs in a node must find their interfaces by subnet, because the engines name interfaces differently. Podman
+ * names them in the given order. Docker names them at each start: external networks before internal ones, then by name
+ * (libnetwork sandbox.go `epHeap.Less`).
  * @throws LabError 'engine/conflict' | 'image/unavailable'
  */
 export async function createNode(
@@ -85,11 +86,11 @@ export async function createNode(
   spec: NodeSpec,
   signal: AbortSignal,
 ): Promise<string> {
-  const { made: createdVolumes, labels } = await createNodeVolumes(api, spec);
+  const { made: createdVolumes, labels: inheritedLabels } = await createNodeVolumes(api, spec);
   let id: string | undefined;
   try {
     if (spec.snapshot !== undefined) await fillVolumes(api, spec, signal);
-    const body = buildContainerBody({ ...spec, labels: { ...spec.labels, ...labels } }, kind);
+    const body = buildContainerBody({ ...spec, labels: { ...spec.labels, ...inheritedLabels } }, kind);
     ({ id } = await api.withClient({ purpose: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
       docker.createContainer({ ...body, name: spec.name }),
     ));
@@ -99,13 +100,14 @@ export async function createNode(
     return id;
   } catch (error) {
     if (id !== undefined) await removeNode(api, id, { keepVolumes: true });
-    // This fails if a cancelled call created the node anyway. The volumes are then removed together with the node.
+    // Removing the volumes fails if a cancelled request has created the container anyway. They are then removed later,
+    // together with that container.
     await removeVolumes(api, createdVolumes).catch(() => undefined);
     throw error;
   }
 }
 
-/** Starts a node's container. Succeeds if it is already running. */
+/** Starts a node's container. Succeeds if it is already running, which the engine reports with the status 304. */
 export async function startDockerNode(api: DockerApi, id: string): Promise<void> {
   await retryWhileAmbiguous(() =>
     api.withClient({ purpose: 'start the node', acceptedStatuses: [304] }, (docker) => docker.getContainer(id).start()),
@@ -197,6 +199,7 @@ async function removeContainer(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
       api.withClient({ purpose: 'remove the node', acceptedStatuses: [404], timeout: 60_000 }, (docker) =>
+        // `v` also removes the container's anonymous volumes.
         docker.getContainer(id).remove({ force: true, v: true }),
       ),
     );

@@ -24,11 +24,13 @@ const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
 
 /**
  * Implements snapshots on Incus. Incus's own snapshots are not used, because they are removed with the node. A snapshot
- * consists of copies and of records, which are Incus profiles that hold metadata:
+ * consists of copies and of records, which are Incus profiles that hold metadata (`facts`):
  * - One record of kind `snapshot`, with Quorate's description of the snapshot as its `text`.
  * - For each node, a record of kind `saved`, a copy of the instance that never runs, and a copy of each volume. The
- *   copies stay on the node's host.
+ *   copies stay on the node's host. The record's `of` is the id of the original node. The copied instance has the
+ *   record as its profile, so the record's `isUsed` shows that this copy exists.
  * - While the snapshot is being taken or restored, a record of kind `note`, whose `work` names that operation.
+ *
  * The records reuse the names that Docker's snapshots give their volumes.
  */
 export class ClusterSnapshots {
@@ -70,9 +72,10 @@ export class ClusterSnapshots {
     const savedName = getSavedVolumeName(node.name, snapshot);
     const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.node]: nodeName };
     await createRecord(this.api, { name: savedName, kind: 'saved', facts: { host, image, of: id }, labels });
-    // The copy gets neither the node's networks nor its volumes.
-    const disks = isMachineId(id) ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
-    const disabledDevices = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [
+    // The copy gets neither the node's networks nor its volumes: a device of the type `none` disables the inherited
+    // device with that name.
+    const volumeDeviceNames = isMachineId(id) ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
+    const disabledDevices = [...Object.keys(readAddresses(node.labels)), ...volumeDeviceNames].map((device) => [
       device,
       { type: 'none' },
     ]);
@@ -109,14 +112,14 @@ export class ClusterSnapshots {
     );
     return Promise.all(
       [...snapshotIds.values()].map(async (id): Promise<FoundSnapshot> => {
-        const parts = snapshotRecords.filter((record) => belongsToSnapshot(record, id));
-        const saved = parts.filter(({ kind, isUsed }) => kind === 'saved' && isUsed);
-        const operation = parts.find(({ kind }) => kind === 'note')?.facts['work'];
+        const records = snapshotRecords.filter((record) => belongsToSnapshot(record, id));
+        const savedNodeRecords = records.filter(({ kind, isUsed }) => kind === 'saved' && isUsed);
+        const operation = records.find(({ kind }) => kind === 'note')?.facts['work'];
         return {
           ...id,
-          record: parts.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null,
+          record: records.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null,
           saved: await Promise.all(
-            saved.map(async (record) => ({
+            savedNodeRecords.map(async (record) => ({
               node: record.labels[labelKeys.node] ?? '',
               bytes: await this.#measureBytes(record),
             })),
@@ -129,13 +132,13 @@ export class ClusterSnapshots {
 
   /** Removes a snapshot. Its own record goes last, so that an interrupted removal can be repeated. */
   async remove(snapshot: SnapshotId): Promise<void> {
-    const parts = (await listRecords(this.api)).filter((record) => belongsToSnapshot(record, snapshot));
-    for (const record of parts.filter(({ kind }) => kind === 'saved')) await this.#removeSaved(record);
+    const records = (await listRecords(this.api)).filter((record) => belongsToSnapshot(record, snapshot));
+    for (const record of records.filter(({ kind }) => kind === 'saved')) await this.#removeSaved(record);
     const volumes = (await this.volumes.list()).filter(
       ({ labels }) => labels[labelKeys.snapshotOf] === snapshot.lab && labels[labelKeys.snapshot] === snapshot.name,
     );
     for (const { name } of volumes) await this.volumes.remove(name);
-    for (const { name } of parts.filter(({ kind }) => kind !== 'saved')) await removeRecord(this.api, name);
+    for (const { name } of records.filter(({ kind }) => kind !== 'saved')) await removeRecord(this.api, name);
   }
 
   /** Marks a lab as being saved or restored or, if `operation` is null, removes the mark. */

@@ -11,10 +11,10 @@ const notStoredMessage = 'This capture was not stored in Results.';
 
 /**
  * The app's packet captures, at most one for each lab. A capture continues when its window is closed, until it reaches
- * a limit.
- * Each capture is held in memory by a `CaptureStore`. When it ends, it is also stored on disk in Results, the app's
- * list of finished tests and captures. It stays in memory until it is dismissed, replaced, or among the oldest.
- * Listeners get a lab's capture state, with updates throttled.
+ * a limit. Each capture is held in memory by a `CaptureStore`. When it ends, it is also stored on disk in Results, the
+ * app's list of finished tests and captures. It stays in memory until it is dismissed, replaced by the lab's next
+ * capture, or dropped because there are more than `maxCaptures`. Listeners get a lab's capture state, with updates
+ * throttled.
  */
 export class Captures {
   readonly #byLab = new Map<string, CaptureStore>();
@@ -39,8 +39,8 @@ export class Captures {
   ) {}
 
   /**
-   * Starts a capture. It replaces the lab's previous one as soon as it is listening.
-   * @throws LabError 'lab/busy', and as `openCapture`
+   * Starts a capture. As soon as the new capture is listening, it replaces the lab's previous one.
+   * @throws LabError 'lab/busy', and the errors of `openCapture`
    */
   async start(lab: string, requested: CaptureRequest, signal: AbortSignal): Promise<void> {
     if (this.#starting.has(lab)) throw new LabError('lab/busy', `A capture of ${lab} is already being started.`);
@@ -68,10 +68,10 @@ export class Captures {
       const previous = this.#byLab.get(lab);
       // Delete first, so that the new entry goes to the end of the map, which stays ordered by age.
       this.#byLab.delete(lab);
-      const captured = new CaptureStore(capture, { request, notes }, onChange);
-      this.#byLab.set(lab, captured);
-      const storeOutcome = this.#storeWhenEnded(lab, captured, onNote);
-      this.#storeOutcomes.set(captured, storeOutcome);
+      const captureStore = new CaptureStore(capture, { request, notes }, onChange);
+      this.#byLab.set(lab, captureStore);
+      const storeOutcome = this.#storeWhenEnded(lab, captureStore, onNote);
+      this.#storeOutcomes.set(captureStore, storeOutcome);
       this.#pendingStores = Promise.all([this.#pendingStores, storeOutcome]).then(() => undefined);
       this.#forgetOld();
       const storeFailure = await this.#stopAndAwaitStore(previous);
@@ -83,14 +83,18 @@ export class Captures {
   }
 
   /** Waits for a capture to end, and stores it if it has packets. Returns the error message, or null. */
-  async #storeWhenEnded(lab: string, captured: CaptureStore, onNote: (text: string) => void): Promise<string | null> {
-    await captured.ended;
+  async #storeWhenEnded(
+    lab: string,
+    captureStore: CaptureStore,
+    onNote: (text: string) => void,
+  ): Promise<string | null> {
+    await captureStore.ended;
     try {
-      if (captured.view.packets > 0) await this.storeResult(lab, captured);
+      if (captureStore.view.packets > 0) await this.storeResult(lab, captureStore);
       return null;
     } catch (thrown) {
       const { message } = toWireError(thrown);
-      this.#unstored.add(captured);
+      this.#unstored.add(captureStore);
       onNote(`${notStoredMessage} ${message}`);
       return message;
     }
@@ -100,10 +104,10 @@ export class Captures {
    * Stops a capture, and waits until it is stored.
    * @returns the error message if storing fails during this call. Null if it succeeds, or had failed before
    */
-  async #stopAndAwaitStore(captured: CaptureStore | undefined): Promise<string | null> {
-    if (captured === undefined || this.#unstored.has(captured)) return null;
-    await captured.stop();
-    return (await this.#storeOutcomes.get(captured)) ?? null;
+  async #stopAndAwaitStore(captureStore: CaptureStore | undefined): Promise<string | null> {
+    if (captureStore === undefined || this.#unstored.has(captureStore)) return null;
+    await captureStore.stop();
+    return (await this.#storeOutcomes.get(captureStore)) ?? null;
   }
 
   /** Drops the oldest finished captures while there are more than `maxCaptures`. */
@@ -117,10 +121,10 @@ export class Captures {
 
   /** Returns the capture with this id. @throws LabError 'input/unknown' if it was replaced or discarded */
   require(id: string): CaptureStore {
-    const captured = [...this.#byLab.values()].find((one) => one.id === id);
-    if (captured === undefined)
+    const captureStore = [...this.#byLab.values()].find((one) => one.id === id);
+    if (captureStore === undefined)
       throw new LabError('input/unknown', 'This capture was replaced or closed.', { field: 'id' });
-    return captured;
+    return captureStore;
   }
 
   /** Stops a lab's capture, whose packets stay available. Does nothing if none is running. */
@@ -131,14 +135,15 @@ export class Captures {
 
   /**
    * Stops and discards a lab's capture at the user's request.
-   * @throws LabError if it could not be stored. It then stays until it is dismissed again, so that the user can save it
+   * @throws LabError if the capture could not be stored in Results. It then stays in memory until it is dismissed
+   *   again, so that the user can still save its packets
    */
   async dismiss(lab: string): Promise<void> {
-    const captured = this.#byLab.get(lab);
-    const storeFailure = await this.#stopAndAwaitStore(captured);
+    const captureStore = this.#byLab.get(lab);
+    const storeFailure = await this.#stopAndAwaitStore(captureStore);
     if (storeFailure === null) {
       // A new capture may have replaced this one during the wait, and must not be discarded.
-      const isStillCurrent = this.#byLab.get(lab) === captured;
+      const isStillCurrent = this.#byLab.get(lab) === captureStore;
       return isStillCurrent ? this.discard(lab) : undefined;
     }
     this.#notifyListeners(lab);

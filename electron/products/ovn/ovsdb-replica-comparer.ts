@@ -38,6 +38,7 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
     const isSurvivorBackupOfSource = survivorReplica?.leads === false && reachableActiveNodes.join() === source;
     if (!isSurvivorBackupOfSource) return describeDivergentWrites(operator, database, source, survivor);
     return describeUnreplicatedWrites(operator, database, source, survivor, {
+      // Only wait for missing rows if the backup is replicating, since they cannot arrive otherwise.
       timeout: listReplicatingBackups(database).includes(survivorReplica) ? backupCatchUp.limit : 0,
     });
   },
@@ -45,7 +46,7 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
 
 /**
  * How long to wait for rows that are still being replicated to a backup, in milliseconds. `limit` is the usual timeout.
- * `held` applies after the backup's source has closed all client connections.
+ * `held` is the shorter one for a switchover, in which the active server has already closed all client connections.
  */
 export const backupCatchUp = { limit: 5000, held: 500 } as const;
 
@@ -99,7 +100,7 @@ export async function readOvsdbRows(
 /**
  * Describes the writes of an active server that its backup lacks, as a sentence without a full stop, or returns null if
  * there are none. Rows that clients change during the comparison do not count, because they are still being replicated.
- * @param timeoutMs how long to wait for the backup to receive the missing rows
+ * @param timeout how many milliseconds to wait for the backup to receive the missing rows
  * @param socket the socket of the active server, if that is not the default one
  * @throws LabError 'command/*' | 'source/unreadable'
  */
@@ -110,8 +111,8 @@ export async function describeUnreplicatedWrites(
   backup: string,
   { timeout = 0, socket }: { readonly timeout?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
-  // The active server is read before and after the backup. A row is pending if the two readings agree, and the backup
-  // differs.
+  // The active server is read twice: before the backup is read, and after. A row is pending if it is the same in both
+  // readings, but differs on the backup.
   const activeRowsBefore = await readOvsdbRows(operator, active, database, socket);
   const backupRows = await readOvsdbRows(operator, backup, database);
   const differingRows = Object.values(diffOvsdbRows(activeRowsBefore, backupRows)).flat();
@@ -123,8 +124,9 @@ export async function describeUnreplicatedWrites(
     ([uuid]) => !differsFromActive(activeRowsBefore, uuid) && differsFromActive(backupRows, uuid),
   );
   const deadline = Date.now() + timeout;
-  // Wait for the pending rows one by one. The backup is reread before each wait, because the initial `backupRows` can
-  // contain a row that was created and deleted between the two readings of the active server.
+  // Wait for the pending rows one by one. `watchRow` records the row's version on the backup, and returns a function
+  // that waits for it to change. The backup is reread before each wait, because the initial `backupRows` can contain a
+  // row that was created and deleted between the two readings of the active server.
   for (let [nextPendingRow] = pendingRows; nextPendingRow !== undefined; [nextPendingRow] = pendingRows) {
     const [uuid, { table }] = nextPendingRow;
     const remainingMs = deadline - Date.now();
@@ -183,7 +185,8 @@ export const excludeTestRows = (rows: OvsdbRowDigests): OvsdbRowDigests =>
 
 /**
  * Matches the lines of a database file that record a user's write: a change to any table but `DNS`, or a `DNS` row that
- * is neither deleted nor a test client's.
+ * is neither deleted nor a test client's. Test clients write to the table `DNS`, and mark their rows with
+ * `quorate-canary`.
  */
 const userRecordPattern = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary").*-[0-9a-f]{12}":\{`;
 
@@ -196,6 +199,8 @@ const userRecordPattern = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary
 async function readLastWriteTime(operator: Operator, { id }: OvsdbDatabaseRef, node: string): Promise<number | null> {
   // Takes the last line with a user's write, drops it if it is a compaction, and prints the number after `"_date":`.
   const script = `grep -P "$1" "$0" | tail -n 1 | grep -v '"_comment":"compact' | grep -oP '"_date":\\K\\d+' || true`;
-  const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, userRecordPattern));
-  return printed === '' ? null : Number(printed);
+  const timestampText = await operator.run(
+    on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, userRecordPattern),
+  );
+  return timestampText === '' ? null : Number(timestampText);
 }

@@ -64,11 +64,12 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   // A step whose work is already done gets no commands, and is dropped.
   const { primary, missing, stopped } = readDeploymentState(lab, nodes);
   const isNewPrimary = missing.includes(primary);
-  const standbys = missing.filter((node) => node !== primary);
+  const newStandbys = missing.filter((node) => node !== primary);
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
       commandsStep('primary', `Create the database on ${primary}`, isNewPrimary ? [primaryChain(lab, primary)] : [], {
+        // Begin as soon as the primary's node runs. The last argument of `nodesStep` above starts that node first.
         asNodesStart: true,
       }),
       commandsStep(
@@ -81,8 +82,8 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
         `Create what is missing on ${primary}`,
         isNewPrimary ? [] : [completePrimary(lab, primary)],
       ),
-      ...(isNewPrimary || standbys.length === 0 ? [] : [capturePasswordsStep(primary), readSettingsStep(primary)]),
-      createStandbysStep(lab, primary, standbys, { adoptsSettings: !isNewPrimary }),
+      ...(isNewPrimary || newStandbys.length === 0 ? [] : [capturePasswordsStep(primary), readSettingsStep(primary)]),
+      createStandbysStep(lab, primary, newStandbys, { adoptsSettings: !isNewPrimary }),
     ),
     postgresHealthStep(nodes),
   ];
@@ -101,8 +102,9 @@ export const capturePasswordsStep = (primary: string): Step =>
   commandsStep('passwords', `Read the passwords on ${primary}`, [capturePasswords(primary)]);
 
 /**
- * Returns the step that copies the primary's data to new standbys and starts them. Earlier steps must have captured the
- * passwords and, with `adoptsSettings`, the primary's configuration files.
+ * Returns the step that copies the primary's data to new standbys and starts them. With `adoptsSettings`, the standbys
+ * also take over the primary's configuration. Earlier steps must have captured the passwords and, with
+ * `adoptsSettings`, the primary's configuration files.
  */
 export function createStandbysStep(
   lab: LabContext,
@@ -143,7 +145,8 @@ const primaryChain = (lab: LabContext, node: string): readonly NodeCommand[] => 
 
 /**
  * Returns the commands that create the roles and the database that a primary can lack after an interrupted deployment.
- * A stopped server lists neither roles nor databases, so the commands keep whatever exists.
+ * The view of a stopped server lists neither roles nor databases, so the commands may run although these exist. They
+ * therefore leave existing ones unchanged.
  */
 function completePrimary({ view }: LabContext, node: string): readonly NodeCommand[] {
   const createRolesCommands = [
@@ -179,10 +182,10 @@ function readDeploymentState(lab: LabContext, nodes: readonly string[]): Deploym
   // A replica's `kind` is `none` if its node has no data, and `stopped` if it has data but its server does not run.
   const missing = nodes.filter((node) => !hasRun(node) || findReplica(database, node)?.kind === 'none');
   if (missing.length === nodes.length) return { primary: firstNode, missing, stopped: [] };
-  const unresponsive = nodes.find((node) => !missing.includes(node) && isUnresponsive(database, node));
-  if (unresponsive !== undefined)
-    throw new LabError('source/silent', `It is unknown whether the server of ${unresponsive} runs.`, {
-      fix: `Restart ${unresponsive}, then finish the lab.`,
+  const unresponsiveNode = nodes.find((node) => !missing.includes(node) && isUnresponsive(database, node));
+  if (unresponsiveNode !== undefined)
+    throw new LabError('source/silent', `It is unknown whether the server of ${unresponsiveNode} runs.`, {
+      fix: `Restart ${unresponsiveNode}, then finish the lab.`,
     });
   const stopped = nodes.filter((node) => findReplica(database, node)?.kind === 'stopped');
   const { leaders } = getQuorum(database);

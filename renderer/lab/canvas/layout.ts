@@ -53,10 +53,11 @@ export interface PartitionZone {
 }
 
 /**
- * The default arrangement of the nodes in the Cluster view, in world units.
- * Nodes are drawn in one of four forms: a card, a small card, a tile (icon and name) or a cell (icon only). Above the
- * nodes, each network is a horizontal line, called a bus. Below the nodes are the arcs of tunnels, and then the lower
- * layer: OVN's logical network or the product's objects.
+ * The default arrangement of the nodes in the Cluster view, in world units. Nodes are drawn in one of four forms: a
+ * card, a small card, a tile (icon and name) or a cell (icon only). Above the nodes, each network is a horizontal line,
+ * called a bus. Below the nodes are the arcs of tunnels, and then the lower layer: OVN's logical network or the
+ * product's objects. `formBox` gives the size of a node in each form, and `formPitch` the distance between the centres
+ * of neighbours.
  */
 export interface CanvasLayout {
   /** The zones of a partition. Absent in other layouts, including the ring. */
@@ -84,8 +85,8 @@ export interface CanvasLayout {
 }
 
 /**
- * Margins in world units: above the nodes for the first bus and its label, for each further bus, below the nodes, and
- * below the lower layer.
+ * Margins in world units. `above`: above the nodes, for the first bus and its label. `bus`: for each further bus.
+ * `below`: below the nodes, if there is no lower layer. `belowLogical`: below the lower layer.
  */
 export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
 
@@ -95,7 +96,10 @@ export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
  */
 const getTrunkWidth = (rows: number): number => (rows > 1 ? 12 : 0);
 
-/** Returns the distance from the centre of a row to a bus above it. Between rows, buses are closer to each other. */
+/**
+ * Returns the distance from the centre of a row to a bus above it. Between rows, buses are closer to each other. `bus`
+ * and `row` are indexes from 0.
+ */
 export function getBusOffset(form: NodeForm, bus = 0, row = 0): number {
   const gapToFirstBus = form === 'card' ? 34 : 22;
   const busSpacing = row === 0 ? margin.bus : 10;
@@ -116,10 +120,12 @@ export function layoutNodes(
   surroundings: LayoutSurroundings = oneBus,
 ): CanvasLayout {
   const above = margin.above + Math.max(0, surroundings.busCount - 1) * margin.bus;
-  const allowed = listAllowedForms(names.length);
-  for (const form of allowed.filter((one) => one === 'card' || one === 'small')) {
+  const allowedForms = listAllowedForms(names.length);
+  for (const form of allowedForms.filter((one) => one === 'card' || one === 'small')) {
     const reserved: ReservedSpace = { above, below: lowerLayerHeight, hasTunnelArcs: surroundings.hasTunnelArcs };
     const oneRowZoom = getFitZoom(measureGrid(names.length, form, names.length, reserved), screen);
+    // Text does not shrink with the zoom, so a smaller zoom selects a less detailed form. A form fits if it is still
+    // the one selected at the zoom that shows the whole grid.
     const fitsInOneRow = chooseNodeForm(formPitch[form], oneRowZoom) === form;
     if (fitsInOneRow) return buildGridLayout(names, form, Math.max(1, names.length), reserved);
     // Two rows are only worth it for more than three nodes, and only if the nodes can then remain full cards.
@@ -129,12 +135,12 @@ export function layoutNodes(
     const twoRowZoom = getFitZoom(measureGrid(names.length, form, columns, reserved), screen);
     if (twoRowZoom >= minTwoRowZoom) return buildGridLayout(names, form, columns, reserved);
   }
-  for (const form of allowed) {
+  for (const form of allowedForms) {
     for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.lowerLayerHeightForTiles ?? 0)) {
       const reserved: ReservedSpace = { above, below: height, hasTunnelArcs: surroundings.hasTunnelArcs };
       const best = findBestColumns(names.length, form, screen, reserved);
       const fits = chooseNodeForm(formPitch[form], Math.min(1, best.zoom)) === form;
-      const isLastResort = height === 0 && form === allowed.at(-1);
+      const isLastResort = height === 0 && form === allowedForms.at(-1);
       if (fits || isLastResort) return buildGridLayout(names, form, best.columns, reserved);
     }
   }

@@ -95,7 +95,7 @@ export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief
   const usesQuorum = hasVotes(database);
   const { leaders, leader: quorumLeader } = getQuorum(database);
   // Prefer the leader that `getQuorum` reports, because terms do not always decide. For example, both sides of a cut
-  // can have a coordinator, and then the reachable coordinator counts.
+  // can have a leader, and then the one that clients can reach counts.
   const leader =
     database.replicas.find((replica) => replica.node === quorumLeader && isResponding(replica)) ??
     findClaimant(database);
@@ -146,18 +146,18 @@ function explainReplication(database: DatabaseView): string | null {
   return sentences.length === 0 ? null : sentences.join(' ');
 }
 
-/** Explains a leaderless database: which nodes are `outside` its group, and how many members it has and needs. */
+/** Explains a leaderless database: which nodes are `outside` its group, and how many votes it has and needs. */
 function explainGroup(database: DatabaseView, outside: readonly string[]): string {
   const { voting, needed } = getQuorum(database);
-  const others = outside.length === 0 ? [] : [words.areOutside(outside)];
-  return [...others, words.group(database.short, voting.length, needed)].join(' ');
+  const outsideSentences = outside.length === 0 ? [] : [words.areOutside(outside)];
+  return [...outsideSentences, words.group(database.short, voting.length, needed)].join(' ');
 }
 
 /**
  * Explains in sentences why the replicas of a database disagree. Returns null if they agree, or if some have not
- * responded yet.
- * A database without votes, and a leaderless database, each have their own explanation. Otherwise the text depends on
- * whether some node is the actual leader: if so it names the outdated nodes, and if not it describes the election.
+ * responded yet. A database without votes has its own explanation, and so has a leaderless database, even if its
+ * replicas agree. Otherwise the text depends on whether some node is the actual leader: if so it names the outdated
+ * nodes, and if not it describes the election.
  */
 export function explainDisagreement(database: DatabaseView): string | null {
   const beliefs = listLeaderBeliefs(database).filter((belief) => belief.state !== 'none');
@@ -193,7 +193,8 @@ export function explainDisagreement(database: DatabaseView): string | null {
 const listNodes = (beliefs: readonly LeaderBelief[]): readonly string[] => beliefs.map((belief) => belief.node);
 
 /**
- * Explains a disagreement in which there is a leader (`winner`), but other nodes claim to lead or name an outdated one.
+ * Explains a disagreement in which there is a leader, but other nodes claim to lead, or name an outdated leader or
+ * none.
  */
 function explainOutdatedNodes(
   disagreeing: readonly LeaderBelief[],

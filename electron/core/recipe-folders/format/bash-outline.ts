@@ -61,7 +61,9 @@ export function outlineScript(script: string): ScriptOutline {
   const areIndexesArithmetic = !/\b(?:declare|local|typeset) +-\w*A/.test(script);
 
   /**
-   * Records a read of the variable with whose name `text` begins. Special parameters such as `$1` and `$@` are ignored.
+   * Records a read of the variable whose name is at the start of `text`. Special parameters such as `$1` and `$@` are
+   * ignored.
+   * @param guarded whether the read allows for the variable being unset, as `${name:-default}` does
    */
   function recordUse(text: string, pos: number, { isArithmetic, assignedTo, at }: Context, guarded = false): void {
     const [name] = identifier.exec(text) ?? [];

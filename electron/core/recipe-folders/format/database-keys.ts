@@ -30,17 +30,17 @@ const words = section('`words`', {
  * Completes the role names that a recipe gives with the defaults for its kind of database. `placeholder` is the value
  * of a section in which no key is set.
  */
-function completeRoleWords(kind: FileDatabase['kind'], given: typeof words.placeholder): ProductRoleNames {
-  const leader = given.leader ?? (kind === 'primary' ? 'primary' : raftRoleNames.leader);
-  const term = given.term ?? raftRoleNames.term;
+function completeRoleWords(kind: FileDatabase['kind'], givenNames: typeof words.placeholder): ProductRoleNames {
+  const leader = givenNames.leader ?? (kind === 'primary' ? 'primary' : raftRoleNames.leader);
+  const term = givenNames.term ?? raftRoleNames.term;
   return {
     leader,
     // The regular plural, e.g. `leaders` or `primaries`.
-    leaders: given.leaders ?? `${leader.replace(/(?<=[^aeiou])y$/, 'ie')}s`,
-    follower: given.follower ?? (kind === 'primary' ? 'replica' : raftRoleNames.follower),
+    leaders: givenNames.leaders ?? `${leader.replace(/(?<=[^aeiou])y$/, 'ie')}s`,
+    follower: givenNames.follower ?? (kind === 'primary' ? 'replica' : raftRoleNames.follower),
     term,
     inTerm: `${term === 'timeline' ? 'on' : 'in'} ${term}`,
-    id: given.id ?? raftRoleNames.id,
+    id: givenNames.id ?? raftRoleNames.id,
   };
 }
 
@@ -177,16 +177,16 @@ export const databaseShape = section(
 );
 
 /** Converts an entry of `databases` to a `FileDatabase`, filling in the defaults that depend on its id and kind. */
-export function toFileDatabase([id, written]: readonly [string, typeof databaseShape.placeholder]): FileDatabase {
-  const { kind } = written;
-  const title = written.title ?? id;
+export function toFileDatabase([id, entry]: readonly [string, typeof databaseShape.placeholder]): FileDatabase {
+  const { kind } = entry;
+  const title = entry.title ?? id;
   return {
-    ...written,
+    ...entry,
     id,
     title,
-    short: written.short ?? title,
-    label: written.label ?? kind,
-    data: written.data === null ? null : { path: written.data, user: written.user },
-    words: completeRoleWords(kind, written.words),
+    short: entry.short ?? title,
+    label: entry.label ?? kind,
+    data: entry.data === null ? null : { path: entry.data, user: entry.user },
+    words: completeRoleWords(kind, entry.words),
   };
 }

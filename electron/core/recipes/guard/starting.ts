@@ -64,8 +64,8 @@ async function findPendingFailoverLoss(
 /**
  * Returns the data that would be lost if the failover manager promoted a node as soon as that node is reachable again.
  * The returning node is compared with the primary that it would displace:
- * - If the node only returns when a timed fault ends, `after` lists the candidates that can become the primary during
- *   the fault. All of them are compared.
+ * - If `after` is set, the node only returns when a timed fault ends. `after` lists the candidates that can become the
+ *   primary during that fault, and all of them are compared.
  * - Otherwise, the present primary is compared.
  * - If there is no primary, the node that the manager promoted last is compared.
  */
@@ -137,16 +137,20 @@ async function findLossOnFollowers(
   comparer: ReplicaComparer,
 ): Promise<DataLoss | null> {
   const { database, node } = change;
-  const others = database.replicas.filter((one) => one !== replica && one.kind !== 'none');
-  const followers = others.filter(({ answers, leads, sync }) => answers && leads === false && sync?.node === node);
-  // The node may come back as the primary if no other responding server leads, or has a source to follow.
+  const otherReplicas = database.replicas.filter((one) => one !== replica && one.kind !== 'none');
+  const followers = otherReplicas.filter(
+    ({ answers, leads, sync }) => answers && leads === false && sync?.node === node,
+  );
+  // The node may come back as the primary if it is not known to return as a follower, and every other responding server
+  // neither leads nor has a source to follow.
   const mayBecomePrimary =
     willReturnAsPrimary(replica) !== false &&
-    !others.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
+    !otherReplicas.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
   if (followers.length === 0 && !mayBecomePrimary) return null;
   const formatNodes = (replicas: readonly Replica[]) => formatList(replicas.map((one) => one.node));
-  // If the recipe does not say whether the server keeps its writes (`isDiskUnknown`), refuse a start that is only a
-  // side effect of the user's request (`isImplied`).
+  // The recipe may not say whether the server stores its writes on disk (`isDiskUnknown`). Then refuse a start that is
+  // only a side effect of the user's request (`isImplied`), if it would put followers at risk. The exception is a
+  // failover manager that only promotes a replica that is in sync (`promotesInSync`).
   if (change.isImplied && comparer.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
     return {
       description: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
@@ -163,7 +167,7 @@ async function findLossOnFollowers(
           ? `Promote a ${backup} instead.`
           : `Wait until ${database.promotedBy} has promoted a ${backup}. Repair it first if it cannot.`,
     };
-  const replicasWithData = await listReplicasWithData(operator, change, others, comparer);
+  const replicasWithData = await listReplicasWithData(operator, change, otherReplicas, comparer);
   if (replicasWithData.length === 0) return null;
   return {
     description: `${emptyStartReason}, so ${formatNodes(replicasWithData)} would lose all rows if it is ${theActive}`,

@@ -41,7 +41,10 @@ export interface ExperimentRunDependencies {
  * is executed. At the end it undoes the faults, checks for lost writes and stores a report.
  */
 export class ExperimentRun implements TrialConductor {
-  /** `at` and `stoppedAt`: when the clients started and the schedule stopped. `read`: the final read of the rows. */
+  /**
+   * `at`: when the clients started. `stoppedAt`: when the schedule stopped. `complete`: whether all its steps have run.
+   * `read`: the result of the final read of the rows.
+   */
   readonly #progress: ExperimentProgress = { at: null, stoppedAt: null, complete: false, read: null };
   #cachedView: { readonly value: ExperimentView; readonly until: number } | null = null;
 
@@ -69,6 +72,7 @@ export class ExperimentRun implements TrialConductor {
     const actions = new TrialActions(stage, trial, parts.planAction, parts.force);
     const disks = new TrialDisks(stage, trial, parts.planReplace);
     const failover = new FailoverDriver(stage, trial, actions, disks);
+    // Ending a fault brings a node back, which can lose data. Unless the user accepts that, wait until it is safe.
     const waitUntilSafe = async (ending?: EndingFaults) => {
       if (!parts.force) await waitUntilSafeToEndFaults(trial, ending);
     };
@@ -85,6 +89,7 @@ export class ExperimentRun implements TrialConductor {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage, stepRunner),
         undo: async (attempt) => {
+          // `attempt` runs one part of the undo, and returns whether it succeeded. The text describes a failure.
           const isSafeToEndFaults = await attempt('A node cannot come back', waitUntilSafe);
           return isSafeToEndFaults && failover.undo(attempt);
         },
@@ -109,6 +114,7 @@ export class ExperimentRun implements TrialConductor {
         // Without a failover manager, only a `failover` step promotes. With one, any fault can cause a promotion.
         canPromote: ({ promotedBy }) =>
           promotedBy === undefined ? hasStepKind('failover') : hasStepKind('node', 'disk', 'link', 'partition'),
+        // Other faults can be in place at the promotion, and may have taken the newest replica away.
         afterFaults: true,
         crashesServers:
           hasStepKind('disk') ||
@@ -141,8 +147,8 @@ export class ExperimentRun implements TrialConductor {
     const image = { folder: netImage, tag: await deps.images.tag(netImage) };
     if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.has(image.tag)))
       await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
-    // Record the existing link faults through an edit that changes nothing, because its result includes the links of
-    // nodes that are down.
+    // Read the existing link faults through an edit that changes nothing, because the result of an edit also includes
+    // the links of nodes that are down.
     const { links: existingLinks } = await editLinks(deps, name, (currentLinks) => currentLinks);
     await faults.prepareLinkFaults(existingLinks);
   }
@@ -174,7 +180,10 @@ export class ExperimentRun implements TrialConductor {
     });
   }
 
-  /** Reads the rows, preferably from the leader. In a split brain, only the leader's side counts. */
+  /**
+   * Reads the rows, preferably from the leader. In a split brain, it only reads through the client on the leader's
+   * node, and only if that client is pinned to its own node's server.
+   */
   async #readBack(stage: TrialStage, task: StepTaskContext): Promise<RowReadResult> {
     const { trial } = this;
     const view = await stage.inspectLab();

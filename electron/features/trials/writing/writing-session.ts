@@ -13,8 +13,8 @@ import type { WritingCoordinator } from './writing-coordinator.ts';
 import { WritingClientPool } from './writing-client-pool.ts';
 
 /**
- * `tick`: the interval between two polls of the lab. `settle`: the timeout for the last writes, and again for their
- * check.
+ * `tick`: the interval between two polls of the lab. `settle`: the timeout for the last writes before a pause, and also
+ * the timeout for checking those writes.
  */
 const durationsMs = { tick: 250, settle: 4000 } as const;
 
@@ -48,8 +48,9 @@ export interface WritingSessionDependencies {
  * breaks the lab. The write ledger counts their writes, and a background check finds those that are lost or at risk (a
  * failover could lose them).
  *
- * A run announces itself through the coordinator before it changes the lab, and the session then continues, pauses or
- * ends its current trial. The session therefore consists of one or more trials, which share the counts.
+ * Before a run changes the lab, it announces itself through the coordinator, and the session acknowledges that once it
+ * is ready. Depending on the kind of run, the session continues, pauses or ends its current trial. The session
+ * therefore consists of one or more trials, which share the counts.
  */
 export class WritingSession {
   readonly #startedAt = Date.now();
@@ -57,7 +58,10 @@ export class WritingSession {
   readonly #changes = new ConditionWaiter(durationsMs.tick);
   #writers: WritingClientPool | null = null;
   #id: string | null = null;
-  /** Why the writes are paused, or null. `copies`: the ledger is full, until the replicas have caught up. */
+  /**
+   * Why the writes are paused, or null. `copies` means that the ledger is full, so the writes wait until the replicas
+   * have caught up.
+   */
   #waitsFor: WritingWait | null = null;
   /**
    * Whether a run is changing the lab. No rows are removed then, because that could disturb the run's comparison of
@@ -82,12 +86,13 @@ export class WritingSession {
   view(): WritingView {
     const { total, pauses, unchecked, spans, risks, tracked } = this.#ledger;
     // `tracked` holds the writes that can still be lost, and `unchecked` counts those that were dropped without a
-    // check. `known` says which counts a recent check backs.
+    // check. `isCountFresh` says, for the counts of lost and at-risk writes, whether a recent check backs that count.
     const isAllChecked = tracked.length === 0 && total.acknowledged > unchecked;
-    const known = this.#writers?.freshCounts ?? { lost: false, atRisk: false };
+    const isCountFresh = this.#writers?.freshCounts ?? { lost: false, atRisk: false };
     const atRisk = risks.reduce((sum, { count }) => sum + count, 0);
     const state = this.#state();
-    // While the session waits, nothing is written, so the last check is still valid.
+    // While the session waits, nothing is written, so the last check is still valid. `isListed` means that this check
+    // found the write's row.
     const wasChecked = state === 'waiting' && tracked.length > 0 && tracked.every(({ isListed }) => isListed);
     return {
       state,
@@ -96,10 +101,10 @@ export class WritingSession {
       endedAt: this.#end?.at ?? null,
       ...total,
       // A count of 0 is only shown if a check backs it.
-      lost: total.lost > 0 || known.lost || isAllChecked || wasChecked ? total.lost : null,
-      ...(state === 'ended' ? this.#lastRisks : { atRisk: known.atRisk || atRisk > 0 ? atRisk : null, risks }),
+      lost: total.lost > 0 || isCountFresh.lost || isAllChecked || wasChecked ? total.lost : null,
+      ...(state === 'ended' ? this.#lastRisks : { atRisk: isCountFresh.atRisk || atRisk > 0 ? atRisk : null, risks }),
       unchecked,
-      clients: this.#writers?.clients(known) ?? [],
+      clients: this.#writers?.clients(isCountFresh) ?? [],
       pause: pauses.last,
       longestPause: pauses.longest,
       spans,
@@ -148,8 +153,9 @@ export class WritingSession {
     const { deps, coordinator, isChanging, lab: name } = this.parts;
     const record = createTrialRecord('writing', lab.found);
     // Reuse the id of an earlier session that left rows, so that they are removed along with this session's.
-    const leftover = await coordinator.open.find(name, () => Promise.resolve(lab.found));
-    this.#id ??= leftover?.isRunning === false ? leftover.record.id : record.id;
+    // `coordinator.open` holds the records of sessions that are running or have left rows.
+    const earlierSession = await coordinator.open.find(name, () => Promise.resolve(lab.found));
+    this.#id ??= earlierSession?.isRunning === false ? earlierSession.record.id : record.id;
     const trial = new Trial(deps, lab, { ...record, id: this.#id }, coordinator.open);
     let interruptingRun: string | null = null;
     return runBackgroundTrial(trial, {
@@ -180,15 +186,18 @@ export class WritingSession {
     );
     const createClients = async (view: LabView) => {
       const found = await deps.labs.find(name);
+      // `nodes` is empty, because the pool decides later on which nodes the clients run.
       return createTrialClients(deps.engine, { ...lab, found, view }, { id: record.id, nodes: [] });
     };
     const writers = new WritingClientPool(this.#ledger, createClients, lab.canary.linkWeight);
     this.#writers = writers;
     const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
-    // The checks run in the background, one at a time. `dueAt` is infinite while one is running.
+    // The checks run in the background, one at a time. `dueAt` is infinite while one is running. `failures` collects
+    // their unexpected errors, which the loop then throws.
     const checks = { dueAt: 0, failures: [] as unknown[] };
     this.#waitsFor = null;
     this.#isRunInProgress = false;
+    // If none of the trial's original containers is left, the lab was destroyed or replaced.
     const isSameLab = () => latest.view?.nodes.some(isOriginalContainer) === true;
     try {
       for (; !this.#isStopped && isSameLab(); await this.#tick()) {
@@ -197,12 +206,15 @@ export class WritingSession {
         if (runKind !== null) return runKind;
         const { view } = latest;
         const database = view === null ? undefined : findWrittenDatabase(lab, view);
-        // Pause the clients, without moving them, while a snapshot has paused the nodes or the engine does not respond.
+        // Pause the clients, without moving them, while the database is not in the view or a snapshot has paused the
+        // nodes. Otherwise `follow` moves them to the nodes that the view calls for; its last argument says whether
+        // they write.
         if (view === null || database === undefined || view.saving !== undefined) writers.setWriting(false);
         else await catchFailureMessage(writers.follow(view, database, this.#waitsFor === null));
         const isWaitingForRun = this.#waitsFor !== null && this.#waitsFor !== 'copies';
         if (Date.now() < checks.dueAt || isWaitingForRun) continue;
         checks.dueAt = Infinity;
+        // The argument says whether the check may also remove old rows.
         this.#checking = writers.check(!this.#isRunInProgress).then(
           () => {
             checks.dueAt = Date.now() + writers.checkIntervalMs;
@@ -220,11 +232,11 @@ export class WritingSession {
       stopViews();
       const { atRisk, risks } = this.view();
       this.#lastRisks = { atRisk, risks };
-      const closed = writers.close();
+      const writersClosed = writers.close();
       this.#ledger.close();
       this.#writers = null;
       if (!this.#isStopped) this.#ledger.pauses.interrupt();
-      await closed;
+      await writersClosed;
     }
   }
 
@@ -243,13 +255,16 @@ export class WritingSession {
     }
     // In a split brain, pause for any run: a replica that keeps accepting writes can never be compared with the other
     // primary.
-    const waitInSplit = writers.isSplit ? 'change' : null;
-    const waitWithinTrial = kind === 'take-snapshot' ? 'snapshot' : waitInSplit;
-    this.#waitsFor = runsThatEndTrial[kind] ?? waitWithinTrial;
+    const splitWaitReason = writers.isSplit ? 'change' : null;
+    const waitReasonWithinTrial = kind === 'take-snapshot' ? 'snapshot' : splitWaitReason;
+    this.#waitsFor = runsThatEndTrial[kind] ?? waitReasonWithinTrial;
     this.#isRunInProgress = true;
     if (this.#waitsFor !== null) await this.#settle(writers);
     if (kind in runsThatEndTrial) return kind;
+    // `pauses` measures the periods in which no write succeeds. Discard an ongoing one, since its end would not be
+    // seen.
     if (this.#waitsFor !== null) this.#ledger.pauses.interrupt();
+    // Remove the rows of the safe writes, so that the snapshot does not contain them.
     if (kind === 'take-snapshot') await this.#awaitBriefly(writers.clear());
     await coordinator.acknowledge(lab);
     return null;
@@ -260,7 +275,7 @@ export class WritingSession {
     writers.setWriting(false);
     this.parts.onTick();
     await this.#changes.waitAtMost(neverCancelled, durationsMs.settle, () => !writers.hasPendingWrites);
-    // The second call passes the results of those last writes to the ledger.
+    // `setWriting` also passes the clients' results to the ledger, so call it again for those last writes.
     writers.setWriting(false);
     const removesOldRows = false;
     this.#checking = this.#checking.then(() => writers.check(removesOldRows));

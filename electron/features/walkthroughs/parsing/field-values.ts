@@ -72,8 +72,11 @@ interface Comparison {
 /**
  * Follows a condition's path, such as `members[role=voter].node-2.status`, through the schema. All its fields must
  * exist.
- * @returns `comparisons`: those of its filters and its own. `end`: whether it ends at a value, a list or an item (an
- *   object). `field` and `key`: the schema and the key of its last field. `fields`: the fields that could follow
+ * @returns an object with these keys:
+ * - `comparisons`: one for each filter in the path, such as `role=voter`, and the condition's own comparison.
+ * - `end`: whether the path ends at a value, a list, an item (an object), or in a field without a schema (`any`).
+ * - `field` and `key`: the schema and the key of the path's last field.
+ * - `fields`: the fields that could follow the path.
  */
 function analysePath({ path, compare }: ViewCondition) {
   const comparisons: Comparison[] = [];
@@ -128,10 +131,10 @@ export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): Pr
   if (key === 'nodes.answers' && end === 'item') return answersAlwaysExists;
   if (end === 'list')
     return [`"${name}" is a list, which exists even if it is empty.`, 'Compare its length, e.g. with `>= 1` or `= 0`.'];
-  const allowed = getPossibleValues(key, lab);
-  const hasFixedValues = typeof allowed === 'object';
+  const fieldValues = getPossibleValues(key, lab);
+  const hasFixedValues = typeof fieldValues === 'object';
   if (end === 'value' && hasFixedValues)
-    return [`"${name}" always has a value.`, `Compare it with one of these: ${allowed.join(', ')}.`];
+    return [`"${name}" always has a value.`, `Compare it with one of these: ${fieldValues.join(', ')}.`];
   return null;
 }
 
@@ -148,7 +151,8 @@ export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): Pro
   if (['logical', 'tunnels'].includes(root) && lab.recipe !== null && lab.recipe.hasNetwork !== true)
     return [`${lab.recipe.title} has no logical network, so "${root}" is always empty.`];
   const texts = [...path.flatMap((one) => [one.name, ...one.where.map(({ value }) => value)]), compare?.value ?? ''];
-  // `lab.nodes` also lists the `find` variables of the front matter, each with its `$`.
+  // Besides the names of nodes, `lab.nodes` lists the variables that the walkthrough's front matter defines under
+  // `find`, each with its `$`.
   const unknownVariable = [...listShellVariables(texts.join(' '))].find((one) => !lab.nodes.includes(`$${one}`));
   if (unknownVariable !== undefined && lab.recipe !== null)
     return [
@@ -165,7 +169,10 @@ export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): Pro
   return comparisons.map((one) => validateComparison(one, lab)).find((why) => why !== null) ?? null;
 }
 
-/** Validates the value and the operator of one comparison against the type of its field. */
+/**
+ * Validates the value and the operator of one comparison against the type of its field. The value `none` stands for a
+ * missing field, and a `flag` is a field that is either true or missing.
+ */
 function validateComparison({ key, field, operator, value }: Comparison, lab: ExpectedLab): ProblemText | null {
   const name = key.slice(key.indexOf('.') + 1);
   if (field === 'flag' && value.toLowerCase() === 'false')
@@ -201,11 +208,12 @@ export function detectUnlikelyCondition(condition: ViewCondition, lab: ExpectedL
     if (why !== null) return why;
   }
   for (const { key, value } of analysePath(condition).comparisons) {
-    const allowed = usualValues[key];
+    const usualFieldValues = usualValues[key];
     // Pacemaker's `UNCLEAN …` counts as offline, and a remark in parentheses is ignored.
     const baseValue = value.replace(/^UNCLEAN.*/, 'offline').replace(/ \(.*/, '');
-    if (allowed === undefined || value === 'none' || includesIgnoringCase(allowed, baseValue)) continue;
-    const suggestion = didYouMean(value, allowed);
+    if (usualFieldValues === undefined || value === 'none' || includesIgnoringCase(usualFieldValues, baseValue))
+      continue;
+    const suggestion = didYouMean(value, usualFieldValues);
     const fix =
       suggestion === null ? '`quorate inspect LAB --json` shows the values of a lab.' : `Did you mean "${suggestion}"?`;
     return [`"${value}" is not a usual value of "${key}".`, fix];

@@ -15,8 +15,9 @@ export interface WorkloadRequest {
 }
 
 /**
- * Resolves the user's request into a workload, choosing the name and address if they are left empty. A port that exists
- * and is not bound keeps its addresses, and is returned as `known`.
+ * Resolves the user's request into a workload, choosing the name and address if they are left empty. If the name is
+ * that of an existing port that is not bound to a node, the workload takes that port's addresses, and the port is
+ * returned as `known`.
  * @param isRetry whether this is a retry, so that the port may already be on this node
  * @throws LabError 'input/*'
  */
@@ -38,6 +39,7 @@ export function chooseWorkload(
   const isOnlyIpv6 =
     existingPort !== undefined && listIpv4(existingPort).length === 0 && listIpv6(existingPort).length > 0;
   const listIps = isOnlyIpv6 ? listIpv6 : listIpv4;
+  // A switch port's `peer` is the router port to which it is connected.
   const routerAddresses = switchPorts
     .flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer))
     .flatMap(listIps);
@@ -92,7 +94,10 @@ const listIpv4 = (port: LogicalPortView) => listAddressTokens(port).filter(isIpv
 const listIpv6 = (port: LogicalPortView) =>
   listAddressTokens(port).filter((word) => isIpAddress(stripPrefixLength(word)) && isIpv6(word));
 
-/** Adds a prefix length to an address that has none: that of its router, or else the default. */
+/**
+ * Adds a prefix length to an address that has none: that of the router address in whose subnet it lies, or else the
+ * default.
+ */
 function withPrefixLength(address: string, routerAddresses: readonly string[], defaultLength: number): string {
   const length = routerAddresses.find((router) => isInSubnet(router, address))?.split('/')[1] ?? defaultLength;
   return address.includes('/') ? address : `${address}/${length}`;
@@ -100,10 +105,10 @@ function withPrefixLength(address: string, routerAddresses: readonly string[], d
 
 /** Resolves the name or alias of a switch to its name in OVN. */
 function resolveSwitchName({ switches }: LogicalView, name: string): string {
-  const named = switches.filter((one) => one.name === name);
-  const matches = named.length > 0 ? named : switches.filter(({ alias }) => alias === name);
+  const switchesWithName = switches.filter((one) => one.name === name);
+  const matches = switchesWithName.length > 0 ? switchesWithName : switches.filter(({ alias }) => alias === name);
   const fix =
-    named.length > 0
+    switchesWithName.length > 0
       ? 'Rename one of them.'
       : `Choose ${formatList(
           matches.map((one) => one.name),
@@ -126,7 +131,8 @@ function resolveSwitchName({ switches }: LogicalView, name: string): string {
 }
 
 /**
- * Resolves the name or alias of a port to its name in OVN. A name that no port has is that of a new port.
+ * Resolves the name or alias of a port to its name in OVN. A name that matches no port is returned unchanged, as the
+ * name of a new port.
  * @param switchPorts the ports of the chosen switch
  */
 function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPortView[], name: string): string {

@@ -64,7 +64,10 @@ export function buildNetworkTables(network: IndexedNetwork, object: NetworkObjec
   return buildAllTables(network, object).filter(({ rows }) => rows.length > 0);
 }
 
-/** `owner` is the switch or router. `port` is null if the object is the owner itself, rather than one of its ports. */
+/**
+ * Builds the tables of {@link buildNetworkTables}, including empty ones. `owner` is the switch or router. `port` is
+ * null if the object is the owner itself, rather than one of its ports.
+ */
 function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkObject): readonly NetworkTable[] {
   if (kind === 'router' && port !== null) {
     const routes = owner.routes.filter((route) => route.port === port.name);
@@ -99,15 +102,16 @@ function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkO
   const options = Object.entries(port.options).map(([key, value]) => ({ cells: [dimCell(key), monoCell(value)] }));
   // Take NAT rules only from the routers attached to this switch, because other routers can have the same private
   // address behind them.
-  const routers = owner.ports.map(({ id }) => network.peers.get(id)?.owner);
+  const attachedRouters = owner.ports.map(({ id }) => network.peers.get(id)?.owner);
   const natRules = network.routers
-    .filter((router) => routers.includes(router))
+    .filter((router) => attachedRouters.includes(router))
     .flatMap((router) => router.nat.filter(({ logicalIp }) => port.ips.includes(logicalIp)));
   return [{ title: words.options, rows: options }, natTable(network, natRules), ...ruleTables];
 }
 
 /**
- * Builds the table of ports. A healthy port that is connected shows its peer's switch or router instead of a status.
+ * Builds the table of ports. A port's peer is the port at the other end of a link between a switch and a router. A
+ * healthy port (tone `plain`) that has a peer shows the peer's switch or router instead of a status.
  */
 function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): NetworkTable {
   const rows = ownedPorts.map((owned): NetworkTableRow => {

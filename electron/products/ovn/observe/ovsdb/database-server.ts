@@ -61,10 +61,10 @@ export interface DatabaseServerOptions {
 }
 
 /**
- * The inactivity probe for a database server. The headline must change within 2 s of a hang. At worst a server hangs
- * right after a response, and then counts as alive for another `idleMs + timeoutMs` = 1.8 s. Responses on the unixctl
- * socket also count as activity. So a Raft leader, which is polled often, is never idle long enough to be sent the
- * probe's `echo` request.
+ * The inactivity probe for a database server: after `idleMs` without data, it sends an `echo` request, and waits
+ * `timeoutMs` for the response. The headline must change within 2 s of a hang. At worst a server hangs right after a
+ * response, and then counts as alive for another `idleMs + timeoutMs` = 1.8 s. Responses on the unixctl socket also
+ * count as activity. So a Raft leader, which is polled often, is never idle long enough to be sent an `echo`.
  */
 export const serverInactivityProbe: InactivityProbe = { idleMs: 1000, timeoutMs: 800 };
 
@@ -131,7 +131,7 @@ export class DatabaseServer {
     return this.#connection.lastAnswerAt;
   }
 
-  /** The monitors of the current session, or null until it has begun. */
+  /** The monitors of the current session, or null until the session's first requests have succeeded. */
   get monitors(): OvsdbMonitors | null {
     return this.#monitors;
   }
@@ -214,6 +214,7 @@ export class DatabaseServer {
       socket: database.ctl,
       name: `${pollCommand} of ${database.name} on ${node}`,
       now,
+      // Only the database connection is probed. Data on this connection counts as activity for that probe.
       probe: null,
       onSession: (session) => {
         this.#controlSession = session;

@@ -66,7 +66,8 @@ function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersi
   const { id, short, promotedBy } = database;
   const { leaders } = getQuorum(database);
   const differences = describeSplitDifferences(subject, leaders);
-  // Registering a pending debounce makes `quorate inspect` wait for the comparison, but not forever.
+  // Only the side effect of this call is needed: while a condition is still being debounced, `quorate inspect` waits.
+  // It therefore waits for the comparison, but only until this timeout.
   if (differences === null) hasPersisted(`${id} contents`, firstComparisonTimeoutMs);
   if (!hasPersisted(`${id} split`, debounceMs.role)) return [];
   const bothOrAll = leaders.length === 2 ? 'both' : 'all';
@@ -89,6 +90,7 @@ function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersi
 
 /**
  * Returns the warning that clients reach no active server: it is cut off, all servers are backups, or all are stopped.
+ * In a database without votes, `voting` lists the responding servers, which are all backups here.
  */
 function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
   const { leaders, voting: backups } = getQuorum(database);
@@ -96,17 +98,17 @@ function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: Has
   if (!hasPersisted(`${id} none`, debounceMs.role)) return [];
   // In this state, an active server can only be one that is cut off.
   const [cutActiveNode] = leaders;
-  const paused = replicas.find(({ kind }) => kind === 'frozen')?.node;
-  const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
+  const pausedNode = replicas.find(({ kind }) => kind === 'frozen')?.node;
+  const stoppedNodes = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
   let message: string;
   if (cutActiveNode !== undefined)
     message = `${cutActiveNode} has the active copy of ${short}, but is cut off. The other copies are read-only, so writes fail.`;
   else if (backups.length > 0)
     message = `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${formatList(backups)} can only be read.`;
-  else message = `${short} has no active copy, so writes fail. Its servers on ${formatList(stopped)} are stopped.`;
+  else message = `${short} has no active copy, so writes fail. Its servers on ${formatList(stoppedNodes)} are stopped.`;
   let alternativeFix = '';
   if (cutActiveNode !== undefined) alternativeFix = ` · Reconnect ${cutActiveNode}`;
-  else if (paused !== undefined) alternativeFix = ` · Resume ${paused}`;
+  else if (pausedNode !== undefined) alternativeFix = ` · Resume ${pausedNode}`;
   const advice = suggestActivation(lab, database, backups);
   return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${alternativeFix}`, database: id }];
 }
@@ -122,36 +124,36 @@ function hungActiveWarnings(lab: string, database: DatabaseView, node: string): 
   const message = `The active server of ${short} on ${node} does not respond, so writes fail.`;
   // A failover must kill the hung server first. Otherwise it may resume later, and two servers would be active.
   const restart = advise(lab, 'A restart keeps its rows', { do: 'restart', nodes: [node] });
-  const failover =
+  const failoverFix =
     backup === undefined
       ? ''
       : `. Or ${quoteRemedy(lab, { do: 'kill', nodes: [node] })}, then promote ${formatList(backups, 'or')}: ${quoteRemedy(lab, actionRemedy('promote', backup))}`;
   const advice =
     promotedBy === undefined
-      ? { ...restart, fix: `${restart.fix}${failover}` }
+      ? { ...restart, fix: `${restart.fix}${failoverFix}` }
       : { fix: `${promotedBy} should restart it. Check its status.` };
   return [{ code: 'database/active-silent', message, ...advice, node, database: id }];
 }
 
 /**
  * Suggests how to get an active server again: start the one that was active, which has all rows, or promote the backup
- * that lacked the fewest.
+ * that was least behind.
  */
 function suggestActivation(
   lab: string,
   { promotedBy, replicas }: DatabaseView,
-  responding: readonly string[],
+  respondingNodes: readonly string[],
 ): Advice & { fix: string } {
   if (promotedBy !== undefined) return { fix: `${promotedBy} should promote a copy. Check its status.` };
   const backups = replicas
-    .filter(({ node, leads, cut }) => responding.includes(node) && leads === false && cut !== true)
+    .filter(({ node, leads, cut }) => respondingNodes.includes(node) && leads === false && cut !== true)
     .toSorted((a, b) => (a.sync?.behind ?? 0) - (b.sync?.behind ?? 0));
-  const stopped = replicas.filter(({ kind }) => kind === 'stopped');
+  const stoppedReplicas = replicas.filter(({ kind }) => kind === 'stopped');
   // A stopped server from which a backup replicates was the active one.
-  const stoppedSource = stopped.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
+  const stoppedSource = stoppedReplicas.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
   const [backup] = backups;
   if (backup === undefined) {
-    const server = stopped.find(({ leads }) => leads === true) ?? stopped[0];
+    const server = stoppedReplicas.find(({ leads }) => leads === true) ?? stoppedReplicas[0];
     if (server === undefined) return { fix: 'Bring back the active server.' };
     return advise(lab, `Start the servers on ${server.node}`, actionRemedy('start-servers', server.node));
   }
@@ -190,7 +192,8 @@ function backupDownWarnings(
 
 /**
  * Returns the warning about a backup that replicates nothing. If its source is not the active server, the advice is to
- * point it there. A server that an action has made read-only may have unique rows, so it is advised to rejoin instead.
+ * point the backup at the active one. A server that an action has made read-only may have unique rows, so the advice
+ * for it is the action `rejoin` instead.
  */
 function outOfSyncWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },

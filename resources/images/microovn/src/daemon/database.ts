@@ -74,8 +74,9 @@ export class ClusterDatabase {
   }
 
   /**
-   * Starts a new search, in order to switch to this node's own server. Called when that server may have started.
-   * Pending transactions finish first, because closing the session would leave their outcome unknown.
+   * Starts a new search, in order to switch to this node's own server. Called when that server may have started. Does
+   * nothing if it is already in use. Pending transactions finish first, because closing the session would leave their
+   * outcome unknown.
    */
   reselect(): void {
     if (this.usesLocalServer) return;
@@ -168,6 +169,7 @@ export class ClusterDatabase {
           await this.transact([...checkAndBumpGeneration(snapshot.generation), ...operations], timeoutMs);
           return;
         } catch (error) {
+          // The generation is checked by an OVSDB `wait` operation, so a failed `wait` means that it has changed.
           const isConflict = error instanceof TransactionError && error.kind === 'wait';
           if (!isConflict || Date.now() > deadlineAt) throw error;
         }
@@ -205,7 +207,10 @@ export class ClusterDatabase {
     }
   }
 
-  /** Opens a session, and uses it if the server is connected and up to date. */
+  /**
+   * Opens a session, and uses it if the server is connected to a majority and has at least the highest generation seen
+   * so far.
+   */
   async #tryConnect(source: DatabaseSource): Promise<boolean> {
     let session: DatabaseSession;
     try {

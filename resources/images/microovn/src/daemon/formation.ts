@@ -78,6 +78,7 @@ export async function bootstrapMicroOvnCluster(
     memberToCleanUp = newMember;
     const { server, database } = newMember;
     await awaitAll([
+      // The empty list means that no other member runs `central` yet. `exclusively` serialises changes of services.
       newMember.exclusively(() => newMember.services.start(services, [], authority)),
       newMember.listen(),
       (async () => {
@@ -152,6 +153,7 @@ export async function joinMicroOvnCluster(
     saveIdentity(paths, identity);
     const newMember = new NodeMember(paths, identity, settings);
     memberToCleanUp = newMember;
+    // `centrals` are the addresses of the members that already run the service `central`.
     const { services, centrals, authority } = response;
     await awaitAll([
       newMember.exclusively(() => newMember.services.start(services, centrals, authority)),
@@ -193,8 +195,8 @@ async function requestAdmission(token: JoinToken, clientKeyPair: KeyPair, body: 
   for (const address of addresses) {
     try {
       const call = { method: 'POST', path: '/core/internal/cluster', connectTimeoutMs: CONNECT_TIMEOUT_MS } as const;
-      const pinned = { fingerprint: token.fingerprint, client: clientKeyPair };
-      return (await callPeer(address, pinned, {
+      const tlsOptions = { fingerprint: token.fingerprint, client: clientKeyPair };
+      return (await callPeer(address, tlsOptions, {
         ...call,
         body,
         responseTimeoutMs: FORMATION_TIMEOUT_MS,
