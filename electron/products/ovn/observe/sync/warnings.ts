@@ -90,7 +90,8 @@ function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersi
 
 /**
  * Returns the warning that clients reach no active server: it is cut off, all servers are backups, or all are stopped.
- * In a database without votes, `voting` lists the responding servers, which are all backups here.
+ * In a database without votes, `voting` lists the responding servers. Unless an active server is cut off, these are all
+ * backups.
  */
 function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
   const { leaders, voting: backups } = getQuorum(database);
