@@ -101,6 +101,13 @@ describe('member add', () => {
 });
 
 describe('member replace', () => {
+  it('names its remedy, so that a failed replacement is not offered again', async () => {
+    const { runs, failing, replace } = await cluster(3);
+    failing.add('check');
+    const { id } = await replace();
+    expect(runs.getRun(id).equivalentRemedy).toEqual({ do: 'replace-member', node: 'node-3' });
+  });
+
   it.each(['node-1', 'node-3'])('runs the checks of the join before it touches %s', async (node) => {
     const { failing, replace, nodes } = await cluster(3);
     const before = await nodes();

@@ -161,8 +161,8 @@ export class Runs extends LiveRuns {
 
   /** Replaces a node with an empty one of the same name. @throws LabError as {@link removeMember} */
   async replaceMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
-    const asRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
-    const run = { kind: 'remove-node', lab, title: formatReplaceTitle(lab, node), asRemedy } as const;
+    const equivalentRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
+    const run = { kind: 'remove-node', lab, title: formatReplaceTitle(lab, node), equivalentRemedy } as const;
     return { runId: await this.change(run, (plans, deps) => planReplace(deps, plans, lab, { node, force })) };
   }
 
