@@ -167,11 +167,10 @@ export interface LabListing {
 
 /**
  * A runtime on which labs run: Docker, Podman, Incus, LXD or QEMU. An engine knows nodes and networks but no products,
- * and never changes objects that lack Quorate's labels.
- * Every call has a deadline or takes a signal, and fails with a LabError `engine/*`. Removing an object that does not
- * exist succeeds.
- * A method is optional if it applies to only one kind of engine. In contrast, `traits.lacks` lists features that the
- * engine could offer but does not in its present configuration.
+ * and never changes objects that lack Quorate's labels. Every call has a deadline or takes a signal, and fails with a
+ * LabError `engine/*`. Removing an object that does not exist succeeds. A method is optional if it applies to only one
+ * kind of engine. In contrast, `traits.unsupportedFeatures` lists features that the engine could offer but does not in
+ * its present configuration.
  */
 export interface Engine extends LabListing, NodeAccess {
   readonly traits: EngineTraits;

@@ -19,7 +19,7 @@ export interface ConfirmationQuestion {
   readonly danger?: boolean;
   /**
    * Set if confirming does avoidable harm, so that the confirm button is set apart. The primary button is then the safe
-   * alternative with the title `instead`, or the cancel button if that is null.
+   * alternative with the title `alternativeTitle`, or the cancel button if that is null.
    */
   readonly risk?: { readonly alternativeTitle: string | null };
 }

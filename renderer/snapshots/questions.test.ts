@@ -33,8 +33,8 @@ test('the question before a restore says what is lost, and which nodes are remov
   expect(ask({ 'node-1': 'running', 'node-2': 'stopped' })).toEqual({
     title: 'Restore demo to before-upgrade?',
     lead: 'All changes since 12:18:07 are lost.',
-    keep: 'Cancel',
-    go: 'Restore demo',
+    cancelTitle: 'Cancel',
+    confirmTitle: 'Restore demo',
     danger: true,
   });
   expect(ask({ 'node-1': 'running', 'node-2': 'gone', 'node-3': 'running', 'node-4': 'running' }).lead).toBe(

@@ -44,7 +44,7 @@ it.each([
   ['Infinity', 's'],
   ['1,000', 'ms'],
 ])('%s in "%s" is refused without a guess', (text, unit) => {
-  expect(JSON.stringify(read(text, unit)).replace(text, '')).toMatch(/^\{"why":"must be a \D*$/);
+  expect(JSON.stringify(read(text, unit)).replace(text, '')).toMatch(/^\{"reason":"must be a \D*$/);
 });
 
 it('says what is wrong, and only advises what was meant', () => {
@@ -56,11 +56,11 @@ it('says what is wrong, and only advises what was meant', () => {
     read('90', 'ms', { needsUnit: true, max: 600_000 }),
     read('12', '', { max: 9 }),
   ]).toEqual([
-    { why: 'must be a whole number of ms, not 500us (0.5 ms)' },
-    { why: 'must be at most 600 s, not 11m' },
-    { why: 'must be a duration, not "1,5s"', fix: 'Use 1.5s', suggestion: '1.5s' },
-    { why: 'must be a whole number of ms, not 1.000', fix: 'Use 1000 or 1' },
-    { why: 'must be a number with its unit, not "90"', fix: 'Write 90ms or 90s.' },
-    { why: 'must be at most 9, not 12', fix: 'Use 9', suggestion: '9' },
+    { reason: 'must be a whole number of ms, not 500us (0.5 ms)' },
+    { reason: 'must be at most 600 s, not 11m' },
+    { reason: 'must be a duration, not "1,5s"', fix: 'Use 1.5s', suggestion: '1.5s' },
+    { reason: 'must be a whole number of ms, not 1.000', fix: 'Use 1000 or 1' },
+    { reason: 'must be a number with its unit, not "90"', fix: 'Write 90ms or 90s.' },
+    { reason: 'must be at most 9, not 12', fix: 'Use 9', suggestion: '9' },
   ]);
 });

@@ -25,24 +25,24 @@ const forecast = (database: DatabaseView, more: Partial<PromotionRequest> = {}) 
 test('beside a working primary, says who follows, and compares with that primary', () => {
   expect(forecast(working)).toMatchObject({
     effects: ['node-1 stops taking writes first, and will follow node-2.', 'node-3 will follow node-2.'],
-    split: null,
-    compared: ['node-1'],
+    splitBrainWarning: null,
+    comparedNodes: ['node-1'],
   });
 });
 
 test('a primary beyond a partition splits the lab, and its writes are no reason to refuse', () => {
   expect(forecast(working, { beyondPartition: ['node-1'] })).toMatchObject({
-    split: expect.stringMatching(
+    splitBrainWarning: expect.stringMatching(
       /^node-1 is beyond the partition .* the lab will be split\. Writes that node-1 has not/,
     ),
-    compared: ['node-3'],
+    comparedNodes: ['node-3'],
   });
 });
 
 test('a primary that is left alone splits the lab', () => {
   expect(forecast(working, { settings: { others: false } })).toMatchObject({
-    split: expect.stringMatching(/^node-1 stays the active server/),
-    compared: [],
+    splitBrainWarning: expect.stringMatching(/^node-1 stays the active server/),
+    comparedNodes: [],
   });
   expect(forecast(working, { promotes: { ends: [] } })?.splitBrainWarning).toMatch(
     /Unless the steps of the recipe demote it/,
@@ -52,8 +52,8 @@ test('a primary that is left alone splits the lab', () => {
 test('a primary that is down or paused causes no split now', () => {
   expect(forecast(activeBackup(['dead', 'backup']))).toMatchObject({
     effects: [expect.stringMatching(/^node-1, which was the active server, is down/)],
-    split: null,
-    compared: [],
+    splitBrainWarning: null,
+    comparedNodes: [],
   });
   const paused = changed({ kind: 'frozen', answers: false });
   expect(forecast(paused)?.effects[0]).toMatch(/keeps its role/);
@@ -64,7 +64,7 @@ test('announces no promotion that cannot begin', () => {
   const alone = changed({ cutFrom: ['node-2'] }, { cutFrom: ['node-1', 'node-3'] }, { cutFrom: ['node-2'] });
   expect(forecast(alone, { beyondPartition: ['node-1', 'node-3'] })).toMatchObject({
     lead: expect.stringMatching(/will be refused/),
-    split: null,
+    splitBrainWarning: null,
   });
   expect(forecast(working, { node: 'node-1' })?.lead).toBe('node-1 is already the active server.');
 });
@@ -76,7 +76,7 @@ test('has no forecast where voters or a manager choose', () => {
 test('announces no effects for a node without a server that responds', () => {
   const lead = 'node-2 has no server that responds, so it cannot be promoted.';
   for (const view of [changed({}, hanging), changed({}, noReplica), activeBackup(['active'])])
-    expect(forecast(view)).toEqual({ lead, effects: [], split: null, leftBehind: [], compared: [] });
+    expect(forecast(view)).toEqual({ lead, effects: [], splitBrainWarning: null, leftBehind: [], comparedNodes: [] });
 });
 
 test('covers all databases unless one is named, and says each effect once', () => {
@@ -96,7 +96,7 @@ test('warns of the writes on a primary that hangs, even if only its backups name
   expect(forecast(changed({ ...hanging, leads: null }))).toMatchObject({
     effects: [expect.stringContaining('node-1 does not respond, and is killed first'), 'node-3 will follow node-2.'],
     leftBehind: [expect.stringContaining('Writes that node-1 has not replicated')],
-    compared: ['node-3'],
+    comparedNodes: ['node-3'],
   });
 });
 

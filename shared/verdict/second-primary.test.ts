@@ -26,7 +26,7 @@ test('names both primaries, and offers to bring the old one back as a backup', (
     caution: expect.stringMatching(
       /^node-1 was the active server .* although node-2 is active now\. This is split brain/,
     ),
-    safe: { do: 'action', action: 'rejoin', node: 'node-1', backAs: 'backup' },
+    safeRemedy: { do: 'action', action: 'rejoin', node: 'node-1', backAs: 'backup' },
   });
 });
 
@@ -56,7 +56,7 @@ test('of a whole lab with two primaries, offers to start the other nodes', () =>
   expect(starting(false, true, false)).toBeNull();
   expect(starting(true, true, false)).toMatchObject({
     nodes: ['node-1', 'node-2'],
-    safe: { do: 'start', nodes: ['node-3'] },
+    safeRemedy: { do: 'start', nodes: ['node-3'] },
   });
 });
 
@@ -126,7 +126,7 @@ test('says who decides about the writes of a disconnected primary', () => {
   expect(reconnect({})?.caution).toMatch(/^node-1 is disconnected, and still acts .* clients can write to both/);
   expect(reconnect(byPacemaker)).toMatchObject({
     caution: expect.stringContaining('Pacemaker then chooses'),
-    safe: null,
+    safeRemedy: null,
   });
 });
 

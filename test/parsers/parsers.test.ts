@@ -189,7 +189,7 @@ describe('amounts', () => {
     const pairs = fc.constantFrom(['s', 'ms'], ['mbit', 'kbit'], ['GB', 'MB']);
     const check = (tenths: number, [large = '', small = '']: readonly string[]) => {
       const read = parseAmount(`${(tenths / 10_000).toFixed(4)}${large}`, any(small));
-      expect(read).toEqual(tenths % 10 === 0 ? { value: tenths / 10 } : { why: expect.stringContaining('whole') });
+      expect(read).toEqual(tenths % 10 === 0 ? { value: tenths / 10 } : { reason: expect.stringContaining('whole') });
     };
     fc.assert(fc.property(fc.nat(), pairs, check), many);
   });

@@ -63,7 +63,7 @@ it('reads the size of a lab in the same way', () => {
 it('reads the other values of an experiment in the same way', () => {
   const read = experiment('{ link: all, loss: .5, delay: 0.0, port: 80.0 }');
   expect(read).toMatchObject({
-    mistakes: [],
+    errors: [],
     experiment: { title: '1.10', schedule: { steps: [{ fault: { loss: 0.5, port: 80 } }] } },
   });
   expect(experiment('{ link: all, cut: true, port: 8.000 }').errors[0]?.message).toContain('a whole number');

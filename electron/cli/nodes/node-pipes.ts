@@ -14,8 +14,8 @@ const retryIntervalMs = 1000;
 const startTimeoutMs = 15_000;
 
 /**
- * The state of the pipe (the tunnel) to a node. `starting` applies only to the first attempt. `why` is a full sentence.
- * `listening` has the ports on which something listens in the node.
+ * The state of the pipe (the tunnel) to a node. `starting` applies only to the first attempt. `reason` is a full
+ * sentence. `listening` has the ports on which something listens in the node.
  */
 type PipeState =
   | { readonly kind: 'starting' }

@@ -61,7 +61,7 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
 
 /**
  * Runs one watch and its parts, which are helpers such as sources and probes. The watch registers parts through `add`,
- * `sources` and `nestWatch`. This class then passes each new list of nodes to the parts (`follow`), reports their
+ * `openSources` and `nestWatch`. This class then passes each new list of nodes to the parts (`follow`), reports their
  * changes (`reportChange`), and closes them. It is `settled` when all parts have their first results, and `waiting`
  * while any part may soon raise a warning.
  */

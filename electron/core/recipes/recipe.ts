@@ -217,7 +217,7 @@ export interface CanarySpec {
   killServer(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
   startServer?(node: string): NodeCommand;
-  /** Returns the node that `promote` chooses, which the guard then checks, or null if it promotes none. */
+  /** Returns the node that the promotion chooses, which the guard then checks, or null if it promotes none. */
   chooseCandidate?(drill: DrillRequest): string | null;
   /** The commands that an administrator types after the fault, in order, if the product has no automatic failover. */
   promote?(drill: DrillRequest): readonly NodeCommand[];

@@ -17,8 +17,8 @@ export interface NodeImage {
 }
 
 /**
- * The images that a lab's nodes can run: the recipe's usual image, and the `next` image that an upgrade switches to.
- * `upgradedNodes` names the nodes that already run the `next` image.
+ * The images that a lab's nodes can run: the recipe's usual image, and the upgrade image that an upgrade switches to.
+ * `upgradedNodes` names the nodes that already run the upgrade image.
  */
 export interface LabImages {
   readonly defaultImage: NodeImage;

@@ -15,7 +15,7 @@ const creationTimeoutMs = 60_000;
  * Undoes one step, according to its kind:
  * - `commands`, `node`, `work`: runs the step's own `undo`, if it has one.
  * - `power-cut`: starts the killed nodes.
- * - `remove-nodes`: recreates the containers that the step lists in `again`.
+ * - `remove-nodes`: recreates the containers that the step lists in `recreateOnUndo`.
  * - `nodes`, `networks`: removes what the step itself created, and only if that has this lab's label.
  *
  * The undo is idempotent.

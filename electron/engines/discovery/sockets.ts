@@ -14,7 +14,7 @@ export interface EngineCandidate {
   readonly targetName: string;
 }
 
-/** The addresses to probe, in order, and in `refused` one message for each setting that cannot be used. */
+/** The addresses to probe, in order, and in `settingErrors` one message for each setting that cannot be used. */
 export interface EngineCandidateList {
   readonly candidates: readonly EngineCandidate[];
   readonly settingErrors: readonly string[];

@@ -194,7 +194,7 @@ function buildTraits(
   const hasNoMemoryLimit = unsupportedFeatures.some(({ abilities }) => abilities.includes('memory-limit'));
   return {
     ...traits,
-    unsupportedFeatures: unsupportedFeatures,
+    unsupportedFeatures,
     ...(hasNoMemoryLimit ? { note: 'no memory limit' } : {}),
   };
 }

@@ -155,10 +155,7 @@ export class IncusApi {
         socket.once('open', resolve).once('error', reject);
         // The server refused the upgrade. `readResponse` throws the server's own error if the response has one.
         socket.once('unexpected-response', (_request, response: IncomingMessage) => {
-          readResponse(response, { purpose: purpose }, this.project).then(
-            () => reject(new Error('no websocket')),
-            reject,
-          );
+          readResponse(response, { purpose }, this.project).then(() => reject(new Error('no websocket')), reject);
         });
       });
       this.#sockets.add(socket);

@@ -18,7 +18,8 @@ interface ServerResponse {
 const timeoutMs = 6000;
 
 /**
- * What a health check learns about an Incus cluster. Each unsupported feature in `lacks` is also a note in `health`.
+ * What a health check learns about an Incus cluster. Each unsupported feature in `unsupportedFeatures` is also a note
+ * in `health`.
  */
 export interface ClusterFacts {
   readonly health: EngineHealth;

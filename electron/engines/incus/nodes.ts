@@ -181,7 +181,7 @@ export class ClusterNodes {
       method: 'PATCH',
       path: getInstancePath(id),
       body: { devices: { [name]: device } },
-      purpose: purpose,
+      purpose,
     } as const;
     await this.#withHostInError(id, this.api.json(call));
   }
@@ -214,7 +214,7 @@ export class ClusterNodes {
     extraFields: object = {},
   ): Promise<void> {
     try {
-      await this.#putState(id, { body: { action, ...extraFields }, purpose: purpose });
+      await this.#putState(id, { body: { action, ...extraFields }, purpose });
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable' || error.code === 'engine/not-found')
         throw error;

@@ -7,8 +7,8 @@ import type { RollbackFailure } from './trial.ts';
 import type { Cancellable } from './condition-waiter.ts';
 
 /**
- * Runs one part of a lab's rollback. A failure is added to `TrialSubject.left` under the heading `what`, and does not
- * stop the later parts.
+ * Runs one part of a lab's rollback. A failure is added to `TrialSubject.cleanupFailures` under the heading `what`, and
+ * does not stop the later parts.
  * @returns whether the part succeeded
  */
 export type RollbackAttempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
@@ -70,7 +70,7 @@ export interface TrialPlan {
 
 /**
  * Runs a trial's schedule, and then rolls its lab back, even after a failure or a cancellation. If this process is
- * killed, `quorate finish` does the rollback. `trial.left` lists what could not be rolled back.
+ * killed, `quorate finish` does the rollback. `trial.cleanupFailures` lists what could not be rolled back.
  * @throws LabError 'lab/busy' before anything is changed; the error of the schedule
  */
 export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan): Promise<void> {
@@ -90,7 +90,7 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
 
 /**
  * Stops the clients, ends the faults, checks the rows, removes them, and closes the trial's record. A part that fails
- * is added to `trial.left`, and the later parts still run.
+ * is added to `trial.cleanupFailures`, and the later parts still run.
  */
 async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
   const attempt = (

@@ -55,7 +55,7 @@ describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind
 test.each(['ovn-raft', 'microovn'])('%s pings while it waits for its health, whose error comes first', (kind) => {
   expect(deploy(buildSamplePlanInput(kind, fresh)).slice(-2)).toMatchObject([
     { id: 'health' },
-    { id: 'packet', beside: true },
+    { id: 'packet', runsWithPrevious: true },
   ]);
 });
 

@@ -95,7 +95,7 @@ export class ToyLab {
         runs,
         walkthroughs,
         captures,
-        writings: { discard: () => undefined },
+        keepWriting: { discard: () => undefined },
       } as unknown as HandlerDependencies;
       const actions = new DirectChanges(parts, { store: () => undefined });
       return createHandlers({ ...parts, actions, history: { watch: () => () => undefined } });

@@ -126,7 +126,7 @@ class StatusWatch implements ProductWatch {
         view,
         reports,
         causeMatcher: this.#causeMatcher,
-        collectSymptom: collectSymptom,
+        collectSymptom,
       };
       return { database, view, reports, warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...warnings] };
     });

@@ -251,7 +251,7 @@ it.each([
   [
     'changes no file',
     {},
-    expect.objectContaining({ what: expect.stringContaining('only in memory') as unknown }) as unknown,
+    expect.objectContaining({ description: expect.stringContaining('only in memory') as unknown }) as unknown,
   ],
   ['fails', { write: () => ({ exitCode: 1 }) }, null],
 ])('knows whether a restart loses data from a write that %s', async (_, scripts, loss) => {

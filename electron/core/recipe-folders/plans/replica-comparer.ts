@@ -102,7 +102,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
       items.length === 0
         ? `${node} may have data that is not replicated: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`
         : `${node} has the only copy of ${formatList(shownItems)}`;
-    return { description: description, advice: 'Save it first, or store it so that it is replicated.' };
+    return { description, advice: 'Save it first, or store it so that it is replicated.' };
   }
 
   async isEmpty(operator: Operator, database: DatabaseView, node: string): Promise<boolean> {

@@ -16,7 +16,7 @@ it.for([
   recordRunInHistory(
     history as never,
     {} as never,
-    { asRemedy: { do: 'finish' }, record: { steps: [] }, watch } as never,
+    { equivalentRemedy: { do: 'finish' }, record: { steps: [] }, watch } as never,
   );
   expect(kept.at(-1)?.failedRepair).toBe(repair);
 });

@@ -55,7 +55,7 @@ export interface WriteGap {
   readonly lastAckBefore: Millis | null;
   /** The time of the first acknowledged write after the gap, or null if there is none. */
   readonly firstAckAfter: Millis | null;
-  /** The milliseconds between `last` and `first`. */
+  /** The milliseconds between `lastAckBefore` and `firstAckAfter`. */
   readonly length: number | null;
 }
 
@@ -64,7 +64,7 @@ export interface WriteGap {
  * after the fault. Gaps in which a write failed or stalled take precedence, because the normal write interval can be
  * longer than a short interruption.
  *
- * `first` is null while the interruption is ongoing, which is so in two cases:
+ * `firstAckAfter` is null while the interruption is ongoing, which is so in two cases:
  * - No write was acknowledged after the fault.
  * - Writes have been failing for longer than any gap so far. A fault takes effect shortly after its command, so a few
  *   writes can still be acknowledged in between.
@@ -74,7 +74,7 @@ export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): Wri
   const failedOrStalled = ({ result, sentAt, endedAt }: ClientWrite) =>
     result !== 'acknowledged' || (endedAt ?? 0) - sentAt > history.pace;
   const failedOrStalledTimes = history.writes.filter(failedOrStalled).map(({ sentAt }) => sentAt);
-  // As in `WriteGap`, `last` is the acknowledgement before a gap, and `first` the one after it.
+  // As in `WriteGap`, `lastAckBefore` is the acknowledgement before a gap, and `firstAckAfter` the one after it.
   const gaps = times.flatMap((first, index) => {
     const last = times[index - 1];
     if (last === undefined || first <= faultAt) return [];

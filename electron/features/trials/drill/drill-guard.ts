@@ -19,7 +19,7 @@ import type { Operator } from '../../../core/steps/step.ts';
  * it.
  * The *candidate* is the node that the drill promotes. After the promotion it is the *survivor*, whose data replaces
  * that of the old primary. A *digest* is a hash of the user's data, without the test rows. `canary.byHand` holds the
- * recipe's commands for a manual promotion, and `recipe.copies` creates its comparer of replicas.
+ * recipe's commands for a manual promotion, and `recipe.createComparer` creates its comparer of replicas.
  */
 export class DrillGuard {
   readonly #candidate: string | null;

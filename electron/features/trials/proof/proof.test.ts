@@ -220,7 +220,9 @@ describe('a proof that does not end', () => {
 
 it('a proof is refused for an unknown node, and on an engine without snapshots', async () => {
   await expect(start('node-9')).rejects.toMatchObject({ code: 'input/unknown' });
-  Object.assign(lab.engine.traits, { lacks: [{ abilities: ['pause'], message: 'No pause.', why: '', fix: '' }] });
+  Object.assign(lab.engine.traits, {
+    unsupportedFeatures: [{ abilities: ['pause'], message: 'No pause.', why: '', fix: '' }],
+  });
   lab.engine.calls.length = 0;
   await expect(start()).rejects.toMatchObject({ code: 'engine/refused' });
   expect(lab.engine.calls.filter((call) => !call.startsWith('list'))).toEqual([]);

@@ -65,7 +65,7 @@ export class WalkthroughSession {
     const { progress, walkthrough, lab } = start;
     const { client } = deps;
     // In the stored progress, `found` has the resolved `find` variables, `reached` the target of the last jump, and
-    // `step` and `at` the id and index of the current step.
+    // `step` and `stepIndex` the id and index of the current step.
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
     const getPosition = () => ({ steps: this.walkthrough.steps, stepIndex: this.#stepIndex });
     this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommand());

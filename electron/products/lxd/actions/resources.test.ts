@@ -65,7 +65,7 @@ describe('storage pools and networks', () => {
     const steps = planLxdAction('network-too-early') as readonly StepOf<'commands'>[];
     expect(steps.map(({ id }) => id)).toEqual(['define', 'pending', 'refused', 'define-last', 'create', 'list']);
     expect(steps[2]?.chains[0]).toEqual([
-      { node: 'node-1', words: ['lxc', 'network', 'create', 'my-network', 'ipv6.address=none'], refused: true },
+      { node: 'node-1', words: ['lxc', 'network', 'create', 'my-network', 'ipv6.address=none'], expectsFailure: true },
     ]);
     expect(listLedgerLines(steps.slice(3, 4))).toEqual(['node-1: lxc network create --target node-3 my-network']);
     expect(getLxdActionRefusal('network-too-early', { roles: ['leader'] }).code).toBe('input/invalid');

@@ -14,8 +14,8 @@ const sentence = (notServing: readonly string[], ...upgraded: readonly number[])
 
 test('finds out from the versions of the members which ones wait for which others', () => {
   expect(detectRollingUpgrade({ notServing: ['node-3'], rows: rowsOf(3), nodeAt })).toEqual({
-    waiting: ['node-3'],
-    behind: ['node-1', 'node-2'],
+    waitingNodes: ['node-3'],
+    outdatedNodes: ['node-1', 'node-2'],
     sentence: 'node-3 waits for the upgrade of node-1 and node-2',
   });
   expect(sentence(['node-1', 'node-2'], 1, 2)).toBe('node-1 and node-2 wait for the upgrade of node-3');

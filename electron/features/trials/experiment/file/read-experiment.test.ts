@@ -76,7 +76,7 @@ test('reads a file as Windows saves it, and keeps control characters out of its 
   const bytes = Buffer.from('\ufeffexperiment: "a\\e[2Jb"\r\nseed: 7\r\n', 'utf16le');
   expect(readExperiment(decodeText(bytes).text)).toEqual({
     experiment: { title: 'a [2Jb', description: '', schedule: { seed: 7, faults: 3 } },
-    mistakes: [],
+    errors: [],
   });
 });
 

@@ -20,7 +20,7 @@ const hereDocumentPattern = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][
 
 /**
  * Scans a shell command by bash's rules for quoting and here-documents (Bash Reference Manual 5.2, sections 3.1.2 and
- * 3.6.6). It builds `bare` from left to right, so the length of `bare` is also the position in the text.
+ * 3.6.6). It builds `maskedText` from left to right, so the length of `maskedText` is also the position in the text.
  * Each round of the loop handles one of five cases: an escape, a character in quotes, a comment, a line of a
  * here-document, or ordinary syntax.
  */
@@ -115,8 +115,8 @@ export function splitShellArguments(line: string): readonly string[] | string {
   if (open !== null) return `The closing ${open} is missing.`;
   const operator = /[;&|<>`]+|\$\(/.exec(maskedText)?.[0];
   if (operator !== undefined) return `No shell runs this command, so it cannot have "${operator}".`;
-  // The words of `bare` give the positions of the arguments. Their single quotes, double quotes and escapes are then
-  // removed.
+  // The words of `maskedText` give the positions of the arguments. Their single quotes, double quotes and escapes are
+  // then removed.
   return [...maskedText.matchAll(/\S+/g)].map(({ index, 0: word }) =>
     line
       .slice(index, index + word.length)

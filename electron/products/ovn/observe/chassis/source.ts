@@ -7,8 +7,8 @@ import { BridgeLink } from './bridge-link.ts';
 export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
 
 /**
- * A fault that keeps a node from working as a chassis: `of` names the daemon, and `is` its state. `no-bridge` means
- * that ovs-vswitchd runs but does not serve `br-int`.
+ * A fault that keeps a node from working as a chassis: `daemon` names the daemon, and `kind` its state. `no-bridge`
+ * means that ovs-vswitchd runs but does not serve `br-int`.
  */
 export type ChassisFault =
   | { readonly daemon: ChassisDaemon; readonly kind: UnresponsiveReason }

@@ -17,7 +17,7 @@ export interface FailoverObstacle {
   readonly quote?: Quote;
 }
 
-/** What would happen if the nodes in `without` failed. It has either `active` or `obstacle`. */
+/** What would happen if the nodes in `lostNodes` failed. It has either `active` or `obstacle`. */
 export interface SimulatedLoss {
   readonly lostNodes: readonly string[];
   /** The promoted node afterwards. Null if several have the same score. */

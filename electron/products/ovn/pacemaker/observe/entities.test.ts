@@ -113,7 +113,7 @@ describe('where resources run', () => {
     const reports = buildPacemakerReports({ p1: { cut: true, clusterView: buildIsolatedOpinion('p1') } });
     expect(chooseBestReport(reports)?.node).toBe('p2');
     expect(listReportedRoles(reports).filter(({ role }) => role === 'Promoted')).toMatchObject([
-      { node: 'p1', by: 'p1' },
+      { node: 'p1', reportedBy: 'p1' },
     ]);
     expect(
       chooseBestReport(buildPacemakerReports({ p1: { clusterView: buildIsolatedOpinion('p1') }, p2: null }))?.node,

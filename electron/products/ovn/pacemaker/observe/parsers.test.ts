@@ -16,7 +16,11 @@ describe('corosync.conf', () => {
     expect(parseCorosyncNodes(text)).toEqual(configured);
     const report = (code: number, output: string) =>
       `=== corosync-conf\n${output}=== end ${code}\n=== crm_mon\ncrm_mon: Connection to cluster failed\n=== end 102\n`;
-    expect(parseNodeClusterView(report(0, text))).toMatchObject({ configured, corosync: null, pacemaker: null });
+    expect(parseNodeClusterView(report(0, text))).toMatchObject({
+      configuredNodes: configured,
+      corosync: null,
+      pacemaker: null,
+    });
     expect(parseNodeClusterView(report(1, 'cat: /etc/corosync/corosync.conf: No such file\n')).configuredNodes).toEqual(
       [],
     );
@@ -26,20 +30,32 @@ describe('corosync.conf', () => {
 it('distinguishes a daemon that does not run from one that runs but does not respond', () => {
   const daemonsOf = (...parts: readonly string[]) => {
     const { stoppedDaemons, unresponsiveDaemons } = parseNodeClusterView(parts.join(''));
-    return { stopped: stoppedDaemons, silent: unresponsiveDaemons };
+    return { stoppedDaemons, unresponsiveDaemons };
   };
   const part = (name: string, code: number, text = '') => `=== ${name}\n${text}=== end ${code}\n`;
   const membership = part('corosync-quorumtool', 0, recorded('quorumtool.txt'));
   const refused = 'crm_mon: Connection to cluster failed: Connection refused\n';
-  expect(daemonsOf()).toEqual({ stopped: ['corosync', 'pacemaker'], silent: [] });
-  expect(daemonsOf(membership)).toEqual({ stopped: ['pacemaker'], silent: [] });
-  expect(daemonsOf(membership, part('crm_mon', 0, recorded('crm-mon.xml')))).toEqual({ stopped: [], silent: [] });
-  expect(daemonsOf(membership, part('crm_mon', 124))).toEqual({ stopped: [], silent: ['pacemaker'] });
-  expect(daemonsOf(membership, part('crm_mon', 102, refused))).toEqual({ stopped: [], silent: ['pacemaker'] });
-  expect(daemonsOf(part('corosync-quorumtool', 137))).toEqual({ stopped: ['pacemaker'], silent: ['corosync'] });
+  expect(daemonsOf()).toEqual({ stoppedDaemons: ['corosync', 'pacemaker'], unresponsiveDaemons: [] });
+  expect(daemonsOf(membership)).toEqual({ stoppedDaemons: ['pacemaker'], unresponsiveDaemons: [] });
+  expect(daemonsOf(membership, part('crm_mon', 0, recorded('crm-mon.xml')))).toEqual({
+    stoppedDaemons: [],
+    unresponsiveDaemons: [],
+  });
+  expect(daemonsOf(membership, part('crm_mon', 124))).toEqual({
+    stoppedDaemons: [],
+    unresponsiveDaemons: ['pacemaker'],
+  });
+  expect(daemonsOf(membership, part('crm_mon', 102, refused))).toEqual({
+    stoppedDaemons: [],
+    unresponsiveDaemons: ['pacemaker'],
+  });
+  expect(daemonsOf(part('corosync-quorumtool', 137))).toEqual({
+    stoppedDaemons: ['pacemaker'],
+    unresponsiveDaemons: ['corosync'],
+  });
   // Older node images also ask daemons that do not run.
   const stopped = part('corosync-quorumtool', 1, 'Cannot initialize QUORUM service\n');
-  expect(daemonsOf(stopped, part('crm_mon', 102, refused))).toEqual({ stopped: [], silent: [] });
+  expect(daemonsOf(stopped, part('crm_mon', 102, refused))).toEqual({ stoppedDaemons: [], unresponsiveDaemons: [] });
 });
 
 it('lists services that were never started on a node', () => {

@@ -9,7 +9,7 @@ import { ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
 function toyWithout(...abilities: readonly EngineAbility[]): ToyRuns {
   const toy = new ToyRuns();
   const lacks = [{ abilities, message: 'It cannot.', why: 'No way.', fix: '' }];
-  Object.assign(toy.engine.traits, { lacks, lines: createDockerCommandLines('docker', lacks) });
+  Object.assign(toy.engine.traits, { unsupportedFeatures: lacks, lines: createDockerCommandLines('docker', lacks) });
   return toy;
 }
 
@@ -33,7 +33,7 @@ describe('a note about the engine', () => {
   function fakeWithout(...abilities: readonly EngineAbility[]): RunsOnFake {
     const fake = new RunsOnFake();
     Object.assign(fake.engine.traits, {
-      lacks: [{ abilities, message: 'It cannot.', why: 'No way.', fix: 'mend it' }],
+      unsupportedFeatures: [{ abilities, message: 'It cannot.', why: 'No way.', fix: 'mend it' }],
     });
     return fake;
   }
@@ -71,7 +71,7 @@ describe('a note about the engine', () => {
     const fake = fakeWithout('internal-traffic');
     const health = await fake.engine.health();
     fake.engine.health = () => {
-      Object.assign(fake.engine.traits, { lacks: [] });
+      Object.assign(fake.engine.traits, { unsupportedFeatures: [] });
       return Promise.resolve(health);
     };
     expect((await fake.deploy('microovn')).state).toBe('done');
