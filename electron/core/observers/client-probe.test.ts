@@ -49,7 +49,7 @@ function probing(
     sockets: () => ({ timeoutFactor: 1 }),
     links,
     now: Date.now,
-    changed: () => {},
+    reportChange: () => {},
   };
   const judge = probeClients(lab as never, {
     getAddress: ({ node }) => `tcp:${node}`,

@@ -19,7 +19,7 @@ async function judged(cutOff: string | null) {
     sockets: () => ({}),
     links: noLinks,
     now: Date.now,
-    changed: () => {},
+    reportChange: () => {},
   };
   const judge = probePeers(lab as never, {
     code: 'member/no-link',

@@ -25,7 +25,7 @@ const lab = {
   nodes: { findByName: () => undefined, getState: () => 'running' },
   sockets: () => ({ timeoutFactor: 1, stream: () => Readable.from([Buffer.from(kept)]) }),
   now: () => Date.now(),
-  changed: () => {},
+  reportChange: () => {},
 } as unknown as ObservedLab;
 
 const state = (digest: string) => ({ node: 'node-1', mon: { ...mon, digest } });
