@@ -8,16 +8,19 @@ export interface EngineTarget {
   readonly name: string;
   /** The display name, e.g. `Docker`. */
   readonly title: string;
-  /** Checks whether lists of targets show this one; by default they do. Only inspects files. */
+  /**
+   * Checks whether to offer this target to the user, by inspecting files only. Without this method, it is always
+   * offered.
+   */
   isOffered?(): Promise<boolean>;
-  /** Checks whether labs can run on this target. The default is to connect to the engine. */
+  /** Checks whether labs can run on this target. Without this method, the check connects to the engine. */
   checkHealth?(): Promise<EngineHealth>;
   /**
-   * Connects to the target's engine within a few seconds. Never throws: on failure, `health` gives the reason and the
-   * fix.
-   * @param containers the node images of the default container engine
+   * Connects to the target's engine within a few seconds. Never throws: on failure, the result's `health` gives the
+   * reason and the fix.
+   * @param defaultEngineImages the node images of the default container engine
    */
-  connect(containers: EngineImages): Promise<DetectedEngine>;
+  connect(defaultEngineImages: EngineImages): Promise<DetectedEngine>;
 }
 
 /** Lists the targets of one kind. Only reads files, so that it is fast. */
@@ -34,7 +37,7 @@ export interface DetectedEngine {
   readonly target?: Pick<EngineTarget, 'name' | 'title'>;
   /** Repeats discovery for the same engine. */
   readonly redetect?: () => Promise<DetectedEngine>;
-  /** Identifies the engine itself, so it is equal for all routes to it, e.g. through different sockets. */
+  /** Identifies the engine. It is the same however the engine is reached, e.g. through different sockets. */
   readonly identity?: string;
   /** Other engines that responded during discovery, in order of preference. */
   readonly otherEngines?: readonly DetectedEngine[];

@@ -2,16 +2,15 @@ import { LabError } from '../../shared/errors.ts';
 
 /** A captured Ethernet frame. */
 export interface CapturedFrame {
-  /** Microseconds since 1970. */
   readonly micros: number;
-  /** The frame's length on the wire. `bytes` can be shorter. */
+  /** `bytes` is shorter than this if the frame was truncated. */
   readonly length: number;
   readonly bytes: Buffer;
 }
 
-/** The sizes in bytes of a pcap file's header, and of the header before each frame. See pcap-savefile(5). */
+/** Sizes in bytes. Each frame is stored as a record: a header, then the frame. See pcap-savefile(5). */
 export const pcapSizes = { header: 24, record: 16 } as const;
-const magic = { micros: 0xa1b2c3d4, nanos: 0xa1b23c4d } as const;
+const magicNumbers = { micros: 0xa1b2c3d4, nanos: 0xa1b23c4d } as const;
 const linkTypeEthernet = 1;
 /** The most that tcpdump captures of one frame. */
 const snapLengthBytes = 262_144;
@@ -19,7 +18,7 @@ const snapLengthBytes = 262_144;
 /** Builds the header of a pcap file with Ethernet frames. */
 export function buildPcapHeader(): Buffer {
   const header = Buffer.alloc(pcapSizes.header);
-  header.writeUInt32LE(magic.micros, 0);
+  header.writeUInt32LE(magicNumbers.micros, 0);
   // The format's version, 2.4.
   header.writeUInt16LE(2, 4);
   header.writeUInt16LE(4, 6);
@@ -32,12 +31,12 @@ export function buildPcapHeader(): Buffer {
 export function buildPcapRecords(frames: readonly CapturedFrame[]): Buffer {
   return Buffer.concat(
     frames.flatMap(({ micros, length, bytes }) => {
-      const record = Buffer.allocUnsafe(pcapSizes.record);
-      record.writeUInt32LE(Math.floor(micros / 1e6), 0);
-      record.writeUInt32LE(micros % 1e6, 4);
-      record.writeUInt32LE(bytes.length, 8);
-      record.writeUInt32LE(length, 12);
-      return [record, bytes];
+      const recordHeader = Buffer.allocUnsafe(pcapSizes.record);
+      recordHeader.writeUInt32LE(Math.floor(micros / 1e6), 0);
+      recordHeader.writeUInt32LE(micros % 1e6, 4);
+      recordHeader.writeUInt32LE(bytes.length, 8);
+      recordHeader.writeUInt32LE(length, 12);
+      return [recordHeader, bytes];
     }),
   );
 }
@@ -64,11 +63,11 @@ export class PcapReader {
     const frames: CapturedFrame[] = [];
     while (this.#format !== null && buffer.length >= offset + pcapSizes.record) {
       const { isBigEndian, unitsPerMicro } = this.#format;
-      const field = (index: number) => readUint32(buffer, offset + 4 * index, isBigEndian);
-      const seconds = field(0);
-      const fractionMicros = Math.floor(field(1) / unitsPerMicro);
-      const capturedLength = field(2);
-      const wireLength = field(3);
+      const readRecordField = (index: number) => readUint32(buffer, offset + 4 * index, isBigEndian);
+      const seconds = readRecordField(0);
+      const fractionMicros = Math.floor(readRecordField(1) / unitsPerMicro);
+      const capturedLength = readRecordField(2);
+      const wireLength = readRecordField(3);
       if (capturedLength > snapLengthBytes || fractionMicros >= 1e6)
         throw createUnreadableError('a packet has an impossible length or time');
       const end = offset + pcapSizes.record + capturedLength;
@@ -92,11 +91,11 @@ function parseFileHeader(header: Buffer): { isBigEndian: boolean; unitsPerMicro:
   // Both magic numbers have 0xa1 as their most significant byte.
   const isBigEndian = header[0] === 0xa1;
   const magicNumber = readUint32(header, 0, isBigEndian);
-  if (magicNumber !== magic.micros && magicNumber !== magic.nanos)
+  if (magicNumber !== magicNumbers.micros && magicNumber !== magicNumbers.nanos)
     throw createUnreadableError('it is not in the format pcap');
   if (readUint32(header, 20, isBigEndian) !== linkTypeEthernet)
     throw createUnreadableError('its frames are not Ethernet');
-  return { isBigEndian, unitsPerMicro: magicNumber === magic.nanos ? 1000 : 1 };
+  return { isBigEndian, unitsPerMicro: magicNumber === magicNumbers.nanos ? 1000 : 1 };
 }
 
 const createUnreadableError = (why: string) => new LabError('source/unreadable', `The capture cannot be read: ${why}.`);

@@ -9,22 +9,22 @@ export const testOutputFolder = join(root, 'test', 'output');
  * @typedef {object} Run how to run a suite
  * @property {string[]} command the program and its arguments
  * @property {Record<string, string>} [environment]
- * @property {string} [report] the path of the report that it writes
+ * @property {string} [report] the path of the report that the command writes
  *
  * @typedef {object} VitestOptions the flags and environment that Vitest gets for a whole suite
  * @property {string[]} [flags]
  * @property {Record<string, string>} [environment]
  *
  * @typedef {object} Suite one run of a test runner or a linter
- * @property {string} name the name by which users select it. A part that needs both test runners is two suites with one
- *   name
- * @property {string[]} [files] its test files, if it does not run all files of its projects
- * @property {(label: string, files?: string[], again?: string) => Run} run builds the command for `files`, or for a
- *   rerun of the file `again`; `label` names its output
- * @property {boolean} [beside] whether it has no timeouts, and so runs at low priority in parallel with the other
- *   suites
- * @property {string} [queue] selected suites with the same queue run as one, so that no worker is idle between them
- * @property {boolean} [retry] whether failed files run once more, since they test real containers or a real browser
+ * @property {string} name the name by which users select it. Several suites can share a name
+ * @property {string[]} [files] its test files. By default, the runner finds them
+ * @property {(label: string, files?: string[], rerunFile?: string) => Run} run builds the command for `files`, or for a
+ *   rerun of one failed file. `label` names the output files
+ * @property {boolean} [beside] whether it runs at low priority in parallel with the other suites. Only for suites
+ *   without timeouts
+ * @property {string} [queue] selected suites with the same queue are merged, so that no worker is idle between them
+ * @property {boolean} [retry] whether failed files run once more. For suites that test real containers or a real
+ *   browser
  * @property {string[]} [packages] the Debian packages that it needs
  * @property {string[] | 'all'} [images] the folders of the node images that it needs. Only set if it needs a container
  *   engine
@@ -34,8 +34,9 @@ const browserPackages = ['chromium-headless-shell', 'fonts-dejavu-core'];
 const scriptCheckers = ['shellcheck', 'perl'];
 
 /**
- * The Vitest options for the lab tests of `npm test`. Loading the backend again for each file would take a tenth of the
- * time. The labs are small and mostly wait, so three fit on two processors.
+ * The Vitest options for the lab tests of `npm test`. The files share one process per worker, because loading the
+ * backend for each file would add about a tenth to the time. The labs are small and mostly wait, so three workers fit
+ * on two processors.
  * @type {VitestOptions}
  */
 const quickLabOptions = { flags: ['--no-isolate'], environment: { VITEST_MAX_WORKERS: '3' } };
@@ -43,14 +44,18 @@ const quickLabOptions = { flags: ['--no-isolate'], environment: { VITEST_MAX_WOR
 /** Returns the suites of `npm test`, in the order in which they start. @returns {Suite[]} */
 export const testSuites = () => [
   { name: 'unit', packages: ['qemu-utils', ...browserPackages, ...scriptCheckers], run: createVitestRun(['unit']) },
-  // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
-  toolCheck('types', '../@typescript/native/bin/tsc -b'),
-  toolCheck('format', 'oxfmt --check'),
-  toolCheck('lint', 'oxlint --deny-warnings'),
-  toolCheck('screen lint', 'eslint renderer/**/*.svelte{,.ts} --config test/lint/eslint.config.js --max-warnings 0'),
-  projectCheck('promises'),
-  { ...projectCheck('scripts'), packages: scriptCheckers },
-  toolCheck(
+  // The path selects TypeScript 7, which is seven times as fast. ESLint and svelte-check need version 6, which also
+  // installs a `tsc`.
+  buildToolCheckSuite('types', '../@typescript/native/bin/tsc -b'),
+  buildToolCheckSuite('format', 'oxfmt --check'),
+  buildToolCheckSuite('lint', 'oxlint --deny-warnings'),
+  buildToolCheckSuite(
+    'screen lint',
+    'eslint renderer/**/*.svelte{,.ts} --config test/lint/eslint.config.js --max-warnings 0',
+  ),
+  buildProjectCheckSuite('promises'),
+  { ...buildProjectCheckSuite('scripts'), packages: scriptCheckers },
+  buildToolCheckSuite(
     'screen types',
     'svelte-check --tsconfig renderer/tsconfig.json --tsgo-experimental-api --fail-on-warnings --output human',
   ),
@@ -89,7 +94,8 @@ export function recipeSuites(names) {
 }
 
 /**
- * Builds a suite for each test runner that has files in this part.
+ * Builds a suite for each test runner that has files in this part. `backendName` names the Vitest suite, and
+ * `browserName` the Playwright suite.
  * @param {import('./test-parts.mjs').Part} part
  * @param {string[]} files
  * @param {VitestOptions & { backendName?: string; browserName?: string }} [options]
@@ -98,16 +104,16 @@ export function recipeSuites(names) {
 function buildPartSuites(part, files, { backendName = part.name, browserName = part.name, ...vitestOptions } = {}) {
   const playwrightFiles = files.filter(isPlaywrightFile);
   const vitestFiles = files.filter((file) => !playwrightFiles.includes(file));
-  const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
+  const commonFields = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
   const vitestSuite = {
-    ...common,
+    ...commonFields,
     name: backendName,
     packages: wordsOf(part.packages),
     files: vitestFiles,
     run: createVitestRun(['engine', 'endurance'], vitestOptions),
   };
   const playwrightSuite = {
-    ...common,
+    ...commonFields,
     name: browserName,
     packages: browserPackages,
     files: playwrightFiles,
@@ -117,18 +123,22 @@ function buildPartSuites(part, files, { backendName = part.name, browserName = p
 }
 
 /**
- * A larger young generation for linters. With Node's default of 16 MiB, a fifth of ESLint's time goes into garbage
+ * Enlarges V8's young generation for linters. With Node's default of 16 MiB, a fifth of ESLint's time goes into garbage
  * collection.
  */
 const largerHeapEnvironment = { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --max-semi-space-size=128` };
 
-/** Builds the suite for a linter or type checker. `line` is its command, whose program is in `node_modules/.bin`. */
-function toolCheck(name, line) {
-  return { name, beside: true, run: () => ({ command: toBinCommand(line), environment: largerHeapEnvironment }) };
+/** Builds the suite for a linter or type checker, whose program is in `node_modules/.bin`. */
+function buildToolCheckSuite(name, commandLine) {
+  return {
+    name,
+    beside: true,
+    run: () => ({ command: toBinCommand(commandLine), environment: largerHeapEnvironment }),
+  };
 }
 
 /** Builds the suite for one of the project's own checks in `test/lint/`. @param {string} name @returns {Suite} */
-function projectCheck(name) {
+function buildProjectCheckSuite(name) {
   return {
     name,
     beside: true,
@@ -168,7 +178,7 @@ function withReport(label, command, environment = {}) {
 }
 
 /** Splits a command line into arguments, and resolves its program in `node_modules/.bin`. */
-function toBinCommand(line) {
-  const [program, ...args] = line.split(' ');
+function toBinCommand(commandLine) {
+  const [program, ...args] = commandLine.split(' ');
   return [join(root, 'node_modules', '.bin', program), ...args];
 }

@@ -40,7 +40,7 @@
       <pre class="listing" tabindex="0" aria-label={title}>{output}</pre>{/if}
     {#snippet actions()}
       <Button onclick={() => (isOpen = false)}>{words.common.close}</Button>
-      {#if output !== ''}<CopyButton text={output} labelled small={false} />{/if}
+      {#if output !== ''}<CopyButton text={output} showsLabel small={false} />{/if}
     {/snippet}
   </Dialog>
 {/if}

@@ -10,21 +10,26 @@
   const shell = getShell();
   const lab = getLab();
   const words = networkWords.views;
-  const views = $derived<readonly CanvasView[]>(lab.recipe?.hasNetwork === true ? ['cluster', 'network'] : ['cluster']);
-  const isResults = $derived('view' in shell.router.route);
+  const canvasViews = $derived<readonly CanvasView[]>(
+    lab.recipe?.hasNetwork === true ? ['cluster', 'network'] : ['cluster'],
+  );
+  // Only the route of a lab's results has the key `view`.
+  const isShowingResults = $derived('view' in shell.router.route);
   const resultCount = $derived(countResults(shell, lab.name));
 
-  function show(view: CanvasView): void {
+  function showCanvasView(view: CanvasView): void {
     lab.showCanvas(view);
     shell.router.go({ page: 'lab', lab: lab.name });
   }
 </script>
 
 <div role="group" aria-label={words.name}>
-  {#each views as view (view)}
-    <button aria-pressed={!isResults && lab.canvas === view} onclick={() => show(view)}>{words[view]}</button>
+  {#each canvasViews as view (view)}
+    <button aria-pressed={!isShowingResults && lab.canvas === view} onclick={() => showCanvasView(view)}>
+      {words[view]}
+    </button>
   {/each}
-  <button aria-pressed={isResults} onclick={() => shell.router.go(resultsRoute(lab.name))}>
+  <button aria-pressed={isShowingResults} onclick={() => shell.router.go(resultsRoute(lab.name))}>
     {labWords.lab.results}
     {#if resultCount > 0}<span class="dim figures">{resultCount}</span>{/if}
   </button>

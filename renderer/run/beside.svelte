@@ -8,31 +8,30 @@
 
   /**
    * The layout of the run page while its lab exists: the strip with the headline, and the run's steps beside a live
-   * canvas. It creates its own state for the lab.
+   * canvas. It creates its own `LabState`.
    */
   interface Props {
     lab: string;
-    /** The progress of a deploy, e.g. `Step 3 of 11`. */
-    step: string | undefined;
-    onShell: (node: string) => void;
+    /** E.g. `Step 3 of 11`. */
+    deployProgress: string | undefined;
+    onOpenShell: (node: string) => void;
     /** The steps, to the left of the canvas. */
     children: Snippet<[LabState]>;
   }
-  let { lab, step, onShell, children }: Props = $props();
+  let { lab, deployProgress, onOpenShell, children }: Props = $props();
   const shell = getShell();
-  const state = untrack(() => new LabState(shell.client, lab, localStorage, (kind) => shell.stores.recipe(kind)));
-  setLab(state);
-  // The state of the Keep writing switch.
-  const writing = setWriting(new WritingState(state));
-  $effect(() => state.watch());
-  $effect(writing.watch);
+  const labState = untrack(() => new LabState(shell.client, lab, localStorage, (kind) => shell.stores.recipe(kind)));
+  setLab(labState);
+  const keepWriting = setWriting(new WritingState(labState));
+  $effect(() => labState.watch());
+  $effect(keepWriting.watch);
 </script>
 
-<Strip {...step === undefined ? {} : { step }} />
+<Strip {...deployProgress === undefined ? {} : { step: deployProgress }} />
 <main id="main" class="beside" tabindex="-1">
-  {@render children(state)}
+  {@render children(labState)}
   <div class="canvas" data-region="canvas" tabindex="-1">
-    <Canvas onOpenShell={onShell} onMenu={() => undefined} />
+    <Canvas {onOpenShell} onMenu={() => undefined} />
   </div>
 </main>
 

@@ -33,26 +33,26 @@ export interface NodeView {
   readonly name: string;
   /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
   readonly auxiliary?: string;
-  /** All clients connect through this node, so the cluster cannot lose it. */
+  /** Set if all clients connect through this node, so the cluster cannot lose it. */
   readonly entry?: true;
-  /** It belongs to the cluster even without a database server, e.g. as a chassis. */
+  /** Set if the node belongs to the cluster even without a database server, e.g. as a chassis. */
   readonly client?: true;
-  /** The product reports that this node is not a member: it has not joined yet, or was removed. */
+  /** Set if the product reports that this node is not a member: it has not joined yet, or was removed. */
   readonly outside?: true;
-  /** A step of its setup is known to be missing. `quorate finish` completes it. */
+  /** Set if a step of the node's setup is known to be missing. `quorate finish` completes it. */
   readonly unfinished?: true;
   /** Engine id of the container. */
   readonly id: string;
-  /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
+  /** The machine that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
   readonly host?: string;
   readonly state: NodeState;
   /** When this state began. Null if the engine does not report it. */
   readonly since: Millis | null;
-  /** Exit code of the last run. Null if the node has never exited. */
+  /** The node's latest exit code. Null if it has never exited. */
   readonly exitCode: number | null;
   /**
-   * Why the node exited, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it exit, so
-   * `quorate inspect` usually has only `exitCode`.
+   * Why the node exited. Null unless this Quorate process saw it exit, so `quorate inspect` usually has only
+   * `exitCode`.
    */
   readonly ended: NodeExitReason | null;
   /** Whether the node is disconnected from a network. */
@@ -61,11 +61,11 @@ export interface NodeView {
   readonly addresses: readonly NodeAddress[];
   /**
    * The services of the node as the product lists them, e.g. `central`, `chassis`, `switch`. If the product has no such
-   * list, these are the services that respond, and `chassis` if the Southbound lists the node. So a node that is down
-   * can have all, some or none of its services.
+   * list, these are the services that respond, plus `chassis` if the Southbound lists the node. A node that is down can
+   * therefore still have services.
    */
   readonly services: readonly string[];
-  /** By program: the version that it reports while it runs. Missing if none does. */
+  /** The version that each running program reports, by program name. Missing if no program reports one. */
   readonly versions?: Readonly<Record<string, string>>;
   /** The faults that its disk was given. Missing if it has none, and while the node is not running. */
   readonly disk?: DiskFaults;

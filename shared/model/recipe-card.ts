@@ -5,15 +5,15 @@ import type { ImageState, RecipeListing, RecipeInfo } from './recipe.ts';
 /** A recipe as the Home screen shows it, with the state of its node image. */
 export interface RecipeCard extends RecipeInfo {
   readonly image: ImageState;
-  /** Why the last build of one of its images failed. */
+  /** Why the last build of one of the recipe's images failed. */
   readonly imageError?: WireError;
-  /** Its group and tagline on Home. Missing if it does not ship with Quorate. */
+  /** The recipe's group and tagline on Home. Missing if the recipe does not ship with Quorate. */
   readonly listing?: RecipeListing;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
-  /** Set if its labs can load a user's data file (`data.load`). */
+  /** Set if the recipe's labs can load a user's data file (`data.load`). */
   readonly loadsData?: true;
-  /** Whether it can also load a file on top of its data. */
+  /** Whether they can also load a file in addition to the data that they have. */
   readonly addsData?: boolean;
   /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */
   readonly version?: RecipeVersion;
@@ -26,6 +26,9 @@ export interface LabRecipe {
    */
   readonly card: RecipeCard | null;
   readonly problem?: string;
-  /** A sentence, if a new lab would get another version, or the recipe is no longer there. */
+  /**
+   * A sentence for the user. Present if a new lab would get another version of the recipe, or if the recipe no longer
+   * exists.
+   */
   readonly changed?: string;
 }

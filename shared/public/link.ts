@@ -7,13 +7,13 @@ import type { Millis } from './common.ts';
 export interface LinkState {
   /** Short name of the sender. */
   readonly from: string;
-  /** The receiver. */
+  /** Short name of the receiver. */
   readonly to: string;
-  /** Added to each frame. */
+  /** The delay that is added to each packet. */
   readonly delayMs: number;
-  /** Percentage of the frames that are lost. 100 cuts the link. */
+  /** Percentage of the packets that are lost. 100 cuts the link. */
   readonly loss: number;
-  /** The delay varies by up to this much, up or down. Frames keep their order. Missing if it does not vary. */
+  /** The delay varies by up to this much, up or down. Packets keep their order. Missing if it does not vary. */
   readonly jitterMs?: number;
   /** The rate limit in kilobits per second. Missing if there is none. */
   readonly rateKbit?: number;
@@ -29,15 +29,15 @@ export interface LabLink extends LinkState {
   readonly network: string;
 }
 
-/** One direction of a link as it was requested. A request without a delay, loss or rate repairs that direction. */
+/** A fault as the user requested it. A request without a delay, loss or rate heals that direction. */
 export type AskedLink = Omit<LinkState, 'until'>;
 
-/** The result of a partition, or of its end. */
+/** The result of creating or healing a partition. */
 export interface LinksChanged {
   readonly lab: string;
   /** E.g. `Partition node-1 | node-2, node-3`. */
   readonly title: string;
-  /** Nodes change one by one: the first not before `startedAt`, and the last not after `endedAt`. */
+  /** The nodes change one by one, between `startedAt` and `endedAt`. */
   readonly startedAt: Millis;
   readonly endedAt: Millis;
   /** All faults of the lab afterwards. */

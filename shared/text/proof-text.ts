@@ -13,12 +13,12 @@ import { formatList, plural } from './sentences.ts';
  * Returns the paragraphs that explain what a proof does to a lab. The app and the command line show them before they
  * ask for confirmation.
  */
-export function describeProofPlan({ nodes, database, held: stoppedDaemons }: ProofPreview): readonly string[] {
+export function describeProofPlan({ nodes, database, held: stoppedDaemonClauses }: ProofPreview): readonly string[] {
   const targets = nodes.length > 4 ? `${nodes.length} nodes` : formatList(nodes);
   return [
     `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
     'A snapshot holds disks, not processes. Daemons that you stopped or paused run again, settings and files that are only in memory are lost, and another node may lead.',
-    ...(stoppedDaemons.length === 0 ? [] : [`In this lab, ${formatList(stoppedDaemons)}.`]),
+    ...(stoppedDaemonClauses.length === 0 ? [] : [`In this lab, ${formatList(stoppedDaemonClauses)}.`]),
   ];
 }
 
@@ -36,41 +36,42 @@ const judgementTexts: Readonly<Record<ProofJudgement, string>> = {
   'too-careful': 'too careful',
 };
 
-/**
- * Formats one trial (the kill of one node) as the cells of a row in a proof's table. In the trial, `predicted` is
- * whether the headline promised writes, `maybe` marks a predicted failure as uncertain, and `happened` is the outcome.
- */
-export function formatTrialCells({ predicted, maybe, happened, judgement, secondsWithoutWrites }: TrialResult) {
-  const failedBeforeKill = happened === 'no-first-write';
-  const predictionBeforeKill = predicted ? 'clients can write' : 'no writes now';
-  const predictionAfterKill = maybe === true ? 'writes may stop' : outcomeTexts[predicted ? 'writes' : 'no-writes'];
-  const writesNeverResumed = failedBeforeKill || happened === 'no-writes';
+/** Formats one trial (the kill of one node) as the cells of a row in a proof's table. */
+export function formatTrialCells(trial: TrialResult) {
+  const { predicted: wereWritesPromised, maybe: isFailureUncertain, happened: outcome } = trial;
+  const { judgement, secondsWithoutWrites } = trial;
+  const failedBeforeKill = outcome === 'no-first-write';
+  const predictionBeforeKill = wereWritesPromised ? 'clients can write' : 'no writes now';
+  const predictionAfterKill =
+    isFailureUncertain === true ? 'writes may stop' : outcomeTexts[wereWritesPromised ? 'writes' : 'no-writes'];
+  const writesNeverResumed = failedBeforeKill || outcome === 'no-writes';
   return {
     predicted: failedBeforeKill ? predictionBeforeKill : predictionAfterKill,
-    happened: outcomeTexts[happened],
+    happened: outcomeTexts[outcome],
     seconds: `${writesNeverResumed ? '> ' : ''}${secondsWithoutWrites.toFixed(1)} s`,
     judgement: judgementTexts[judgement],
   };
 }
 
 /**
- * Returns further details of a trial, a sentence each: a changed headline, the `reason` for predicting a failure, and
- * `why` writes really failed.
+ * Returns further details of a trial, a sentence each.
  * @param initialHeadline the headline with which the proof began
  */
 export function listTrialNotes(trial: TrialResult, initialHeadline: string): readonly string[] {
-  const { headline, reason, happened, why, from } = trial;
-  const isError = happened === 'no-writes' || happened === 'no-first-write';
+  const { headline, reason: predictionReason, happened: outcome, why: failureDetail, from: clientNode } = trial;
+  const isClientError = outcome === 'no-writes' || outcome === 'no-first-write';
   return [
     ...(headline === initialHeadline ? [] : [`The lab had changed. Its headline was "${headline}".`]),
-    ...(reason === null ? [] : [`Predicted because: ${reason}.`]),
-    ...(why === null ? [] : [isError ? `The client on ${from} got: ${why}` : why]),
+    ...(predictionReason === null ? [] : [`Predicted because: ${predictionReason}.`]),
+    ...(failureDetail === null
+      ? []
+      : [isClientError ? `The client on ${clientNode} got: ${failureDetail}` : failureDetail]),
   ];
 }
 
 /**
- * States a proof's result in a sentence. Null until there is a result. `judgement` is the worst of all trials: the
- * headline promised `too-much`, was `too-careful`, or was `right`.
+ * States a proof's result in a sentence. Null until there is a result. `judgement` is the worst judgement of all
+ * trials.
  */
 export function summariseProof({
   judgement,
@@ -91,30 +92,31 @@ export function summariseProof({
   if (judgement === 'too-careful') return `The headline is too careful: the lab can lose ${nodes}.`;
   if (worstTrials.every(({ happened }) => happened === 'no-first-write'))
     return 'Clients cannot write, and the headline does not say that they can. No node was killed.';
-  const tried = worstTrials.length === 2 ? 'both nodes' : `all ${worstTrials.length} nodes`;
-  return `The headline was right for ${worstTrials.length === 1 ? nodes : `${tried} that were tried`}.`;
+  const allTriedNodes = worstTrials.length === 2 ? 'both nodes' : `all ${worstTrials.length} nodes`;
+  return `The headline was right for ${worstTrials.length === 1 ? nodes : `${allTriedNodes} that were tried`}.`;
 }
 
-/** Describes how the lab was restored after a proof, a sentence each. The remaining changes are not included. */
+/** Describes how the lab was brought back after a proof, a sentence each. */
 export function describeProofRestore({
-  restarted,
-  restores,
+  restarted: restartedNodes,
+  restores: restoreSentences,
 }: Pick<ProofView, 'restarted' | 'restores'>): readonly string[] {
-  if (restores.length > 0) return [...restores, 'That restarted all nodes, so what was only in their memory is gone.'];
-  if (restarted.length === 0) return ['No node was restarted.'];
-  const [was, their] = restarted.length === 1 ? ['was', 'its'] : ['were', 'their'];
+  if (restoreSentences.length > 0)
+    return [...restoreSentences, 'That restarted all nodes, so what was only in their memory is gone.'];
+  if (restartedNodes.length === 0) return ['No node was restarted.'];
+  const [was, their] = restartedNodes.length === 1 ? ['was', 'its'] : ['were', 'their'];
   return [
-    `${formatList(restarted)} ${was} started again, so what was only in ${their} memory is gone. No restore was needed.`,
+    `${formatList(restartedNodes)} ${was} started again, so what was only in ${their} memory is gone. No restore was needed.`,
   ];
 }
 
 /**
- * Returns the message and the fix for a lab whose proof has not ended. They serve both as a warning, and as the error
- * that refuses a change.
+ * Returns the message and the fix for a lab whose proof has not ended. They are used both for a warning and for the
+ * error that refuses a change.
  */
 export function describeOpenProof(
   lab: string,
-  { snapshot, state, restores }: OpenProof,
+  { snapshot, state, restores: finishRestoresSnapshot }: OpenProof,
 ): { readonly message: string; readonly fix: string } {
   if (state === 'running')
     return {
@@ -123,6 +125,6 @@ export function describeOpenProof(
     };
   return {
     message: `A proof of ${lab} was interrupted${state === 'elsewhere' ? ', or is running on another computer' : ''}.`,
-    fix: `\`quorate finish ${lab}\` restores the lab${restores ? ', and discards all changes since the proof began' : ''}. To keep it as it is now, remove the snapshot ${snapshot}.`,
+    fix: `\`quorate finish ${lab}\` restores the lab${finishRestoresSnapshot ? ', and discards all changes since the proof began' : ''}. To keep it as it is now, remove the snapshot ${snapshot}.`,
   };
 }

@@ -13,15 +13,15 @@ export interface CaptureOptions {
   readonly count?: string;
 }
 
-const { seconds, bytes } = captureLimits;
+const { seconds: durationLimits, bytes: sizeLimits } = captureLimits;
 const optionRanges = {
-  for: { unit: 's', min: 1, max: seconds.most, allowsFractions: true },
-  // The size is an upper limit, so a value such as `1.1MiB` need not be a whole number of bytes.
-  'max-size': { unit: 'B', min: bytes.least, max: bytes.most, allowsFractions: true },
+  for: { unit: 's', min: 1, max: durationLimits.most, allowsFractions: true },
+  // Allows values such as `1.1MiB`, which are not a whole number of bytes.
+  'max-size': { unit: 'B', min: sizeLimits.least, max: sizeLimits.most, allowsFractions: true },
   count: { unit: '', min: 1, max: Number.MAX_SAFE_INTEGER },
 } as const;
 
-const readLimit = (option: keyof typeof optionRanges, text: string) =>
+const parseLimitOption = (option: keyof typeof optionRanges, text: string) =>
   parseOptionAmount(option, text, optionRanges[option]);
 
 /**
@@ -36,8 +36,8 @@ export function parseCaptureRequest(nodes: string, filter: readonly string[], op
     ...(link === undefined ? {} : { link }),
     ...(network === undefined ? {} : { network }),
     ...(filter.length === 0 ? {} : { filter: filter.join(' ') }),
-    ...(duration === undefined ? {} : { seconds: readLimit('for', duration) }),
-    ...(maxSize === undefined ? {} : { bytes: readLimit('max-size', maxSize) }),
-    ...(count === undefined ? {} : { packets: readLimit('count', count) }),
+    ...(duration === undefined ? {} : { seconds: parseLimitOption('for', duration) }),
+    ...(maxSize === undefined ? {} : { bytes: parseLimitOption('max-size', maxSize) }),
+    ...(count === undefined ? {} : { packets: parseLimitOption('count', count) }),
   };
 }

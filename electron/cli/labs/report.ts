@@ -34,10 +34,10 @@ export async function runReportCommand(cli: CliContext, ids: readonly string[], 
   const reports = await Promise.all(ids.map((id) => cli.client.call('experiment.report', { id })));
   const [firstReport] = reports;
   if (firstReport !== undefined && reports.length === 1) return showExperimentReport(cli, firstReport, options);
-  const experiments =
-    firstReport === undefined
-      ? await awaitFirstValue(cli, 'experiments', {}, { what: 'the experiments' })
-      : reports.flatMap((report) => toStoredExperiment(report) ?? []);
+  const listsAllStored = ids.length === 0;
+  const experiments = listsAllStored
+    ? await awaitFirstValue(cli, 'experiments', {}, { what: 'the experiments' })
+    : reports.flatMap((report) => toStoredExperiment(report) ?? []);
   printResult(cli, 'reports', experiments, () =>
     experiments.length === 0 ? ['No experiment has run yet.'] : formatExperimentComparison(experiments),
   );
@@ -82,7 +82,7 @@ const createWriteError = (path: string, why: string, fix?: string) =>
 const formatWithUpperCaseHeadings = ([headings = [], ...rows]: readonly (readonly string[])[]) =>
   formatTable([headings.map((heading) => heading.toUpperCase()), ...rows]);
 
-/** Formats the report of an experiment as text. The verdict comes last, so that it stays visible on a terminal. */
+/** Formats the report of an experiment as text. The conclusion comes last, so that it stays visible on a terminal. */
 export function formatExperimentReport(view: ExperimentView): readonly string[] {
   const { id, title, lab, recipe, settings, seed, duration, faults, left: leftoverNotes } = view;
   const context = [recipe, ...settings, ...(seed === undefined ? [] : [`seed ${seed}`])].join(', ');
@@ -105,19 +105,21 @@ export function formatExperimentComparison(experiments: readonly StoredExperimen
     const seedSuffix = seed === undefined ? '' : ` ${seed}`;
     return `${name}${seedSuffix}${complete ? '' : ' (ended early)'}`;
   };
-  // MEDIAN is the median latency of the writes. OLDEST READ is the age of the most stale read.
   return formatTable([
     ['ID', 'EXPERIMENT', 'LAB', 'RECIPE', 'ACKNOWLEDGED', 'LOST', 'WITHOUT WRITES', 'MEDIAN', 'OLDEST READ'],
-    ...experiments.map((experiment) => [
-      experiment.id,
-      escapeControlCharacters(formatName(experiment)),
-      experiment.lab,
-      [experiment.recipe, ...experiment.settings].join(' '),
-      String(experiment.acknowledged),
-      experiment.verdict === 'unknown' ? 'unknown' : String(experiment.lost),
-      formatDuration(experiment.withoutWrites),
-      formatDuration(experiment.latency),
-      formatDuration(experiment.maxAge),
-    ]),
+    ...experiments.map((experiment) => {
+      const { withoutWrites: withoutWritesMs, latency: medianWriteLatencyMs, maxAge: stalestReadAgeMs } = experiment;
+      return [
+        experiment.id,
+        escapeControlCharacters(formatName(experiment)),
+        experiment.lab,
+        [experiment.recipe, ...experiment.settings].join(' '),
+        String(experiment.acknowledged),
+        experiment.verdict === 'unknown' ? 'unknown' : String(experiment.lost),
+        formatDuration(withoutWritesMs),
+        formatDuration(medianWriteLatencyMs),
+        formatDuration(stalestReadAgeMs),
+      ];
+    }),
   ]);
 }

@@ -6,14 +6,17 @@ import { qualifyRoleName } from '../../../shared/model/role-words.ts';
 /** The node argument of `quorate forward` that selects all nodes. */
 export const allNodesArgument = 'all';
 
-/** A port of a node, and the local port that is forwarded to it. A local port of 0 means any free one. */
+/** The local port that stands for any free one. */
+const anyFreePort = 0;
+
+/** A port of a node, and the local port that is forwarded to it. */
 export interface PortMapping {
   readonly node: string;
   readonly port: number;
   readonly local: number;
 }
 
-/** Parses `PORT[:LOCAL]`. A local port of 0 means any free one. @throws LabError 'input/invalid' */
+/** Parses `PORT[:LOCAL]`. @throws LabError 'input/invalid' */
 export function parsePortArgument(text: string): Omit<PortMapping, 'node'> {
   const [, portText, localText = portText] = /^(\d{1,5})(?::(\d{1,5}))?$/.exec(text) ?? [];
   const [port, local] = [Number(portText), Number(localText)];
@@ -25,8 +28,8 @@ export function parsePortArgument(text: string): Omit<PortMapping, 'node'> {
 }
 
 /**
- * Assigns a local port to each port of each node. With `isAllNodes`, node-1 gets `local`, node-2 the next port, and so
- * on, even if a node in between was removed. Nodes with other names come after the numbered nodes.
+ * Assigns a local port to each port of each node. With `isAllNodes`, node-N gets the requested local port plus N - 1,
+ * so a removed node leaves a gap. Nodes with other names come after the numbered nodes.
  * @throws LabError 'input/invalid' if two mappings get the same local port, or a local port is above 65535
  */
 export function mapPorts(
@@ -36,14 +39,20 @@ export function mapPorts(
 ): PortMapping[] {
   // 3 for `node-3`, and 0 for a node with another kind of name.
   const getNodeNumber = (node: string) => Number(/^node-(\d+)$/.exec(node)?.[1] ?? 0);
-  const unnumberedNodes = nodes.filter((node) => getNodeNumber(node) === 0).toSorted();
+  const isNumbered = (node: string) => getNodeNumber(node) !== 0;
+  const unnumberedNodes = nodes.filter((node) => !isNumbered(node)).toSorted();
   const highestNumber = Math.max(0, ...nodes.map(getNodeNumber));
-  // The position of a node, counted from 1. Unnumbered nodes follow the highest numbered node.
-  const getPosition = (node: string) => getNodeNumber(node) || highestNumber + unnumberedNodes.indexOf(node) + 1;
+  // Positions count from 1. Unnumbered nodes follow the highest numbered node.
+  const getPosition = (node: string) =>
+    isNumbered(node) ? getNodeNumber(node) : highestNumber + unnumberedNodes.indexOf(node) + 1;
   const getPortOffset = (node: string) => (isAllNodes ? getPosition(node) - 1 : 0);
   const sortedNodes = nodes.toSorted((a, b) => getPortOffset(a) - getPortOffset(b));
   const mappings = ports.flatMap(({ port, local }) =>
-    sortedNodes.map((node) => ({ node, port, local: local === 0 ? 0 : local + getPortOffset(node) })),
+    sortedNodes.map((node) => ({
+      node,
+      port,
+      local: local === anyFreePort ? anyFreePort : local + getPortOffset(node),
+    })),
   );
   const describe = ({ node, port }: PortMapping) => `${port} of ${node}`;
   for (const mapping of mappings) {
@@ -52,7 +61,7 @@ export function mapPorts(
     const createPortError = (message: string) => new LabError('input/invalid', message, { field: 'port', fix });
     if (mapping.local > 65_535)
       throw createPortError(`Port ${describe(mapping)} would get the local port ${mapping.local}, which is too large.`);
-    if (mapping.local !== 0 && firstOnSamePort !== mapping)
+    if (mapping.local !== anyFreePort && firstOnSamePort !== mapping)
       throw createPortError(
         `Ports ${describe(firstOnSamePort)} and ${describe(mapping)} would both get the local port ${mapping.local}.`,
       );
@@ -69,7 +78,8 @@ export function mapPorts(
 export function selectForwardedDatabase(view: LabView, roleName: string, port: number): string {
   const matches = listDatabasesForRole(view, roleName, findDatabaseIdByPort(view, port));
   const [firstMatch, secondMatch] = matches;
-  if (firstMatch !== undefined && secondMatch === undefined) return firstMatch.id;
+  const hasExactlyOneMatch = firstMatch !== undefined && secondMatch === undefined;
+  if (hasExactlyOneMatch) return firstMatch.id;
   const leaderPorts = matches.flatMap(({ short, ports }) =>
     ports?.clients === undefined ? [] : `${ports.clients} (${short})`,
   );

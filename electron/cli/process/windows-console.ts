@@ -3,13 +3,15 @@ import { LabError } from '../../../shared/errors.ts';
 
 /**
  * Whether the desktop app's `quorate` was started interactively in a Windows console. `Quorate.exe` is a GUI program,
- * so its stdin is not a terminal even then. `resources/desktop/quorate.cmd` detects the console, and sets the variable.
+ * so its stdin is not a terminal even then. Instead, `resources/desktop/quorate.cmd` detects the console and sets
+ * `QUORATE_CONSOLE`.
  */
 export const isInWindowsConsole = (): boolean => process.env['QUORATE_CONSOLE'] === 'yes';
 
 /**
- * Prompts through the Windows console devices, and returns the line that was typed, which is empty after Ctrl+C.
- * @throws LabError 'input/invalid' if the console cannot be used. A user is present, so that must not count as a yes
+ * Prompts through the Windows console devices. Returns the typed line, or `''` after Ctrl+C.
+ * @throws LabError 'input/invalid' if the console cannot be used, so that nothing continues without the user's
+ *   confirmation
  */
 export async function askInWindowsConsole(
   question: string,

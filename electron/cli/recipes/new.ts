@@ -9,8 +9,9 @@ import { printResult, formatTable, type CliContext } from '../cli.ts';
  * @throws LabError 'input/invalid'
  */
 export async function newRecipe(cli: CliContext, path: string): Promise<void> {
-  const cards = await cli.client.call('recipe.list', {});
-  const reservedNames = cards.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
+  const recipes = await cli.client.call('recipe.list', {});
+  // The new recipe may only share its name with a recipe that the user has added.
+  const reservedNames = recipes.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
   const written = await writeNewRecipe(path, reservedNames);
   const folder = formatShellLine([toPathArgument(written.folder)]);
   printResult(cli, 'recipe-new', written, () => [
@@ -29,6 +30,6 @@ export async function newRecipe(cli: CliContext, path: string): Promise<void> {
  * name of a recipe.
  */
 function toPathArgument(folder: string): string {
-  const path = relative('', folder);
-  return isAbsolute(path) || path.startsWith('..') ? folder : `./${path.replaceAll(sep, '/')}`;
+  const relativePath = relative('', folder);
+  return isAbsolute(relativePath) || relativePath.startsWith('..') ? folder : `./${relativePath.replaceAll(sep, '/')}`;
 }

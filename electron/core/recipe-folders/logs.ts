@@ -4,11 +4,8 @@ import type { RecipeFile } from './format/recipe-file.ts';
 const levelWords = 'debug|info|notice|log|warn|warning|error|fatal|panic|critical';
 
 /**
- * Recognises the common ways to write a log level. The level word must follow one of these:
- * - `"level":"`, as in `"level":"warn"`;
- * - `level=`, as in `level=warn`;
- * - `[`, as in `[warn]`;
- * - a word boundary, if the word is in capitals, as in `WARN`.
+ * Recognises the common ways to write a log level: `"level":"warn"`, `level=warn`, `[warn]`, and a bare word in
+ * capitals such as `WARN`.
  */
 const levelFormat: LogFormat = {
   level: new RegExp(`(?:"level": ?"|\\blevel=|\\[|\\b(?=[A-Z]{3}))(${levelWords}|${levelWords.toUpperCase()})\\b`),
@@ -34,19 +31,19 @@ export const serviceLog = (name: string): LogFile => ({
 });
 
 /**
- * Lists the log files of a recipe folder: the output of each service, then the recipe's other logs. In those other
- * logs, a line has a time only if it begins with an ISO 8601 timestamp.
+ * Lists the log files of a recipe folder: the output of each service, then the files under the recipe's `logs`. In the
+ * latter, only an ISO 8601 timestamp at the start of a line is recognised.
  */
 export function listRecipeLogs({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
   // Matches e.g. `2026-12-26T16:20:08Z `, `2026-12-26 16:20:08.123 UTC ` and `[2026-12-26 16:20:08,123] `.
-  const time = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
+  const isoTimePattern = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
   return [
     ...services.map(({ name }) => serviceLog(name)),
     ...logs.map(({ name, path, user }) => ({
       name,
       path,
       ...(user === null ? {} : { owner: user }),
-      format: { ...levelFormat, time },
+      format: { ...levelFormat, time: isoTimePattern },
     })),
   ];
 }

@@ -19,7 +19,7 @@ export function createDockerCommandLines(
   cli: string,
   unsupportedFeatures: readonly UnsupportedFeature[] = [],
 ): ScriptCommandLines {
-  const line = (...args: readonly string[]) => formatCommand(cli, args);
+  const format = (...args: readonly string[]) => formatCommand(cli, args);
   return {
     actions: {
       start: [`${cli} start {node}`],
@@ -31,21 +31,23 @@ export function createDockerCommandLines(
       cut: [`${cli} network disconnect {network} {node}`],
       reconnect: [`${cli} network connect --ip {address} {network} {node}`],
     },
-    findImage: (tag) => line('image', 'inspect', tag),
-    createNetwork: (network) => networkLine(cli, network),
-    createNode: (node) => createNodeLines(cli, node, unsupportedFeatures),
-    copyFile: (from, to, path) =>
-      `${line('cp', `${from}:${path}`, '-')} | ${line('cp', '-', `${to}:${path.slice(0, path.lastIndexOf('/') + 1)}`)}`,
-    removeNode: (node, keepVolumes) => line('rm', '--force', ...(keepVolumes ? [] : ['--volumes']), node),
-    removeNetwork: (network) => line('network', 'rm', network),
-    removeVolume: (volume) => line('volume', 'rm', volume),
-    copyVolume: (from, to, image) => copyVolumeLine(cli, from, to, image),
-    saveDisk: ({ name, node }, snapshot) => line('commit', '--pause=false', name, getSavedImageTag(snapshot, node)),
-    record: (change, name) => line('volume', change === 'create' ? 'create' : 'rm', name),
+    findImage: (tag) => format('image', 'inspect', tag),
+    createNetwork: (network) => formatCreateNetwork(cli, network),
+    createNode: (node) => formatCreateNode(cli, node, unsupportedFeatures),
+    copyFile: (fromNode, toNode, path) => {
+      const parentFolder = path.slice(0, path.lastIndexOf('/') + 1);
+      return `${format('cp', `${fromNode}:${path}`, '-')} | ${format('cp', '-', `${toNode}:${parentFolder}`)}`;
+    },
+    removeNode: (node, keepVolumes) => format('rm', '--force', ...(keepVolumes ? [] : ['--volumes']), node),
+    removeNetwork: (network) => format('network', 'rm', network),
+    removeVolume: (volume) => format('volume', 'rm', volume),
+    copyVolume: (from, to, image) => formatCopyVolume(cli, from, to, image),
+    saveDisk: ({ name, node }, snapshot) => format('commit', '--pause=false', name, getSavedImageTag(snapshot, node)),
+    record: (change, name) => format('volume', change === 'create' ? 'create' : 'rm', name),
 
     loadImage: `${cli} load`,
-    startAll: (nodes) => line('start', ...nodes),
-    exec: (node, hasInput) => line('exec', ...(hasInput ? ['-i'] : []), node),
+    startAll: (nodes) => format('start', ...nodes),
+    exec: (node, hasInput) => format('exec', ...(hasInput ? ['-i'] : []), node),
     removeLab: (lab, hasVolumes) => {
       const labFilter = `--quiet --filter label=${labelKeys.lab}=${lab}`;
       return [
@@ -58,7 +60,7 @@ export function createDockerCommandLines(
 }
 
 /** Formats e.g. `docker network create --subnet 172.28.31.0/24 --label … ovn-raft-1-mgmt`. */
-function networkLine(cli: string, network: NetworkSpec): string {
+function formatCreateNetwork(cli: string, network: NetworkSpec): string {
   const options = buildBridgeOptions(network, cli === 'podman' ? 'podman' : 'docker');
   return formatCommand(cli, [
     'network',
@@ -77,7 +79,7 @@ function networkLine(cli: string, network: NetworkSpec): string {
  * restored node), create the container, and connect its other networks. Docker before 25 accepts only one network at
  * creation, so each further network needs its own command.
  */
-function createNodeLines(
+function formatCreateNode(
   cli: string,
   node: NodeSpec,
   unsupportedFeatures: readonly UnsupportedFeature[],
@@ -109,7 +111,6 @@ function createNodeLines(
     ...toLabelArgs(node.labels),
     node.snapshot === undefined ? node.image : getSavedImageTag({ lab: node.lab, name: node.snapshot }, node.node),
   ]);
-  // A node that takes over from its previous container reuses the existing volumes.
   const createVolumeLines =
     node.takesOver === true
       ? []
@@ -119,7 +120,7 @@ function createNodeLines(
     snapshot === undefined
       ? []
       : volumes.map(({ name }) =>
-          copyVolumeLine(cli, getSavedVolumeName(name, { lab: node.lab, name: snapshot }), name, node.image),
+          formatCopyVolume(cli, getSavedVolumeName(name, { lab: node.lab, name: snapshot }), name, node.image),
         );
   return [
     ...createVolumeLines,
@@ -131,7 +132,7 @@ function createNodeLines(
   ];
 }
 
-function copyVolumeLine(cli: string, from: string, to: string, image: string): string {
+function formatCopyVolume(cli: string, from: string, to: string, image: string): string {
   const options = ['--rm', '--network', 'none', '--volume', `${from}:/from:ro`, '--volume', `${to}:/to`];
   return formatCommand(cli, ['run', ...options, '--entrypoint', 'cp', image, '--archive', '/from/.', '/to/']);
 }

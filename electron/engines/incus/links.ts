@@ -20,7 +20,7 @@ const endTimeoutMs = 60_000;
  * A shell script that starts a program detached, so that the program outlives the script. The steps:
  * 1. Create two named pipes, and start the program in a new session with these as its stdin and output.
  * 2. Relay the program's output up to its `ready` line. Fail if that line never comes.
- * 3. Read one line, the current time that `waitForLinkProgram` sends in reply, and pass it to the program.
+ * 3. The caller replies to `ready` with one line, the current time. Pass that line to the program.
  */
 const detachScript = `
 pipes=$(mktemp -d) && mkfifo "$pipes/in" "$pipes/out" || exit
@@ -41,7 +41,7 @@ export interface ClusterLinksDependencies {
   readonly inspectNode: (id: string) => Promise<FoundNode | null>;
 }
 
-/** A node whose faults change. */
+/** A node whose faults change. In this file, a `LabLink` is one fault on a link. */
 interface NodeChange {
   readonly node: FoundNode;
   readonly previousFaults: RecordedFaults | null;
@@ -52,11 +52,10 @@ const neverAborted = new AbortController().signal;
 
 /**
  * Implements link faults for an Incus cluster. Incus has no sidecar containers, so a node with faults runs the program
- * `quorate-links` itself. That program is among the "tools", the files of the sidecar image, which are copied into the
- * node. The node's faults are stored in a record (an Incus profile).
- * The caller describes a change as `edit`, a function from the lab's current faults to the desired ones. `change` plans
- * which nodes are affected, copies the tools into them, and sets their faults. If setting the faults fails, it rolls
- * back.
+ * `quorate-links` itself. The program is one of the *tools*: the files of the sidecar image, which are copied into the
+ * node. A node's faults are stored in its *record*, an Incus profile.
+ * The caller describes a change as `edit`, a function from the lab's current faults to the desired ones. `change` finds
+ * the affected nodes, copies the tools into them, and sets their faults. If setting the faults fails, it rolls back.
  */
 export class ClusterLinks implements EngineLinks {
   constructor(private readonly deps: ClusterLinksDependencies) {}
@@ -70,7 +69,7 @@ export class ClusterLinks implements EngineLinks {
         ({ previousFaults, links }) => previousFaults === null && links.length > 0,
       );
       const imageForNewlyFaultedNodes =
-        (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminaryPlan.image;
+        (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminaryPlan.imageInUse;
       const getImage = ({ previousFaults }: NodeChange) => previousFaults?.image ?? imageForNewlyFaultedNodes;
       const changesOfRunningNodes = preliminaryPlan.changes.filter(({ node }) => node.state === 'running');
       await waitForAll(
@@ -103,14 +102,18 @@ export class ClusterLinks implements EngineLinks {
     );
   }
 
-  /** Starts or resumes a node by calling `wake`, then reapplies the faults in its record. */
-  async wakeNode(id: string, wake: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
+  /** Calls `startOrResume` for a node, then reapplies the faults in the node's record. */
+  async wakeNode(
+    id: string,
+    startOrResume: () => Promise<void>,
+    onCommand?: LinkChangeOptions['onCommand'],
+  ): Promise<void> {
     const { api, inspectNode, list } = this.deps;
     const [node, records] = await Promise.all([inspectNode(id), listRecords(api)]);
-    if (node === null || node.state === 'running' || readRecordedFaults(node, records) === null) return wake();
+    if (node === null || node.state === 'running' || readRecordedFaults(node, records) === null) return startOrResume();
     await withLinksLock(node.lab, /* signal */ null, async () => {
       const faults = readRecordedFaults(node, await listRecords(api));
-      await wake();
+      await startOrResume();
       const resources = await list(node.lab);
       const wokenNode = resources.nodes.find((candidate) => candidate.id === id);
       if (faults === null || wokenNode?.state !== 'running') return;
@@ -122,12 +125,13 @@ export class ClusterLinks implements EngineLinks {
 
   /**
    * Applies `edit` to the lab's current faults, and determines which nodes have to change. Each fault is applied by one
-   * of its two nodes, the "holder". Faults that involve a missing node are dropped.
+   * of its two nodes, the "holder". Faults that involve a removed node are dropped.
    * @throws LabError 'engine/unreachable'
    */
   async #plan(lab: string, edit: LinkEdit) {
     const [resources, records] = await Promise.all([this.deps.list(lab), listRecords(this.deps.api)]);
-    if (resources.missing.length > 0) throw new LabError('engine/unreachable', resources.missing.join(' '));
+    const { missing: listingErrors } = resources;
+    if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join(' '));
     const currentLinks = normaliseLinks(listFoundLinks(resources));
     const desiredLinks = normaliseLinks(edit(currentLinks)).filter((link) => hasBothEnds(resources, link));
     const faultsByNode: readonly NodeChange[] = resources.nodes.map((node) => ({
@@ -141,15 +145,15 @@ export class ClusterLinks implements EngineLinks {
     });
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
-    // The sidecar image that a node with faults already uses, or `''` if no node has faults.
-    const image = faultsByNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.image ?? '';
-    return { resources, desiredLinks, changes, image };
+    // The sidecar image of a node that already has faults, or `''` if there is no such node.
+    const imageInUse = faultsByNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.image ?? '';
+    return { resources, desiredLinks, changes, imageInUse };
   }
 
   /**
-   * Sets the faults of one node. For a node that is not running, they are only recorded. Otherwise, new faults are
-   * recorded before they take effect, and the record of ended faults is removed last. That way `heal` finds every
-   * fault, even if Quorate is killed in between.
+   * Sets the faults of one node. If the node is not running, only its record changes. Otherwise the record is written
+   * before the program starts, and cleared after it stops. That way `heal` finds every fault, even if Quorate is killed
+   * in between.
    */
   async #setFaults(
     resources: FoundResources,
@@ -159,10 +163,10 @@ export class ClusterLinks implements EngineLinks {
   ): Promise<void> {
     const { api } = this.deps;
     if (node.state !== 'running') return storeRecordedFaults(api, node, faults);
-    const done =
-      faults.links.length === 0
-        ? this.#stopProgram(node, faults).then(() => storeRecordedFaults(api, node, faults))
-        : storeRecordedFaults(api, node, faults).then(() => this.#startProgram(resources, node, faults));
+    const endsAllFaults = faults.links.length === 0;
+    const done = endsAllFaults
+      ? this.#stopProgram(node, faults).then(() => storeRecordedFaults(api, node, faults))
+      : storeRecordedFaults(api, node, faults).then(() => this.#startProgram(resources, node, faults));
     onCommand?.(formatCommand(resources, node, faults), done);
     await done;
   }

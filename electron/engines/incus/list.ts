@@ -13,8 +13,9 @@ import { isErrorWithCode, listRecords, type IncusRecord } from './records.ts';
 const listTimeoutMs = 4000;
 
 /**
- * Lists the nodes, in any state, and the networks of one lab or all labs in an Incus cluster. An unresponsive cluster
- * is reported in `missing`.
+ * Lists the nodes, in any state, and the networks of one lab or all labs in an Incus cluster. They are described by
+ * *records*, the Incus profiles in which Quorate stores its metadata. If the cluster cannot be queried, the lists are
+ * empty and `missing` holds the error message.
  */
 export async function listIncusResources(api: IncusApi, targetName: string, lab?: string): Promise<FoundResources> {
   try {
@@ -33,8 +34,8 @@ export async function listIncusResources(api: IncusApi, targetName: string, lab?
 }
 
 /**
- * Lists the nodes in `records`, the Incus profiles in which Quorate stores its metadata. Nodes on an unresponsive host
- * are reported as unreachable: they exist, and may be running.
+ * Lists the nodes in `records`. Nodes on an unresponsive host are reported as unreachable: they exist, and may be
+ * running.
  */
 async function listNodes(api: IncusApi, records: readonly IncusRecord[]): Promise<readonly FoundNode[]> {
   // A record that no instance uses belongs to a node that does not exist.
@@ -48,17 +49,17 @@ async function listNodes(api: IncusApi, records: readonly IncusRecord[]): Promis
 }
 
 /**
- * Fetches the instances, keyed by name. The value is null if an instance's host is unresponsive; an instance that was
- * removed meanwhile has no entry.
+ * Fetches the instances, keyed by name. An instance on an unresponsive host maps to null. A removed instance has no
+ * entry.
  */
 async function fetchInstances(
   api: IncusApi,
   records: readonly IncusRecord[],
 ): Promise<ReadonlyMap<string, InstanceResponse | null>> {
-  const call = { method: 'GET', path: '/instances', query: { recursion: 1 }, purpose: 'list nodes' } as const;
+  const listRequest = { method: 'GET', path: '/instances', query: { recursion: 1 }, purpose: 'list nodes' } as const;
   try {
     // No filter is used, because with one Incus omits the instances of offline hosts.
-    const responses = await api.json<readonly InstanceResponse[]>({ ...call, timeout: listTimeoutMs });
+    const responses = await api.json<readonly InstanceResponse[]>({ ...listRequest, timeout: listTimeoutMs });
     return new Map(responses.map((instance) => [instance.name, instance]));
   } catch (error) {
     if (!isErrorWithCode(error, 'engine/unreachable')) throw error;
@@ -70,7 +71,8 @@ async function fetchInstances(
         if (isErrorWithCode(error, 'engine/unreachable')) return 'host-offline' as const;
         throw error;
       });
-      if (instance !== null) instances.set(name, instance === 'host-offline' ? null : instance);
+      const wasRemoved = instance === null;
+      if (!wasRemoved) instances.set(name, instance === 'host-offline' ? null : instance);
     };
     await Promise.all(records.map(fetchIntoMap));
     return instances;

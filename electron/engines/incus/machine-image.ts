@@ -35,7 +35,7 @@ export async function withMachineImage<T>(
   const { architecture, config } = await getContainerImageFiles(containers, tag);
   const context = await readDiskContext();
   const files = [...context.files, { path: 'init-files.tar', content: await packInitFiles(config), mode: 0o644 }];
-  // With a tag in this format, `doctor` reports the temporary image as outdated if this process is killed.
+  // If this process is killed, the temporary image is left behind. The `quorate/` tag lets `quorate doctor` find it.
   const temporaryTag = `quorate/disk:${randomBytes(4).toString('hex')}`;
   try {
     const tar = Readable.from([await packBuildContext({ ...context, files }, tag)]);
@@ -49,8 +49,8 @@ export async function withMachineImage<T>(
         field: 'rootfs.img',
         write: (target) => writeDisk(diskImageFiles, target, signal),
         properties: { 'quorate.disk': await getDiskVersion() },
-        // Incus passes no environment variables to a virtual machine, but it puts rendered templates on the drive of
-        // its agent.
+        // Incus passes no environment variables to a virtual machine. So the node's configuration (`user.node`) reaches
+        // the machine as a template file, which Incus renders.
         template: { path: '/usr/lib/quorate/node', name: 'node.tpl', text: '{{ config_get("user.node", "") }}' },
       }),
     );
@@ -72,7 +72,7 @@ async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signa
     }
     if (!isFound) throw new LabError('image/build-failed', 'The build for virtual machines produced no disk.');
   };
-  // Wait for both, because the image cannot be removed before its export has finished.
+  // Wait for the export as well as the copy, because the image cannot be removed before its export has finished.
   await waitForAll([files.writeTo(entries, signal), copyDiskEntry()]);
   target.end();
 }

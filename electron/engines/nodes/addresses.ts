@@ -1,12 +1,12 @@
 import type { FoundNode } from '../found-resources.ts';
 import { parseAddressLabel } from '../labels.ts';
 
-/** Caches the parsed address label, since observers need the addresses for every response of a node. */
+/** Caches the parsed address labels, since observers look up a node's addresses for every response. */
 const addressCache = new WeakMap<FoundNode['labels'], ReadonlyMap<string, string>>();
 
 /**
- * Returns a node's addresses by network name, including networks from which it is currently disconnected. Empty if the
- * label is missing or malformed.
+ * Returns a node's addresses by network name, from the node's address label. This includes networks from which it is
+ * currently disconnected. Empty if the label is missing or malformed.
  */
 export function getLabelledAddresses({ labels }: FoundNode): ReadonlyMap<string, string> {
   const addresses =
@@ -24,8 +24,10 @@ export function findNodeAddress(node: FoundNode | undefined, role: string): stri
 
 /** Lists a node's addresses on the networks from which it is currently disconnected. */
 export function listDetachedAddresses(node: FoundNode): readonly string[] {
-  const attached = new Set(node.attached.map(({ network }) => network));
-  return [...getLabelledAddresses(node)].flatMap(([network, address]) => (attached.has(network) ? [] : [address]));
+  const attachedNetworks = new Set(node.attached.map(({ network }) => network));
+  return [...getLabelledAddresses(node)].flatMap(([network, address]) =>
+    attachedNetworks.has(network) ? [] : [address],
+  );
 }
 
 /**
@@ -33,6 +35,6 @@ export function listDetachedAddresses(node: FoundNode): readonly string[] {
  * `172.28.31.12:8443`. An address without a port is returned unchanged.
  */
 export function parseRaftHost(address: string): string {
-  const match = /^(?:(?:tcp|ssl):\[?([^\]]+?)\]?|([0-9.]+)):\d+$/.exec(address);
-  return match?.[1] ?? match?.[2] ?? address;
+  const [, ovsdbHost, dqliteHost] = /^(?:(?:tcp|ssl):\[?([^\]]+?)\]?|([0-9.]+)):\d+$/.exec(address) ?? [];
+  return ovsdbHost ?? dqliteHost ?? address;
 }

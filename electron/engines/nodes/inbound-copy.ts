@@ -8,15 +8,15 @@ export interface CopyTarget {
   readonly path: string;
   /** The name that the copy gets if `path` is a folder; `.` to copy into that folder itself. */
   readonly name: string;
-  /** Names in the copy that must not already exist in the node when the transfer completes. */
+  /** Names of copied entries that must not already exist in the node when the transfer completes. */
   readonly mustNotExist?: readonly string[];
 }
 
 /**
- * How a large file is split for upload through the engine. Docker responds to no other request about a node while it
- * writes a file into it, so each part is sized to take about `targetMs`. The node must copy every part after the first
- * once more, to append it. The first part is therefore larger on Linux, where the engine
- * shares this kernel.
+ * How a large file is split into parts for upload through the engine. Docker responds to no other request about a node
+ * while it writes a file into it, so each part is sized to take about `targetMs`.
+ * Each part after the first costs an extra copy in the node, which has to append it. To avoid that cost, the first part
+ * is larger on Linux, where the engine runs without a virtual machine.
  */
 const partSizing = {
   targetMs: 1000,
@@ -25,23 +25,30 @@ const partSizing = {
   firstBytes: (process.platform === 'linux' ? 1024 : 128) * 2 ** 20,
 };
 
+const frameTypes = {
+  /** Both the request for the upload location, and the node's response. */
+  uploadLocation: 'W',
+  appendPart: 'A',
+  end: 'E',
+  /** Sent by the node. */
+  noMoreInput: 'X',
+} as const;
+
 /**
  * A transfer of files into a node, where `resources/node-programs/receive-files.pl` receives them. The destination is
  * not changed until {@link end}.
  * Files normally travel as frames over the program's stdin (`send`). A large file can instead be uploaded in parts
  * through the engine (`sendLarge`), and the program then appends each part.
- * This class sends the frames `W` (request a location for uploaded parts), `A` (append an uploaded part) and `E` (end).
- * The node sends `W` with the location, and `X` when it accepts no more input. The state is `starting` until the node's
- * first frame, then `reading`, and `over` after `X`, an exit or a cancellation.
  */
 export class InboundCopy {
+  /** `starting` until the node's first frame; `over` once the program refuses input, exits or is cancelled. */
   #state: 'starting' | 'reading' | 'over' = 'starting';
   /** Resolves whichever wait for the node is pending. */
   #resolvePendingWait = () => {};
   #program!: CopyProgram;
 
   readonly #uploadAbort = new AbortController();
-  /** The node's response to the last `W` frame: the owner, mode and folder for uploaded parts. */
+  /** Where to upload parts: the node's response to the last location request. */
   #uploadLocation: string | null = null;
 
   private constructor(private readonly endpoint: CopyEndpoint) {}
@@ -51,9 +58,9 @@ export class InboundCopy {
     const copy = new InboundCopy(endpoint);
     copy.#program = await startCopyProgram(endpoint, 'receive-files', [path, name, ...mustNotExist], (attached) => {
       const reader = new FrameReader((type, _id, content) => {
-        if (type === 'X') attached.endInput();
-        if (type === 'W') copy.#uploadLocation = content.toString();
-        copy.#setState(type === 'X' ? 'over' : 'reading');
+        if (type === frameTypes.noMoreInput) attached.endInput();
+        if (type === frameTypes.uploadLocation) copy.#uploadLocation = content.toString();
+        copy.#setState(type === frameTypes.noMoreInput ? 'over' : 'reading');
       });
       attached.onData((bytes) => reader.feed(bytes));
       attached.onEnd(() => copy.#setState('over'));
@@ -89,7 +96,7 @@ export class InboundCopy {
       const length = Math.min(partBytes, size - offset);
       const startedAt = Date.now();
       const path = `${folder}/part-${offset}`;
-      const file = {
+      const part = {
         path,
         mode: Number(mode),
         uid: Number(uid),
@@ -99,14 +106,14 @@ export class InboundCopy {
       };
       // Errors are ignored here: if the disk is full or the node is gone, sending frames will fail too, with a better
       // message.
-      const wasUploaded = await engine.copyLargeInto(node.id, file, this.#uploadAbort.signal).catch(() => false);
+      const wasUploaded = await engine.copyLargeInto(node.id, part, this.#uploadAbort.signal).catch(() => false);
       const bytesInTargetTime = Math.floor((length * partSizing.targetMs) / (Date.now() - startedAt + 1));
       partBytes = Math.min(partSizing.maxBytes, Math.max(partSizing.minBytes, bytesInTargetTime));
       // The node appends one part while the next is uploaded. This round trip waits until it has appended the previous
       // one.
       await this.#requestUploadLocation();
-      // With length 0, the node only removes what a failed upload has left.
-      await this.send(encodeCopyFrame('A', wasUploaded ? length : 0, Buffer.from(path)));
+      // After a failed upload, length 0 tells the node to remove the remains instead of appending them.
+      await this.send(encodeCopyFrame(frameTypes.appendPart, wasUploaded ? length : 0, Buffer.from(path)));
       if (!wasUploaded) break;
       offset += length;
     }
@@ -116,7 +123,7 @@ export class InboundCopy {
   /** Completes the copy, and resolves when the files are at their destination. @throws LabError */
   async end(): Promise<void> {
     await this.#waitForReceiver();
-    await this.#write(encodeCopyFrame('E'));
+    await this.#write(encodeCopyFrame(frameTypes.end));
     await this.#program.ended;
   }
 
@@ -134,10 +141,10 @@ export class InboundCopy {
     throw new LabError('command/failed', 'The copy has ended early.');
   }
 
-  /** Sends `W`, and waits for the node's response. @throws LabError if the transfer is over before that */
+  /** Asks the node where to upload parts. @throws LabError if the transfer is over before the node responds */
   async #requestUploadLocation(): Promise<string> {
     this.#uploadLocation = null;
-    await this.send(encodeCopyFrame('W'));
+    await this.send(encodeCopyFrame(frameTypes.uploadLocation));
     while (this.#uploadLocation === null) {
       if (this.#state !== 'over') await new Promise<void>((resolve) => (this.#resolvePendingWait = resolve));
       await this.#waitForReceiver();
@@ -147,10 +154,10 @@ export class InboundCopy {
 
   /** Writes to the program's stdin. Resolves when the bytes are sent, or earlier if the node sends a frame or exits. */
   #write(bytes: Uint8Array): Promise<void> {
-    return new Promise((sent) => {
-      this.#resolvePendingWait = sent;
-      if (bytes.length === 0 || this.#state === 'over') sent();
-      else this.#program.attached.write(bytes, sent);
+    return new Promise((resolve) => {
+      this.#resolvePendingWait = resolve;
+      if (bytes.length === 0 || this.#state === 'over') resolve();
+      else this.#program.attached.write(bytes, resolve);
     });
   }
 

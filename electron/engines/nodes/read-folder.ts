@@ -8,14 +8,14 @@ export interface NodeFolder {
   readonly freeBytes: number;
   /** The free inodes, or null if the file system does not count them. */
   readonly freeInodes: number | null;
-  /** Why root cannot write to it, e.g. `Read-only file system`. Null if it can. */
+  /** Why root cannot write to the folder, e.g. `Read-only file system`. Null if root can. */
   readonly refusal: string | null;
 }
 
 /**
- * Reads a folder in a node through its relay, following links.
- * @returns null if it does not exist
- * @throws LabError 'source/silent' if it cannot be read before the timeout
+ * Reads a folder in a node through the node's relay, following symbolic links.
+ * @returns null if the folder does not exist
+ * @throws LabError 'source/silent' if the folder cannot be read before the timeout
  */
 export async function readNodeFolder(
   sockets: NodeSockets,
@@ -25,11 +25,11 @@ export async function readNodeFolder(
   const response = await readNodeFile(sockets, `folder:${path}`, timeoutMs);
   if (response === null) return null;
   // The relay responds with one value per line. An empty line stands for no value.
-  const [bytes = '', inodes = '', refusal = '', ...names] = response.toString().split('\n');
+  const [bytes = '', inodes = '', unwritableReason = '', ...names] = response.toString().split('\n');
   return {
     names,
     freeBytes: Number(bytes),
     freeInodes: inodes === '' ? null : Number(inodes),
-    refusal: refusal === '' ? null : refusal,
+    refusal: unwritableReason === '' ? null : unwritableReason,
   };
 }

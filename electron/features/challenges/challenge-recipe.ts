@@ -5,13 +5,12 @@ import type { Recipe } from '../../core/recipes/recipe.ts';
 import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
 import { toRecipeUnderTest, type RecipeUnderTest } from '../trials/scripted/recipe-under-test.ts';
 
-/**
- * What a challenge needs of a recipe: its troubles, and its test client in the form that `quorate recipe test` uses.
- */
+/** What a challenge needs of a recipe. */
 export interface ChallengeRecipe {
+  /** The recipe's test client (canary), in the form that `quorate recipe test` uses. */
   readonly recipeUnderTest: RecipeUnderTest;
   readonly troubles: readonly Trouble[];
-  /** The recipe folder's file. Null for a built-in recipe. */
+  /** The parsed `recipe.yaml` of a recipe folder. Null for a built-in recipe. */
   readonly file: RecipeFile | null;
 }
 
@@ -23,10 +22,10 @@ export function findChallengeRecipe(
   recipes: Pick<RecipeStore, 'getRecipeFile'>,
   recipe: Recipe,
 ): ChallengeRecipe | null {
-  const { info, troubles } = recipe;
-  // Only a built-in recipe has the key `troubles`. Those of a recipe folder come from its file.
-  if (troubles !== undefined)
-    return { recipeUnderTest: toRecipeUnderTest(info, troubles), troubles: troubles.troubles, file: null };
+  const { info, troubles: builtInSuite } = recipe;
+  const isBuiltIn = builtInSuite !== undefined;
+  if (isBuiltIn)
+    return { recipeUnderTest: toRecipeUnderTest(info, builtInSuite), troubles: builtInSuite.troubles, file: null };
   const file = recipes.getRecipeFile(recipe);
   return file?.canary == null ? null : { recipeUnderTest: file, troubles: listRecipeTroubles(file), file };
 }

@@ -10,15 +10,14 @@ import {
 } from '../../../shared/model/challenge.ts';
 import { ResultLines } from '../../lib/state/result-lines.ts';
 
-const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
-const texts = list(v.string());
+const readonlyArrayOf = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
+const stringsSchema = readonlyArrayOf(v.string());
 
-/**
- * A lab's fault tolerance before its trouble: how many arbitrary nodes it could lose (`margin`), and how many nodes
- * were individually expendable.
- */
+/** A lab's fault tolerance before its trouble. */
 const redundancySchema = v.object({
+  /** How many nodes could fail at once, whichever they were. */
   margin: v.number(),
+  /** How many of the nodes could each be lost alone. */
   expendable: v.number(),
   /** The number of working replicas, by database. */
   copies: v.record(v.string(), v.number()),
@@ -28,31 +27,32 @@ export type LabRedundancy = v.InferOutput<typeof redundancySchema>;
 const stagedTroubleSchema = v.object({
   cause: challengeCause,
   /** The nodes that the trouble's warning names. */
-  about: texts,
-  /** The commands of the trouble's manual repair, for a warning whose advice is only text. */
-  mend: texts,
+  about: stringsSchema,
+  /** The commands of the trouble's manual repair. They are used if the warning has no remedy that Quorate can run. */
+  mend: stringsSchema,
+  /** The first hint: where to look. */
   where: v.string(),
+  /** The second hint: the evidence. */
   line: v.string(),
   /**
-   * The repair commands for the last hint. They are recomputed when that hint is shown, whereas those in `cause` stay
-   * as they were first found.
+   * The last hint: the repair commands. They are recomputed when that hint is shown, so they can differ from those in
+   * `cause`.
    */
-  repair: texts,
+  repair: stringsSchema,
 });
-/**
- * One staged trouble of a challenge, with its hints: where to look (`where`), the evidence (`line`), and the repair.
- */
+/** One staged trouble of a challenge, with its hints. */
 export type StagedTrouble = v.InferOutput<typeof stagedTroubleSchema>;
 
 const setUpSchema = v.object({
   /** The symptom that the learner is told. */
   report: v.string(),
-  /** The data written before the trouble: the series of the recipe's test client, and in `rows` its write numbers. */
+  /** The series that the recipe's test client wrote before the trouble. */
   series: v.string(),
-  rows: list(v.number()),
+  /** The numbers of the writes in `series`. */
+  rows: readonlyArrayOf(v.number()),
   before: redundancySchema,
   /** The troubles, in the order in which they have to be repaired. */
-  troubles: list(stagedTroubleSchema),
+  troubles: readonlyArrayOf(stagedTroubleSchema),
   /** The time until which Quorate waits for the warning of the first trouble. Absent once that wait has ended. */
   noticeBy: v.optional(v.number()),
 });
@@ -69,18 +69,18 @@ const challengeRecordSchema = v.object({
   level: v.picklist(challengeLevels),
   seed: v.number(),
   state: v.picklist(['deploying', 'staging', 'failed', 'running', 'solved', 'given-up']),
-  /** The process that sets up the challenge. */
+  /** The Quorate process that sets up the challenge. */
   process: v.object({ host: v.string(), pid: v.number(), at: v.number() }),
   error: v.nullable(v.string()),
   setUp: v.nullable(setUpSchema),
-  goals: list(challengeGoal),
+  goals: readonlyArrayOf(challengeGoal),
   /** How often the learner has had the goals checked. */
   checks: v.number(),
   checkedAt: v.nullable(v.number()),
   /** How many hints have been revealed. */
   hints: v.pipe(v.number(), v.maxValue(hintKinds.length)),
   /** The learner's commands and actions. */
-  typed: list(typedCommand),
+  typed: readonlyArrayOf(typedCommand),
   endedAt: v.nullable(v.number()),
 });
 
@@ -95,7 +95,7 @@ export const openChallengeRecords = (stateFolder: string): ResultLines<Challenge
     keyOf: ({ lab }) => lab,
   });
 
-/** A limit, so that a script that calls `quorate exec` in a loop cannot fill the file. */
+/** Limits the stored commands, so that a script that calls `quorate exec` in a loop cannot fill the file. */
 const maxTypedCommands = 500;
 
 /**
@@ -103,10 +103,10 @@ const maxTypedCommands = 500;
  * once.
  */
 export function addTypedCommands(stored: ChallengeRecord, commands: readonly TypedCommand[]): ChallengeRecord {
-  const distinct = new Map(
+  const distinctCommands = new Map(
     [...stored.typed, ...commands].map((one) => [JSON.stringify([one.at, one.node, one.text]), one]),
   );
-  return { ...stored, typed: [...distinct.values()].toSorted((a, b) => a.at - b.at).slice(-maxTypedCommands) };
+  return { ...stored, typed: [...distinctCommands.values()].toSorted((a, b) => a.at - b.at).slice(-maxTypedCommands) };
 }
 
 /**

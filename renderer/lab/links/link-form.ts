@@ -4,6 +4,10 @@ import { linkWords } from '../words/links.ts';
 
 const words = linkWords.links;
 
+/** A cut is expressed as the loss of all packets. */
+const cutLossPercent = 100;
+const suggestedDelayMs = 100;
+
 /** On which network and for how long a link fault acts. */
 export interface LinkFaultScope {
   /** The network's `NetworkView.role`, or empty for all networks. */
@@ -37,15 +41,18 @@ export interface LinkFaultRequest {
   readonly seconds: number | null;
 }
 
-/** Creates the form values for a link. They start from the link's existing fault, because a new fault replaces it. */
+/**
+ * Creates the form values for a link. They start from the link's existing fault, if any, because a new fault replaces
+ * it.
+ */
 export function createLinkForm(fault?: LinkState & { readonly isBothWays: boolean }, network = ''): LinkForm {
-  const isCut = fault?.loss === 100;
-  // Without an existing delay or loss to start from, the form suggests a delay of 100 ms.
+  const isCut = fault?.loss === cutLossPercent;
+  const formatUnlessZero = (amount: number | undefined) => String(amount || '');
   return {
     isCut,
-    delayMs: String(fault === undefined || isCut ? 100 : fault.delayMs || ''),
+    delayMs: fault === undefined || isCut ? String(suggestedDelayMs) : formatUnlessZero(fault.delayMs),
     jitterMs: String(fault?.jitterMs ?? ''),
-    loss: String(isCut ? '' : fault?.loss || ''),
+    loss: isCut ? '' : formatUnlessZero(fault?.loss),
     rateKbit: String(fault?.rateKbit ?? ''),
     port: String(fault?.port ?? ''),
     sender: fault === undefined || fault.isBothWays ? '' : fault.from,
@@ -56,26 +63,27 @@ export function createLinkForm(fault?: LinkState & { readonly isBothWays: boolea
 
 const { delay, rate } = linkAmounts;
 /** For each numeric field, its title and the unit and range that it accepts. */
-const fields = {
+const numericFields = {
   delayMs: [words.form.delayMs, delay],
   jitterMs: [words.form.jitterMs, delay],
   loss: [words.form.loss, linkAmounts.loss],
-  // The field's title already names the unit of a bare number.
+  // Omits the hint about the unit of a bare number, because the field's title names that unit.
   rateKbit: [words.form.rateKbit, { unit: rate.unit, min: rate.min, max: rate.max }],
   port: [words.form.port, linkAmounts.port],
   seconds: [words.scope.seconds, linkAmounts.for],
 } as const;
-type Field = keyof typeof fields;
+type Field = keyof typeof numericFields;
 
 /** Parses the amount in a field, e.g. `100ms`. Returns null if the field is empty or invalid. */
 function parseField<F extends Field>(form: Record<F, string>, field: F): number | null {
-  const parsed = parseAmount(form[field], fields[field][1]);
+  const [, limits] = numericFields[field];
+  const parsed = parseAmount(form[field], limits);
   return 'value' in parsed ? parsed.value : null;
 }
 
 /** Returns a field's validation error, or null if the field is valid or empty. */
 function findFieldError<F extends Field>(form: Record<F, string>, field: F): string | null {
-  const [title, limits] = fields[field];
+  const [title, limits] = numericFields[field];
   const parsed = parseAmount(form[field], limits);
   return 'value' in parsed || form[field].trim() === '' ? null : words.wrong(title, parsed.reason);
 }
@@ -100,14 +108,15 @@ export function findLinkFormError(form: LinkForm): string | null {
   const [delayMs, jitterMs, loss, rateKbit] = effectFields.map((field) => parseField(form, field));
   const amountError = effectFields.map((field) => findFieldError(form, field)).find((problem) => problem !== null);
   const jitterError = (jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitter : null;
-  const noEffectError = delayMs || loss || rateKbit ? null : words.form.nothing;
+  const hasEffect = Boolean(delayMs || loss || rateKbit);
+  const noEffectError = hasEffect ? null : words.form.nothing;
   const effectError = amountError ?? jitterError ?? noEffectError;
   return (form.isCut ? null : effectError) ?? findFieldError(form, 'port') ?? findScopeError(form);
 }
 
 /**
- * Converts a valid form into a request for the link between two nodes. A cut is expressed as 100% loss. The link starts
- * at the form's sender, or at `nodeA` if both directions are affected.
+ * Converts a valid form into a request for the link between two nodes. The link starts at the form's sender, or at
+ * `nodeA` if both directions are affected.
  */
 export function parseLinkForm(form: LinkForm, nodeA: string, nodeB: string): LinkFaultRequest {
   const { isCut, sender } = form;
@@ -118,13 +127,14 @@ export function parseLinkForm(form: LinkForm, nodeA: string, nodeB: string): Lin
     from: sender === nodeB ? nodeB : nodeA,
     to: sender === nodeB ? nodeA : nodeB,
     delayMs: isCut ? 0 : (delayMs ?? 0),
-    loss: isCut ? 100 : (loss ?? 0),
+    loss: isCut ? cutLossPercent : (loss ?? 0),
     ...(isCut || !jitterMs ? {} : { jitterMs }),
     ...(isCut || rateKbit === null ? {} : { rateKbit }),
     ...(port === null ? {} : { port }),
     ...(network === '' ? {} : { network }),
   };
-  return { link, isBothWays: sender === '', seconds };
+  const isBothWays = sender === '';
+  return { link, isBothWays, seconds };
 }
 
 /** Builds the request that removes all faults between two nodes. */

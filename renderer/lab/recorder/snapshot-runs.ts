@@ -1,4 +1,4 @@
-import { getEventTime as time } from '../../../shared/incident/onset.ts';
+import { getEventTime } from '../../../shared/incident/onset.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { parseSnapshotStep } from '../../../shared/model/snapshot.ts';
 import { labWords } from '../words.ts';
@@ -13,8 +13,9 @@ const isSnapshotRunEvent = ({ type, attributes }: LabEvent): boolean =>
  */
 export function findSnapshotLabel({ action, attributes }: LabEvent): string | null {
   const name = attributes['snapshot'];
-  if (name === undefined || (action === 'end' && attributes['state'] !== 'done')) return null;
   const isEnd = action === 'end';
+  const isUnsuccessfulEnd = isEnd && attributes['state'] !== 'done';
+  if (name === undefined || isUnsuccessfulEnd) return null;
   // A walkthrough takes a snapshot at the start of each of its steps, and names it after the step.
   const step = parseSnapshotStep(name);
   const isTaking = attributes['kind'] === 'take-snapshot';
@@ -34,25 +35,27 @@ export function listSnapshotRuns(
   return runEvents
     .filter(({ action }) => action === 'start')
     .map((start) => {
-      const from = time(start);
+      const from = getEventTime(start);
       const end = runEvents.find(
-        (event) => event.action === 'end' && event.actor_id === start.actor_id && time(event) >= from,
+        (event) => event.action === 'end' && event.actor_id === start.actor_id && getEventTime(event) >= from,
       );
-      return { start, from, to: end === undefined ? Infinity : time(end) };
+      return { start, from, to: end === undefined ? Infinity : getEventTime(end) };
     });
 }
 
 /**
- * Collects the events that get no label because they are part of taking or restoring a snapshot: what happened to the
- * nodes meanwhile, and the start of a finished run.
+ * Collects the events that get no label of their own, because they are part of taking or restoring a snapshot. These
+ * are the engine's events during such a run, and the start event of a run that has ended.
  * @param lagMs how late the engine's events may be
  */
 export function collectSnapshotEvents(events: readonly LabEvent[], lagMs: number): ReadonlySet<LabEvent> {
   const snapshotEvents = new Set<LabEvent>();
   for (const { start, from, to } of listSnapshotRuns(events)) {
-    if (to !== Infinity) snapshotEvents.add(start);
+    const hasEnded = to !== Infinity;
+    if (hasEnded) snapshotEvents.add(start);
     for (const event of events)
-      if (event.type !== 'run' && time(event) >= from && time(event) <= to + lagMs) snapshotEvents.add(event);
+      if (event.type !== 'run' && getEventTime(event) >= from && getEventTime(event) <= to + lagMs)
+        snapshotEvents.add(event);
   }
   return snapshotEvents;
 }

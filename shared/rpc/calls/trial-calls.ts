@@ -12,23 +12,23 @@ import type { ResultReport } from '../../model/result-report.ts';
 import { resultKind } from '../../model/result.ts';
 import { labNameInput, runIdInput } from '../names.ts';
 
-const index = v.pipe(v.number(), v.integer(), v.minValue(0));
+const offsetSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
 
 /** The calls for drills, experiments, proofs, Keep writing, and their results. */
 export const trialCalls = {
-  /** Returns a chunk of the pcap file of a stored capture, by the id of its result. It is read like `capture.file`. */
-  'result.file': v.strictObject({ id: v.string(), from: index }),
+  /** Returns a chunk of the pcap file of a stored capture. `id` is the capture's id in the topic `results`. */
+  'result.file': v.strictObject({ id: v.string(), from: offsetSchema }),
   /** Breaks a node while a canary writes. The run's `drill` has the result. */
   'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
-  /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
+  /** Repairs the node that a drill has broken, with the commands in the drill's `remedy`. */
   'drill.repair': runIdInput,
   /** The experiments that are part of Quorate. With `lab`, only those that fit it. */
   'experiment.list': v.strictObject({ lab: v.optional(v.string()) }),
   /** What an experiment would do in a lab, or its validation errors. Changes nothing. */
   'experiment.preview': v.strictObject({ lab: v.string(), source: experimentSource }),
   /**
-   * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. `force`: its
-   * actions may also erase data that is not the clients'.
+   * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. With `force`,
+   * the scheduled actions may also erase data that these clients did not write.
    */
   'lab.experiment': v.strictObject({
     lab: v.string(),
@@ -37,13 +37,13 @@ export const trialCalls = {
   }),
   /** The whole report of an experiment, by its id in the topic `experiments`. */
   'experiment.report': v.strictObject({ id: v.string() }),
-  /** The stored details of an entry of the topic `results`, apart from its figures. Null if there are none. */
+  /** The stored report of an entry of the topic `results`. Null if the entry has none. */
   'result.report': v.strictObject({ kind: resultKind, id: v.pipe(v.string(), v.maxLength(200)) }),
   /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
   'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes, force: proofInput.force }),
-  /** Kills one node after the other while a client writes, and restores the lab. The run's `proof` has the result. */
+  /** Kills each node in turn while a client writes, and repairs the lab. The run's `proof` has the result. */
   'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
-  /** Switches Keep writing on. It continues without its caller; the topic `writing` has its counts. */
+  /** Switches Keep writing on. It stays on after the caller disconnects. The topic `writing` has its counts. */
   'writing.start': labNameInput,
   /**
    * Switches Keep writing off. Returns once its test rows are removed. If that fails, the topic `writing` gives the

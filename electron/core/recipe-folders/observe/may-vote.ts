@@ -13,21 +13,21 @@ export function markMayVote(
   hasPersisted: HasPersisted,
 ): DatabaseView {
   // A replica's `servers` are the members that it knows, and its `peers` are the ids of those that it reaches.
-  const unreachable = database.replicas.flatMap(({ servers, peers }) =>
+  const unreachableNodes = database.replicas.flatMap(({ servers, peers }) =>
     servers.filter(({ id }) => peers?.includes(id) === false).map(({ node }) => node),
   );
   const replicas = database.replicas.map((replica): Replica => {
     const { node, kind, votes, cut, refusesStatus } = replica;
-    // In a leaderless group, a server that refuses to report its status may have left the group, although the others
-    // still reach it.
+    // In a leaderless group, being reachable does not prove that a server votes: one that refuses to report its status
+    // may have left the group.
     if (refusesStatus === true && database.traits.leaderless === true) return replica;
     const isScriptFailing =
       kind === 'unknown' && reports.some(({ name, failure }) => name === node && failure !== null);
-    const mayVote = isScriptFailing && votes === true && cut !== true && !unreachable.includes(node);
-    // Debounce this: right after a crash, the others still name the server as their leader.
-    return mayVote && hasPersisted(`${database.id} fails ${node}`, warningDelaysMs.server)
-      ? { ...replica, mayVote }
-      : replica;
+    const mayVote = isScriptFailing && votes === true && cut !== true && !unreachableNodes.includes(node);
+    // A crash also makes the script fail, and the other servers need a moment to notice it. So the condition must
+    // persist.
+    const debounceKey = `${database.id} fails ${node}`;
+    return mayVote && hasPersisted(debounceKey, warningDelaysMs.server) ? { ...replica, mayVote } : replica;
   });
   return { ...database, replicas };
 }

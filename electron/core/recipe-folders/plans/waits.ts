@@ -22,7 +22,7 @@ const invalidStatusToleranceMs = 15_000;
 /** How long a server may keep crashing before a wait fails, e.g. because another one has not started yet. */
 const crashToleranceMs = 10_000;
 
-/** How long a member that was set up earlier may run beside a primary without replicating before a wait fails. */
+/** How long a member that was set up earlier may fail to replicate from a running primary before a wait fails. */
 const reconnectTimeoutMs = 30_000;
 
 /**
@@ -35,24 +35,25 @@ export function describeUnformedDatabase(
   nodes: readonly string[],
   removedNodes: readonly string[] = [],
 ): string | null {
-  const { short, traits } = database;
+  const { short: databaseName, traits } = database;
   for (const node of nodes) {
     const why = explainNotWorking(database, node);
-    if (why !== null) return `${short} on ${node}: ${why}`;
+    if (why !== null) return `${databaseName} on ${node}: ${why}`;
   }
   const { state, leaders, disagreement } = getTally(database);
-  if (state === 'split') return `${short} is split: ${formatList(leaders)} take writes`;
-  if (state !== 'quorum') return `${short} has no ${state === 'lost' ? 'quorum' : traits.words.leader} yet`;
+  if (state === 'split') return `${databaseName} is split: ${formatList(leaders)} take writes`;
+  if (state !== 'quorum') return `${databaseName} has no ${state === 'lost' ? 'quorum' : traits.words.leader} yet`;
   if (!hasVotes(database)) return null;
   for (const node of nodes) {
-    const servers = findReplica(database, node)?.servers ?? [];
+    const memberList = findReplica(database, node)?.servers ?? [];
     const unlistedNodes = nodes.filter(
-      (one) => !servers.some((server) => server.node === one && server.role === 'voter'),
+      (otherNode) => !memberList.some((server) => server.node === otherNode && server.role === 'voter'),
     );
-    if (servers.length > 0 && unlistedNodes.length > 0)
-      return `${short} on ${node} does not list ${formatList(unlistedNodes)} as a voter`;
-    const stillListed = removedNodes.filter((one) => servers.some((server) => server.node === one));
-    if (stillListed.length > 0) return `${short} on ${node} still lists ${formatList(stillListed)}`;
+    const hasMemberList = memberList.length > 0;
+    if (hasMemberList && unlistedNodes.length > 0)
+      return `${databaseName} on ${node} does not list ${formatList(unlistedNodes)} as a voter`;
+    const stillListed = removedNodes.filter((otherNode) => memberList.some((server) => server.node === otherNode));
+    if (stillListed.length > 0) return `${databaseName} on ${node} still lists ${formatList(stillListed)}`;
   }
   return disagreement;
 }
@@ -84,28 +85,32 @@ export function waitForRoleStep(database: FileDatabase, node: string, role: 'lea
       const observedDatabase = databases.find(({ id }) => id === database.id);
       const replica = findReplica(observedDatabase, node);
       if (observedDatabase === undefined || replica?.answers !== true) return replica?.status ?? 'no response yet';
-      if (replica.leads !== (role === 'leader')) return `${node} is still ${replica.role ?? replica.kind}`;
-      return role === 'leader' ? null : explainNotWorking(observedDatabase, node);
+      const shouldLead = role === 'leader';
+      if (replica.leads !== shouldLead) return `${node} is still ${replica.role ?? replica.kind}`;
+      return shouldLead ? null : explainNotWorking(observedDatabase, node);
     },
     script: [],
   };
 }
 
 /**
- * Lists the members that a change waits for: those that were working before it, and already met the condition of
- * {@link describeUnformedDatabase}. A member that was broken or held back on purpose might never meet it.
+ * Lists the members that a change waits for: those that were leading or following properly before it. A member that was
+ * already broken, or was held back on purpose, might never work.
  */
-export function listAwaitedMembers(before: Pick<LabView, 'databases'> | null, databaseId: string): readonly string[] {
-  const database = before?.databases.find(({ id }) => id === databaseId);
+export function listAwaitedMembers(
+  viewBefore: Pick<LabView, 'databases'> | null,
+  databaseId: string,
+): readonly string[] {
+  const database = viewBefore?.databases.find(({ id }) => id === databaseId);
   return database === undefined
     ? []
     : listWorkingNodes(database).filter((node) => explainNotWorking(database, node) === null);
 }
 
 /**
- * Creates a check that ends a wait early if a problem persists that waiting will not repair.
- * @returns a function to call with each view's time and its problem, or null. It throws LabError 'command/failed' once
- *   there has been a problem for `toleranceMs`
+ * Creates a check that ends a wait early if a problem persists.
+ * @returns a function to call for each view, with null if the view shows no problem. It throws LabError
+ *   'command/failed' once there has been a problem for `toleranceMs`
  */
 function createPersistenceCheck(
   toleranceMs: number,
@@ -126,16 +131,16 @@ function createPersistenceCheck(
 /**
  * Creates a check to call with each view of a wait. It fails the wait, with the cause, if the server on one of these
  * nodes keeps crashing.
- * @param otherCodes further warnings that will not go away by waiting
+ * @param otherFatalCodes the codes of further warnings that fail the wait if they persist
  */
 export function createCrashCheck(
   nodes: readonly string[],
-  otherCodes: readonly WarningCode[] = [],
+  otherFatalCodes: readonly WarningCode[] = [],
 ): (view: LabView) => void {
-  const codes = ['replica/crashing', ...otherCodes];
+  const fatalCodes = ['replica/crashing', ...otherFatalCodes];
   const throwIfPersistent = createPersistenceCheck(crashToleranceMs);
   return ({ at, warnings }) => {
-    const warning = warnings.find(({ code, node = '' }) => codes.includes(code) && nodes.includes(node));
+    const warning = warnings.find(({ code, node = '' }) => fatalCodes.includes(code) && nodes.includes(node));
     const logSuffix = warning?.quote === undefined ? '' : ` Its log: ${warning.quote.text}`;
     const advice = warning?.fix === undefined || warning.isCauseUnknown === true ? {} : { fix: warning.fix };
     throwIfPersistent(at, warning === undefined ? null : { message: `${warning.message}${logSuffix}`, ...advice });
@@ -153,7 +158,7 @@ function findInvalidStatus({ databases }: LabView, nodes: readonly string[]) {
   return invalidReplica === undefined ? null : { message: `On ${invalidReplica.node}, ${invalidReplica.status}` };
 }
 
-/** Finds a follower that runs beside a primary without replicating from it. */
+/** Finds a follower that does not replicate, although its database has a primary. */
 function findNonReplicatingFollower({ databases }: LabView, nodes: readonly string[]) {
   const [firstProblem] = databases
     .filter((database) => getTally(database).leader !== null)
@@ -172,12 +177,10 @@ function findNonReplicatingFollower({ databases }: LabView, nodes: readonly stri
 }
 
 /**
- * The step that waits until these nodes work in every database, and are marked as set up. It fails early if a status
- * line stays invalid, a server keeps crashing, or a node in `old` does not resume replication.
- * @param before the view before the change, or null if there is none. The members that worked in that view are waited
- *   for too
- * @param size the size of the cluster, for the shell commands that stand for this wait in an exported script
- * @param old those of `nodes` that were set up before this plan. They have their data, and only need to reconnect
+ * The step that waits until these nodes work in every database, and are marked as set up. It also waits for the members
+ * that worked in `viewBefore`. It fails early if a status line stays invalid, a server keeps crashing, or one of
+ * `alreadySetUpNodes` does not resume replication.
+ * @param clusterSize only used by the commands that stand for this wait in an exported script
  */
 export function waitForMembersStep(
   id: string,

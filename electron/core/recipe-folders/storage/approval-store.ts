@@ -13,8 +13,8 @@ import { readRecipeFolder } from './folder-files.ts';
 import { buildRecipeManifest, folderDigestsSchema, computeVersionHash, type RecipeManifest } from './version.ts';
 
 /**
- * One approval. A version is the content of a recipe folder at one time, and `hash` identifies it. The hash is computed
- * from the text of recipe.yaml and two digests of the remaining files, `build` and `other`.
+ * One approval of a *version*, the content of a recipe folder at one time. `hash` identifies the version. It is
+ * computed from the text of recipe.yaml and the digests of the remaining files.
  */
 const approvalSchema = v.looseObject({
   hash: recipeHash,
@@ -22,12 +22,18 @@ const approvalSchema = v.looseObject({
   ...folderDigestsSchema.entries,
   /** The folder from which the version was last read. */
   folder: v.optional(v.string()),
-  /** The needs that weaken host isolation and that the user has explicitly allowed. */
+  /**
+   * The needs (privileges that the recipe asks for) that weaken host isolation and that the user has explicitly
+   * allowed.
+   */
   allowed: v.array(v.string()),
-  /** Set if this is the version that the user has added, and so is listed under the recipe's name. */
+  /**
+   * Set on the version that the user has added to the list of recipes. The recipe's name then stands for this version.
+   */
   added: v.optional(v.literal(true)),
   /**
-   * Set if the user has seen only the recipe.yaml that a lab stores in its labels. There is then no copy of the files.
+   * Set if the user has approved only a recipe.yaml that was read from a lab's labels. The store then has no copy of
+   * the files.
    */
   partial: v.optional(v.literal(true)),
 });
@@ -74,7 +80,7 @@ export class ApprovalStore {
   /** Returns the current records, whichever process has written them. An entry that cannot be read approves nothing. */
   records(): ApprovalRecords {
     const text = tryReadTextSync(this.#file.path);
-    if (this.#cached?.text !== text) this.#cached = { text, records: readRecords(text).records };
+    if (this.#cached?.text !== text) this.#cached = { text, records: parseRecords(text).records };
     return this.#cached.records;
   }
 
@@ -84,8 +90,8 @@ export class ApprovalStore {
   }
 
   /**
-   * Returns the manifest of a stored copy: the text of its recipe.yaml, with the digests of the remaining files. Only
-   * recipe.yaml is read, under each name that it can have. Returns null if it is missing or does not match the hash.
+   * Returns the manifest of a stored copy: the text of its recipe.yaml, with the digests from the approval. Tries each
+   * allowed file name of recipe.yaml. Returns null if no text matches the hash.
    */
   readManifest({ hash, build, other }: StoredApproval): RecipeManifest | null {
     const candidates = recipeFileNames.map((name) => ({
@@ -104,23 +110,22 @@ export class ApprovalStore {
   }
 
   /**
-   * Updates the records, and removes the copies that they no longer refer to. A new copy is stored before the records
+   * Updates the records, and removes the copies that they no longer refer to. `newCopy` is stored before the records
    * change, so that no record lacks its copy even if the process is killed.
-   * @param copy the files of a version to store
-   * @throws LabError 'input/invalid' if the state folder cannot be written, or the error of `change`
+   * @throws LabError 'input/invalid' if the state folder cannot be written, or the error of `transform`
    */
   async change(
-    change: (records: ApprovalRecords) => ApprovalRecords,
-    copy?: { readonly hash: string; readonly files: readonly TarFile[] },
+    transform: (records: ApprovalRecords) => ApprovalRecords,
+    newCopy?: { readonly hash: string; readonly files: readonly TarFile[] },
   ): Promise<void> {
     const updateUnderLock = async () => {
-      if (copy !== undefined && this.files(copy.hash) === null)
-        await writeFolder(join(this.folder, copy.hash), join(this.folder, stagingFolderName), copy.files);
+      if (newCopy !== undefined && this.files(newCopy.hash) === null)
+        await writeFolder(join(this.folder, newCopy.hash), join(this.folder, stagingFolderName), newCopy.files);
       let referencedHashes: readonly string[] | null = null;
       await this.#file.change((text) => {
-        const { records, state } = readRecords(text);
+        const { records, state } = parseRecords(text);
         if (state === 'newer') throw new Error('a newer version of Quorate has written recipes.json');
-        const updatedRecords = change(records);
+        const updatedRecords = transform(records);
         referencedHashes = updatedRecords.approvals.map(({ hash }) => hash);
         return {
           text: `${JSON.stringify({ format: currentFormat, ...updatedRecords }, null, 2)}\n`,
@@ -129,11 +134,13 @@ export class ApprovalStore {
       });
       await this.#removeCopiesExcept(referencedHashes ?? []);
     };
-    const tooLong = () => new Error(`another process has been writing there for ${lockTimeoutMs / 1000} s`);
-    await withProcessLock(this.folder, updateUnderLock, { limit: lockTimeoutMs, tooLong }).catch((cause: Error) => {
-      if (cause instanceof LabError) throw cause;
-      throw new LabError('input/invalid', `Recipes cannot be stored in ${this.folder}: ${cause.message}.`, { cause });
-    });
+    const createTimeoutError = () => new Error(`another process has been writing there for ${lockTimeoutMs / 1000} s`);
+    await withProcessLock(this.folder, updateUnderLock, { limit: lockTimeoutMs, tooLong: createTimeoutError }).catch(
+      (cause: Error) => {
+        if (cause instanceof LabError) throw cause;
+        throw new LabError('input/invalid', `Recipes cannot be stored in ${this.folder}: ${cause.message}.`, { cause });
+      },
+    );
   }
 
   async #removeCopiesExcept(hashes: readonly string[]): Promise<void> {
@@ -144,10 +151,10 @@ export class ApprovalStore {
 }
 
 /**
- * Parses `recipes.json`, keeping the entries that are valid. `state` tells whether any were dropped, or a newer Quorate
- * wrote the file.
+ * Parses `recipes.json`, keeping the valid entries. The file is `damaged` if anything was dropped, and `newer` if a
+ * newer Quorate wrote it.
  */
-function readRecords(text: string | null): {
+function parseRecords(text: string | null): {
   readonly records: ApprovalRecords;
   readonly state: 'good' | 'damaged' | 'newer';
 } {
@@ -157,8 +164,8 @@ function readRecords(text: string | null): {
   const value = tryParseJson(text.replace(/^\ufeff/, ''));
   const hasNewerFormat = v.is(v.object({ format: v.pipe(v.number(), v.gtValue(currentFormat)) }), value);
   if (hasNewerFormat) return { records: emptyRecords, state: 'newer' };
-  const list = v.array(v.unknown());
-  if (!v.is(v.object({ approvals: list, trusted: list, tests: list }), value))
+  const arraySchema = v.array(v.unknown());
+  if (!v.is(v.object({ approvals: arraySchema, trusted: arraySchema, tests: arraySchema }), value))
     return { records: emptyRecords, state: 'damaged' };
   const records = {
     approvals: value.approvals.filter((one) => v.is(approvalSchema, one)),

@@ -12,12 +12,11 @@ const livenessPollIntervalMs = 2000;
 
 /** The command history of all labs: one file per lab, in a folder that all of the user's Quorate processes share. */
 export class CommandHistory {
-  /** The entries that are not written yet, by id. */
-  readonly #pending = new Map<string, { readonly lab: string; readonly entry: HistoryEntry }>();
+  readonly #unwrittenEntriesById = new Map<string, { readonly lab: string; readonly entry: HistoryEntry }>();
   readonly #writeErrorsByLab = new Map<string, WireError>();
   readonly #watchers = new Set<{ readonly lab: string; readonly poll: () => void }>();
   #flushTimer: NodeJS.Timeout | undefined;
-  #writing: Promise<void> = Promise.resolve();
+  #writeQueue: Promise<void> = Promise.resolve();
 
   /** @param folder the absolute path of the history folder */
   constructor(private readonly folder: string) {}
@@ -27,7 +26,7 @@ export class CommandHistory {
    * cannot be written.
    */
   store(lab: string, entry: HistoryEntry): void {
-    this.#pending.set(entry.id, { lab, entry });
+    this.#unwrittenEntriesById.set(entry.id, { lab, entry });
     if (entry.state !== 'running') void this.flush();
     else this.#flushTimer ??= setTimeout(() => void this.flush(), progressDelayMs).unref();
   }
@@ -35,27 +34,27 @@ export class CommandHistory {
   /** Removes the history of a lab if `isGone` confirms that the lab no longer exists. */
   forget(lab: string, isGone: () => Promise<boolean>): void {
     void this.flush();
-    this.#queue(lab, async (file) => ((await isGone()) ? file.remove() : undefined));
+    this.#enqueueWrite(lab, async (file) => ((await isGone()) ? file.remove() : undefined));
   }
 
   /** Writes the pending entries, and resolves when all writes have finished. */
   flush(): Promise<void> {
     clearTimeout(this.#flushTimer);
     this.#flushTimer = undefined;
-    for (const { lab, entry } of this.#pending.values())
-      this.#queue(lab, (file) => file.change((text) => upsertHistoryEntry(text, entry)));
-    this.#pending.clear();
-    return this.#writing;
+    for (const { lab, entry } of this.#unwrittenEntriesById.values())
+      this.#enqueueWrite(lab, (file) => file.change((text) => upsertHistoryEntry(text, entry)));
+    this.#unwrittenEntriesById.clear();
+    return this.#writeQueue;
   }
 
   /** Reads a lab's history. An error of this read, or of an earlier write, is returned in `error` instead of thrown. */
   async read(lab: string): Promise<LabHistory> {
     try {
-      const entries = parseHistoryFile(await this.#file(lab).read());
+      const entries = parseHistoryFile(await this.#getFile(lab).read());
       const error = this.#writeErrorsByLab.get(lab);
       return error === undefined ? { entries } : { entries, error };
     } catch (thrown) {
-      return { entries: [], error: historyError('read', thrown) };
+      return { entries: [], error: createHistoryError('read', thrown) };
     }
   }
 
@@ -66,26 +65,26 @@ export class CommandHistory {
   watch(lab: string, onHistory: (history: LabHistory) => void): () => void {
     let lastJson = '';
     let pollTimer: NodeJS.Timeout | undefined;
-    let polling = Promise.resolve();
+    let readQueue = Promise.resolve();
     const readAndNotify = async () => {
       const history = await this.read(lab);
       if (!this.#watchers.has(watcher)) return;
       clearTimeout(pollTimer);
       // If the process of a running entry dies, the file does not change, so poll.
       if (history.entries.some(({ state }) => state === 'running'))
-        pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
-      const text = JSON.stringify(history);
-      if (text !== lastJson) onHistory(history);
-      lastJson = text;
+        pollTimer = setTimeout(refresh, livenessPollIntervalMs).unref();
+      const json = JSON.stringify(history);
+      if (json !== lastJson) onHistory(history);
+      lastJson = json;
     };
     // Chain the reads, so that they never overlap.
-    const poll = () => {
-      polling = polling.then(readAndNotify);
+    const refresh = () => {
+      readQueue = readQueue.then(readAndNotify);
     };
-    const watcher = { lab, poll };
+    const watcher = { lab, poll: refresh };
     this.#watchers.add(watcher);
-    const unwatch = this.#file(lab).watch(poll);
-    poll();
+    const unwatch = this.#getFile(lab).watch(refresh);
+    refresh();
     return () => {
       this.#watchers.delete(watcher);
       clearTimeout(pollTimer);
@@ -94,14 +93,15 @@ export class CommandHistory {
   }
 
   /**
-   * Runs `work` on a lab's file after all earlier writes, then notifies the lab's watchers. A failure is only recorded.
+   * Runs `work` on a lab's file after all earlier writes, then notifies the lab's watchers. A failure is not thrown: it
+   * is stored for `read`, and the first one of each lab is printed.
    */
-  #queue(lab: string, work: (file: StateFile) => Promise<void>): void {
-    this.#writing = this.#writing.then(async () => {
+  #enqueueWrite(lab: string, work: (file: StateFile) => Promise<void>): void {
+    this.#writeQueue = this.#writeQueue.then(async () => {
       try {
-        await work(this.#file(lab));
+        await work(this.#getFile(lab));
       } catch (thrown) {
-        const error = historyError('written', thrown);
+        const error = createHistoryError('written', thrown);
         if (!this.#writeErrorsByLab.has(lab)) process.stderr.write(`${error.message}\n`);
         this.#writeErrorsByLab.set(lab, error);
       }
@@ -109,12 +109,12 @@ export class CommandHistory {
     });
   }
 
-  #file(lab: string): StateFile {
+  #getFile(lab: string): StateFile {
     return new StateFile(join(this.folder, `${encodeURIComponent(lab)}.jsonl`));
   }
 }
 
-const historyError = (participle: string, thrown: unknown): WireError => ({
+const createHistoryError = (failedOperation: string, thrown: unknown): WireError => ({
   code: 'internal',
-  message: `The command history could not be ${participle}: ${toWireError(thrown).message}`,
+  message: `The command history could not be ${failedOperation}: ${toWireError(thrown).message}`,
 });

@@ -15,23 +15,18 @@ import { DrillWrites, toWriteTicks } from './drill-writes.ts';
 import { FailoverTracker } from './failover-tracker.ts';
 import type { DrillSubject } from './subject.ts';
 
-/**
- * `start`: the time for writes to begin working before the fault. `calm`: if no write fails for this long after the
- * fault, the outcome is `uninterrupted`.
- */
-const timeoutsMs = { start: 20_000, calm: 5000 } as const;
+/** How long writes may take to begin working, before the fault. */
+const baselineTimeoutMs = 20_000;
+/** If no write fails for this long after the fault, the outcome is `uninterrupted`. */
+const calmPeriodMs = 5000;
 
-/**
- * The clients and monitors with which a drill measures. Each function that starts watching returns one that stops it.
- */
+/** The clients and monitors with which a drill measures. The `watch` functions return a function that unsubscribes. */
 export interface DrillInstruments {
   readonly clients: TrialClients;
   readonly rows: TrialRows;
   /** Subscribes to the lab's views, and reports if the lab is destroyed. */
   readonly watchViews: (onView: (view: LabView) => void, onGone: (error: LabError) => void) => () => void;
-  /**
-   * Reports when the virtual IP address that clients write to moves to another node. Null if there is no such address.
-   */
+  /** Reports when a virtual IP address that clients write to arrives on a node. Null if there is no such address. */
   readonly watchAddressArrivals:
     | ((onArrival: (name: string, node: string, arrivedAt: Millis | null) => void) => () => void)
     | null;
@@ -41,17 +36,16 @@ export interface DrillInstruments {
 
 /**
  * Measures a drill: what the test clients and the lab's observers see around one fault. `DrillRun` calls the methods in
- * this order: `establishBaseline`, `injectFault`, `measure`, `readBack`, `close`. The *writer* (or canary) is the test
- * client that follows the leader. A *lap* is an event on the drill's timeline, such as a new leader. The outcome is
- * `recovered` if writes failed and work again, `uninterrupted` if none failed, and `limit` if the lab did not settle in
- * time.
+ * this order: `establishBaseline`, `injectFault`, `measure`, `readBack`, `close`.
+ * The outcome is `recovered` if writes failed and work again, `uninterrupted` if none failed, and `limit` if the lab
+ * did not settle in time.
  */
 export class DrillMeasurement {
   /** The reason why the clients' rows could not be removed, or null. */
   cleanupFailure: string | null = null;
-  /** When the node was brought back. */
+  /** When the broken node was repaired. */
   repairedAt: Millis | null = null;
-  readonly #writer: SeriesWriter;
+  readonly #canary: SeriesWriter;
   readonly #writes: DrillWrites;
   readonly #failover: FailoverTracker;
   readonly #unsubscribers: (() => void)[] = [];
@@ -65,8 +59,8 @@ export class DrillMeasurement {
     private readonly instruments: DrillInstruments,
   ) {
     this.#failover = new FailoverTracker(subject);
-    this.#writer = instruments.clients.addWriter(subject.from, this.#failover.onServer);
-    this.#writes = new DrillWrites(this.#writer, instruments.clients);
+    this.#canary = instruments.clients.addWriter(subject.from, this.#failover.onServer);
+    this.#writes = new DrillWrites(this.#canary, instruments.clients);
   }
 
   /** Whether the injection of the fault has begun. */
@@ -74,26 +68,25 @@ export class DrillMeasurement {
     return this.#faultAt !== null;
   }
 
-  /**
-   * Returns the drill as measured so far. The less obvious fields are:
-   * - `way`: how clients reach the servers.
-   * - `target`: the node or role that the user gave (`asked`), its node, and whether that node was the leader (`led`).
-   * - `canary`: the node that writes (`from`), the interval between writes (`every`), and the writes (`ticks`).
-   * - `path`: the pings between workloads.
-   * - `left`: the message about a failed cleanup.
-   * - `restored`: whether the node was brought back.
-   */
+  /** Returns the drill as measured so far. */
   view(): DrillView {
-    const { lab, recipe, way, database, target, wasLeader, from, parameters, remedy } = this.subject;
-    const { history, reads } = this.#writer;
+    const { lab, recipe, database, wasLeader, parameters, remedy } = this.subject;
+    const { way: clientRoute, target: targetNode, from: canaryNode } = this.subject;
+    const { target: requestedTarget } = parameters;
+    const { history, reads } = this.#canary;
     const { laps } = this.#failover;
     const faultAt = this.#faultAt;
+    const { pace: writeIntervalMs } = history;
+    const timelineOrigin = faultAt ?? history.writes[0]?.sentAt ?? 0;
+    const leftoverRowsMessage =
+      this.cleanupFailure && `The canary's rows are still in ${database.title}: ${this.cleanupFailure}`;
+    const pingResults = this.#pings?.view(faultAt) ?? null;
     return {
       lab,
       recipe,
-      ...(way === undefined ? {} : { way }),
+      ...(clientRoute === undefined ? {} : { way: clientRoute }),
       fault: parameters.fault,
-      target: { asked: parameters.target, node: target, led: wasLeader },
+      target: { asked: requestedTarget, node: targetNode, led: wasLeader },
       database: database.title,
       at: faultAt,
       outcome: this.#outcome,
@@ -101,9 +94,9 @@ export class DrillMeasurement {
       laps: laps === null ? [] : addWriteEvents(laps.all, history, faultAt ?? 0),
       ...this.#writes.view(faultAt),
       reads,
-      canary: { from, every: history.pace, ticks: toWriteTicks(history, faultAt ?? history.writes[0]?.sentAt ?? 0) },
-      path: this.#pings?.view(faultAt) ?? null,
-      left: this.cleanupFailure && `The canary's rows are still in ${database.title}: ${this.cleanupFailure}`,
+      canary: { from: canaryNode, every: writeIntervalMs, ticks: toWriteTicks(history, timelineOrigin) },
+      path: pingResults,
+      left: leftoverRowsMessage,
       restored: this.repairedAt !== null,
       ...(this.repairedAt === null ? {} : { restoredAt: this.repairedAt }),
       remedy: remedy?.() ?? [],
@@ -114,7 +107,7 @@ export class DrillMeasurement {
   async establishBaseline(task: StepTaskContext): Promise<void> {
     const { clients, rows, watchViews, watchAddressArrivals, startPings } = this.instruments;
     const { changes } = clients;
-    const { history } = this.#writer;
+    const { history } = this.#canary;
     const onView = (view: LabView) => {
       this.#failover.observe(view);
       if (this.#outcome === null) this.#failover.record();
@@ -127,38 +120,38 @@ export class DrillMeasurement {
           this.#failover.laps?.recordAddressArrival(`${name} is on ${node}`, arrivedAt ?? Date.now()),
         ),
       );
-    this.#writer.open();
+    this.#canary.open();
     this.#pings = startPings?.(() => changes.notify()) ?? null;
     await rows.begin(task).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
       throw new LabError(error.code, `The canary could not start: ${error.message}`, { cause: error });
     });
-    this.#writer.write();
+    this.#canary.write();
     for (const client of clients.nodeClients) client.start({ reads: false });
     await this.#waitForWrites(task, () => {
       task.note(`${history.listAcknowledged().length} writes acknowledged`);
-      return this.#failover.isObserved && areWritesWorking(history, 0, Date.now());
+      return this.#failover.isObserved && areWritesWorking(history, /* since */ 0, Date.now());
     });
     await rows.assertNoOtherTrial(task);
   }
 
   /**
-   * Injects the fault right after an acknowledged write, so that the last good write is close to it.
+   * Injects the fault right after an acknowledged write, so that the interruption is measured from a recent success.
    * @throws LabError
    */
   async injectFault(task: StepTaskContext, inject: () => Promise<unknown>): Promise<void> {
     const requestedAt = Date.now();
-    await this.#waitForWrites(task, () => this.#writer.history.listAcknowledged(requestedAt).length > 0);
+    await this.#waitForWrites(task, () => this.#canary.history.listAcknowledged(requestedAt).length > 0);
     const faultAt = Date.now();
     this.#faultAt = faultAt;
-    const laps = this.#failover.begin(faultAt, this.#writer.receivesLeaderEvents);
+    const eventRecorder = this.#failover.begin(faultAt, this.#canary.receivesLeaderEvents);
     const injecting = inject();
     task.notifyChange();
     await injecting;
-    laps.add('broken', this.subject.eventText, Date.now());
+    eventRecorder.add('broken', this.subject.eventText, Date.now());
     // Write at once. The next regular write can be 200 ms away, and a fast promotion could be over by then, which would
     // hide the interruption.
-    this.#writer.writeNow();
+    this.#canary.writeNow();
     task.notifyChange();
   }
 
@@ -168,13 +161,13 @@ export class DrillMeasurement {
   }
 
   /**
-   * Call it after each command of the promotion. Unless a write has succeeded since the fault, it writes immediately,
-   * because that command may have made writes work again.
+   * Call it after each command of the promotion. That command may have made writes work again, so the canary writes at
+   * once, unless a write has already succeeded since the fault.
    */
   commandEnded(): void {
     const justAfterFaultAt = (this.#faultAt ?? 0) + 1;
-    const hasWrittenSinceFault = this.#writer.history.listAcknowledged(justAfterFaultAt).length > 0;
-    if (!hasWrittenSinceFault) this.#writer.writeNow();
+    const hasWrittenSinceFault = this.#canary.history.listAcknowledged(justAfterFaultAt).length > 0;
+    if (!hasWrittenSinceFault) this.#canary.writeNow();
   }
 
   /**
@@ -183,7 +176,7 @@ export class DrillMeasurement {
    */
   async measure(task: StepTaskContext): Promise<void> {
     const faultAt = this.#faultAt ?? 0;
-    const { history } = this.#writer;
+    const { history } = this.#canary;
     const { limit: timeoutSeconds } = this.subject.parameters;
     const describeUnsettled = () => this.#failover.describeUnsettled(this.#pings?.view(faultAt) ?? null);
     const hasSettledInTime = await this.instruments.clients.changes.waitAtMost(
@@ -192,13 +185,12 @@ export class DrillMeasurement {
       () => {
         const now = Date.now();
         const doWritesWork = areWritesWorking(history, faultAt, now);
-        const instabilityReason = describeUnsettled();
-        task.note(formatDrillProgress(now - faultAt, doWritesWork, instabilityReason));
+        const unsettledReason = describeUnsettled();
+        task.note(formatDrillProgress(now - faultAt, doWritesWork, unsettledReason));
         // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
         const isCalm =
-          now - faultAt >= timeoutsMs.calm &&
-          history.pendingWrites.every(({ sentAt }) => now - sentAt < steadyWritesMs);
-        return doWritesWork && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
+          now - faultAt >= calmPeriodMs && history.pendingWrites.every(({ sentAt }) => now - sentAt < steadyWritesMs);
+        return doWritesWork && unsettledReason === null && (isCalm || wasInterrupted(history, faultAt));
       },
     );
     if (hasSettledInTime) this.#outcome = wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted';
@@ -232,7 +224,7 @@ export class DrillMeasurement {
 
   #waitForWrites(task: Cancellable, isMet: () => boolean): Promise<void> {
     const { clients } = this.instruments;
-    const unmet = () => `The canary's writes do not succeed: ${this.#writer.history.lastError ?? 'no response'}`;
-    return clients.changes.waitUntil(task, clients.scaleTimeout(timeoutsMs.start), unmet, isMet);
+    const unmet = () => `The canary's writes do not succeed: ${this.#canary.history.lastError ?? 'no response'}`;
+    return clients.changes.waitUntil(task, clients.scaleTimeout(baselineTimeoutMs), unmet, isMet);
   }
 }

@@ -14,7 +14,7 @@ import type { DrillSubject } from './subject.ts';
  */
 export class FailoverTracker {
   #latestView: LabView | null = null;
-  /** The events on the drill's timeline (laps). Null before the fault. */
+  /** Records the events on the drill's timeline. Null before the fault. */
   laps: LapRecorder | null = null;
 
   constructor(private readonly subject: DrillSubject) {}
@@ -29,21 +29,21 @@ export class FailoverTracker {
 
   /**
    * Starts recording events. Call it right before the fault.
-   * @param isToldOfLeaders whether {@link onServer} is notified of each new leader
+   * @param receivesLeaderEvents whether {@link onServerEvent} is notified of each new leader
    */
-  begin(at: Millis, isToldOfLeaders: boolean): LapRecorder {
+  begin(at: Millis, receivesLeaderEvents: boolean): LapRecorder {
     if (this.#latestView === null) throw new LabError('internal', 'The lab was not observed before the fault.');
     const { database, failoverResources } = this.subject;
-    this.laps = new LapRecorder(at, database.id, this.#ignoredNode(), this.#latestView, {
+    this.laps = new LapRecorder(at, database.id, this.#getIgnoredNode(), this.#latestView, {
       failoverResources,
-      isToldOfLeaders,
+      isToldOfLeaders: receivesLeaderEvents,
     });
     return this.laps;
   }
 
   /**
-   * Records the server events that the connections of the canary (the drill's writing client) report. `closed`: a
-   * connection ended. `wrote`: a standalone server accepted a write. `leads`: a cluster has a new leader.
+   * Records what the canary's connections report about a server: `closed` (the connection ended), `wrote` (a standalone
+   * server accepted a write) or `leads` (it is a cluster's new leader).
    */
   readonly onServer: WriterOptions['onServer'] = (event, { node, address }, at) => {
     const { target, parameters } = this.subject;
@@ -61,45 +61,51 @@ export class FailoverTracker {
 
   /** Records the events that the latest view shows. */
   record(): void {
-    const [laps, view] = [this.laps, this.#latestView];
-    if (laps === null || view === null) return;
+    const [eventRecorder, view] = [this.laps, this.#latestView];
+    if (eventRecorder === null || view === null) return;
     const node = view.nodes.find(({ name }) => name === this.subject.target);
-    if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.eventText, view.at);
-    laps.observe(view);
+    if (node?.state !== 'running' || node.cut) eventRecorder.add('broken', this.subject.eventText, view.at);
+    eventRecorder.observe(view);
   }
 
   /**
    * Returns why the failover is not complete: the roles are not stable, or traffic has not left the broken node. Null
    * once it is complete.
    */
-  describeUnsettled(path: PathView | null): string | null {
-    return this.#checkStability(this.#ignoredNode()) ?? this.#describePendingMove(path);
+  describeUnsettled(pingResults: PathView | null): string | null {
+    return this.#checkStability(this.#getIgnoredNode()) ?? this.#describePendingMove(pingResults);
   }
 
-  /** Returns why the roles are not stable, or null. Also records the time since which they have been stable. */
-  #checkStability(ignored: string | null): string | null {
+  /**
+   * Returns why the roles are not stable, or null. Also adds the event `settled` to the timeline once they are, and
+   * drops it if they change again.
+   */
+  #checkStability(ignoredNode: string | null): string | null {
     const view = this.#latestView;
     if (view === null) return 'The state of the lab is unknown.';
-    const reason = describeInstability(view, this.subject.database.id, ignored);
+    const reason = describeInstability(view, this.subject.database.id, ignoredNode);
     if (reason !== null) this.laps?.drop('settled');
     else this.laps?.addAfterFault('settled', 'Cluster stable', view.at);
     return reason;
   }
 
   /** Returns what has yet to move off the broken node, such as a gateway, or that pings still fail. Null if neither. */
-  #describePendingMove(path: PathView | null): string | null {
+  #describePendingMove(pingResults: PathView | null): string | null {
     const { failoverResources, target } = this.subject;
     const view = this.#latestView;
-    const [firstMove] = failoverResources;
-    if (firstMove === undefined || view === null) return null;
-    const pendingMove = failoverResources.find(({ findHost }) => findHost(view) === null || findHost(view) === target);
-    if (pendingMove !== undefined) return `The ${pendingMove.kind} ${pendingMove.name} has not moved yet.`;
-    return isDataPathInterrupted(path) ? `Pings through the ${firstMove.kind} fail.` : null;
+    const [firstResource] = failoverResources;
+    if (firstResource === undefined || view === null) return null;
+    const unmovedResource = failoverResources.find(
+      ({ findHost }) => findHost(view) === null || findHost(view) === target,
+    );
+    if (unmovedResource !== undefined) return `The ${unmovedResource.kind} ${unmovedResource.name} has not moved yet.`;
+    return isDataPathInterrupted(pingResults) ? `Pings through the ${firstResource.kind} fail.` : null;
   }
 
-  /** Returns the broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */
-  #ignoredNode(): string | null {
+  /** Returns the broken node, whose view of the roles does not count. Null if its server restarts by itself. */
+  #getIgnoredNode(): string | null {
     const { remedy, target } = this.subject;
-    return remedy === null ? null : target;
+    const needsRepair = remedy !== null;
+    return needsRepair ? target : null;
   }
 }

@@ -22,13 +22,14 @@ export function buildMirrorEntities(agents: readonly AgentFacts[]): readonly Ent
     const mirrorSides = sides.filter((side) => side.name === name);
     const connectionStates = mirrorSides.filter(({ answers }) => answers).map(({ connection }) => connection);
     // Show `Connected` only if both hosts respond, because DRBD needs some seconds to notice that its peer is gone.
-    const connectedState = connectionStates.length === 2 ? 'Connected' : null;
+    const doBothHostsRespond = connectionStates.length === 2;
+    const stateIfNoneDisconnected = doBothHostsRespond ? 'Connected' : null;
     return {
       kind: 'mirror',
       name,
       command: 'cat /proc/drbd',
       pending: false,
-      state: connectionStates.find((state) => state !== 'Connected') ?? connectedState,
+      state: connectionStates.find((state) => state !== 'Connected') ?? stateIfNoneDisconnected,
       on: mirrorSides.map(({ node, answers, role, disk }) => ({
         node,
         state: answers && role !== null ? `${role}, ${disk}` : null,
@@ -41,17 +42,15 @@ export function buildMirrorEntities(agents: readonly AgentFacts[]): readonly Ent
   });
 }
 
-/**
- * Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. `WFConnection` means
- * that a side waits for its peer, and `StandAlone` that it has stopped trying. A side whose disk is `Inconsistent` has
- * no complete data yet, and is skipped.
- */
+/** Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. */
 export function buildMirrorWarnings(agents: readonly AgentFacts[]): readonly Warning[] {
   return listSides(agents)
-    .filter(
-      ({ answers, connection, disk }) =>
-        answers && disk !== 'Inconsistent' && ['WFConnection', 'StandAlone'].includes(connection),
-    )
+    .filter(({ answers, connection, disk }) => {
+      const hasCompleteData = disk !== 'Inconsistent';
+      const isWaitingForPeer = connection === 'WFConnection';
+      const hasStoppedTrying = connection === 'StandAlone';
+      return answers && hasCompleteData && (isWaitingForPeer || hasStoppedTrying);
+    })
     .map(({ name, node, connection }) => ({
       code: 'mirror/alone',
       message: `The mirror ${name} on ${node} is not connected to its other host (${connection}), so writes are not copied.`,

@@ -9,7 +9,7 @@ const changedRowsSchema = v.record(v.string(), v.nullable(objectSchema));
 
 /** The data of a log entry: a new schema, a transaction, or both. */
 const entryDataSchema = v.tuple([v.nullable(ovsdbSchemaShape), v.nullable(objectSchema)]);
-type Entry = v.InferOutput<typeof entryDataSchema>;
+type EntryData = v.InferOutput<typeof entryDataSchema>;
 
 const raftHeaderSchema = v.object({
   prev_term: v.optional(v.number(), 0),
@@ -31,11 +31,13 @@ const raftRecordSchema = v.object({
 export function parseOvsdbFile(file: Buffer): OvsdbContents {
   let contents: OvsdbContents | null = null;
   try {
-    for (const [schema, transaction] of isClusteredFile(file) ? raftEntries(file) : standaloneEntries(file)) {
-      // A schema starts a new database, unless it comes alone after earlier entries. That is a conversion of the
-      // existing rows, which Open vSwitch 3.2 and later do not repeat in the entry.
-      if (schema !== null && transaction === null && contents !== null) contents.convert(schema);
-      else if (schema !== null) contents = new OvsdbContents(schema);
+    for (const [schema, transaction] of isClusteredFile(file) ? readRaftEntries(file) : readStandaloneEntries(file)) {
+      // Open vSwitch 3.2 and later record a conversion of the existing rows as a schema without a transaction. Any
+      // other schema starts a new database.
+      if (schema !== null) {
+        if (transaction === null && contents !== null) contents.convert(schema);
+        else contents = new OvsdbContents(schema);
+      }
       if (transaction !== null && contents !== null) applyTransaction(contents, transaction);
     }
   } catch (error) {
@@ -50,7 +52,7 @@ export function parseOvsdbFile(file: Buffer): OvsdbContents {
 }
 
 /** Yields the entries of a standalone file. Its first record is the schema, and all others are transactions. */
-function* standaloneEntries(file: Buffer): Generator<Entry> {
+function* readStandaloneEntries(file: Buffer): Generator<EntryData> {
   let isFirst = true;
   for (const record of parseOvsdbRecords(file)) {
     yield isFirst ? [v.parse(ovsdbSchemaShape, record), null] : [null, v.parse(objectSchema, record)];
@@ -58,14 +60,14 @@ function* standaloneEntries(file: Buffer): Generator<Entry> {
   }
 }
 
-const raftEntries = (file: Buffer): readonly Entry[] =>
+const readRaftEntries = (file: Buffer): readonly EntryData[] =>
   parseRaftLog(file).flatMap(({ data }) => (data === undefined ? [] : [data]));
 
 /** One entry of a Raft log. Entries for elections and membership changes have no data. */
 export interface RaftEntry {
   readonly term: number;
   readonly index: number;
-  readonly data: Entry | undefined;
+  readonly data: EntryData | undefined;
 }
 
 /**
@@ -76,18 +78,19 @@ export function parseRaftLog(file: Buffer): readonly RaftEntry[] {
   const [headerRecord, ...records] = parseOvsdbRecords(file);
   const {
     prev_index: snapshotIndex,
-    prev_term: firstTerm,
+    prev_term: snapshotTerm,
     prev_data: snapshot,
   } = v.parse(raftHeaderSchema, headerRecord);
-  const log: RaftEntry[] = [{ term: firstTerm, index: snapshotIndex, data: snapshot }];
+  const log: RaftEntry[] = [{ term: snapshotTerm, index: snapshotIndex, data: snapshot }];
   for (const record of records) {
     const { term, index, data } = v.parse(raftRecordSchema, record);
-    // Records without an index are no log entries, e.g. those of votes.
+    // Records without an index, such as votes, are not log entries.
     if (index === undefined) continue;
-    if (index <= snapshotIndex || index > snapshotIndex + log.length)
+    const nextIndex = snapshotIndex + log.length;
+    if (index <= snapshotIndex || index > nextIndex)
       throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, northboundBackupAdvice);
-    // An entry with an existing index truncates the log: a new leader has overwritten what an earlier one could not
-    // commit.
+    // If the index exists already, this entry replaces it and all later ones: a new leader has overwritten uncommitted
+    // entries.
     log.length = index - snapshotIndex;
     log.push({ term, index, data });
   }
@@ -101,10 +104,10 @@ export function parseRaftLog(file: Buffer): readonly RaftEntry[] {
 function applyTransaction(contents: OvsdbContents, transaction: Readonly<Record<string, unknown>>): void {
   for (const [name, changes] of Object.entries(transaction)) {
     if (name.startsWith('_')) continue;
-    const table = Object.hasOwn(contents.schema.tables, name) ? contents.schema.tables[name] : undefined;
-    if (table === undefined)
+    const tableSchema = Object.hasOwn(contents.schema.tables, name) ? contents.schema.tables[name] : undefined;
+    if (tableSchema === undefined)
       throw new UnreadableFile('is damaged: it has rows of a table that is not in its schema', northboundBackupAdvice);
-    const [rows, setColumns] = [contents.rows(name), listSetColumns(table)];
+    const [rows, setColumns] = [contents.rows(name), listSetColumns(tableSchema)];
     for (const [uuid, columns] of Object.entries(v.parse(changedRowsSchema, changes))) {
       if (columns === null) {
         rows.delete(uuid);

@@ -4,32 +4,34 @@ import { ovnLogs } from '../logs.ts';
 /**
  * The log format of libqb, which Corosync 3 and Pacemaker 3 use: a time without a year, and the priorities of syslog.
  */
-const libqb = (level: RegExp): LogFormat => ({
+const createLibqbFormat = (levelPattern: RegExp): LogFormat => ({
   time: /^(\w{3} [ \d]\d [\d:.]+) /,
-  level,
+  level: levelPattern,
   levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', crit: 'error', alert: 'error' },
 });
 
-/** Pacemaker's log. A line reads `node-1 pacemaker-controld [123] (do_state_transition) notice: …` after its time. */
+/**
+ * Pacemaker's log. After its time, a line looks like `node-1 pacemaker-controld [123] (do_state_transition) notice: …`.
+ */
 export const pacemakerLog: LogFile = {
   name: 'pacemaker',
   path: '/var/log/pacemaker/pacemaker.log',
-  format: libqb(/\s([a-z]+): /),
+  format: createLibqbFormat(/\s([a-z]+): /),
 };
 
 /** All logs of a Pacemaker lab: those of the members, and that of the load balancer. */
 export const pacemakerLabLogs: readonly LogFile[] = [
   pacemakerLog,
-  // `[123] node-1 corosync notice  [QUORUM] …`
-  { name: 'corosync', path: '/var/log/corosync/corosync.log', format: libqb(/ corosync (\w+)/) },
-  // `Sat Dec 26 03:10:36 2026: stood still for 4.0 s, …: reset`
+  // After its time, a line looks like `[123] node-1 corosync notice  [QUORUM] …`.
+  { name: 'corosync', path: '/var/log/corosync/corosync.log', format: createLibqbFormat(/ corosync (\w+)/) },
+  // A line looks like `Sat Dec 26 03:10:36 2026: stood still for 4.0 s, …: reset`.
   {
     name: 'watchdog',
     path: '/var/log/watchdog.log',
     format: { time: /^\w{3} (\w{3} [ \d]\d [\d:]+) \d{4}: /, level: /(reset)$/, levels: { reset: 'warning' } },
   },
   ...ovnLogs,
-  // `2026-12-26T03:10:36.61400 [WARNING]  (12) : Server nb/node-2 is DOWN, …`
+  // A line looks like `2026-12-26T03:10:36.61400 [WARNING]  (12) : Server nb/node-2 is DOWN, …`.
   {
     name: 'haproxy',
     path: '/var/log/haproxy/current',

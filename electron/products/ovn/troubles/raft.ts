@@ -13,13 +13,9 @@ import { raftMarginTroubles } from './margins.ts';
 import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdict-troubles.ts';
 
 /**
- * The troubles (staged faults, each with the diagnosis that Quorate must give) shared by the recipes whose OVN
- * databases are Raft clusters. In each:
- * - `stage` causes the fault, and `mend` repairs it.
- * - `says` is the warning that must appear.
- * - `expect` is what the headline must say: how many nodes the lab can lose, `followers` if it can only lose a
- *   follower, or `no-writes`.
- * Clients use the port 6641, and Raft uses 6643.
+ * The troubles of the recipes whose OVN databases are Raft clusters. In each, `stage` causes the fault, `says` is the
+ * warning that must appear, and `mend` is the repair. `expect` is what the headline must say: the number of nodes that
+ * the lab can lose, `followers` if it can only lose a follower, or `no-writes`.
  */
 export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...nodeTroubles(raftRoleNames),
@@ -86,6 +82,8 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${startCommand}
 }
 
 function networkTroubles(layout: OvnLayout): readonly Trouble[] {
+  const clientPort = 6641;
+  const raftPort = 6643;
   return [
     {
       name: 'peers-unreachable',
@@ -99,10 +97,10 @@ function networkTroubles(layout: OvnLayout): readonly Trouble[] {
     {
       name: 'follower-port-blocked',
       title: "A follower's Raft port is blocked for the other follower",
-      stage: [{ on: 'follower', run: `${blockPort(6643)} to "$otherAddress"` }],
+      stage: [{ on: 'follower', run: `${blockPort(raftPort)} to "$otherAddress"` }],
       says: { about: 'follower', code: 'replica/half-connected', quote: 'no answer' },
       expect: 'followers',
-      mend: [{ on: 'follower', run: `${blockPort(6643, 'del')} to "$otherAddress"` }],
+      mend: [{ on: 'follower', run: `${blockPort(raftPort, 'del')} to "$otherAddress"` }],
     },
     {
       name: 'leader-without-remote',
@@ -128,10 +126,10 @@ function networkTroubles(layout: OvnLayout): readonly Trouble[] {
     {
       name: 'port-blocked',
       title: "The leader's port for clients is blocked",
-      stage: [{ on: 'leader', run: blockPort(6641) }],
+      stage: [{ on: 'leader', run: blockPort(clientPort) }],
       says: { about: 'leader', code: 'client/unreachable', texts: ['not known'], quote: 'no answer' },
       expect: 'no-writes',
-      mend: [{ on: 'leader', run: blockPort(6641, 'del') }],
+      mend: [{ on: 'leader', run: blockPort(clientPort, 'del') }],
       leavesNoTrace: true,
     },
   ];

@@ -7,36 +7,38 @@ import { buildDiagramLayout, planDiagramLayout, type LaidOutDiagram, type Diagra
 interface LayoutRequest {
   readonly diagram: NetworkDiagram;
   readonly plan: DiagramLayoutPlan;
-  /** The serialised plan. Diagrams with the same key have the same layout. */
+  /** The serialised plan. Diagrams with the same plan have the same layout. */
   readonly key: string;
   /** The serialised `plan.graph`, which is the part that ELK lays out. */
   readonly graphKey: string;
 }
 
 /**
- * Keeps the layout of the Network view's diagram up to date as the diagram changes.
- * Each diagram becomes a request with a plan, which is the input of the layout. The plan's graph, with the connected
- * boxes (switches and routers) and their lines, goes to the layout engine ELK. `buildDiagramLayout` then adds the
- * unconnected boxes to ELK's result. Both steps are skipped while their input is unchanged, as after a mere change of
- * status.
+ * Keeps the layout of the Network view's diagram up to date as the diagram changes. A layout is computed from the
+ * diagram's *plan* in two steps:
+ * 1. The layout engine ELK lays out `plan.graph`: the connected boxes (switches and routers) and their lines.
+ * 2. `buildDiagramLayout` adds the unconnected boxes.
+ * A step is skipped if its input is unchanged, e.g. if only a status has changed.
  */
 export class DiagramLayoutState {
   readonly #currentRequest: LayoutRequest | null;
-  /** The graph that ELK laid out last. `of` is the newest request for which that graph is valid. */
-  #result = $state.raw<{ readonly of: LayoutRequest; readonly graph: DiagramLayoutPlan['graph'] } | null>(null);
-  #failure = $state.raw<string | null>(null);
-  #pendingRequest: LayoutRequest | null = null;
+  /** The graph that ELK laid out last, and the newest request for which that graph is valid. */
+  #elkResult = $state.raw<{ readonly of: LayoutRequest; readonly graph: DiagramLayoutPlan['graph'] } | null>(null);
+  #errorMessage = $state.raw<string | null>(null);
+  #wantedRequest: LayoutRequest | null = null;
   #isRunning = false;
-  readonly #resultKey = $derived(this.#result?.of.key);
-  // Depend only on the key, so that a new diagram with the same key reuses the layout.
+  readonly #laidOutPlanKey = $derived(this.#elkResult?.of.key);
+  // Depend only on the plan's key, so that a new diagram with the same plan reuses the layout.
   readonly #layout = $derived(
-    this.#resultKey === undefined
+    this.#laidOutPlanKey === undefined
       ? null
-      : untrack(() => this.#result && buildDiagramLayout(this.#result.of.plan, this.#result.graph)),
+      : untrack(() => this.#elkResult && buildDiagramLayout(this.#elkResult.of.plan, this.#elkResult.graph)),
   );
   /** The diagram with its layout. The previous picture stays until the next one is ready. Null before the first one. */
   readonly picture: LaidOutDiagram | null = $derived(
-    this.#layout && this.#result && { diagram: this.#result.of.diagram, layout: this.#layout },
+    this.#layout === null || this.#elkResult === null
+      ? null
+      : { diagram: this.#elkResult.of.diagram, layout: this.#layout },
   );
 
   constructor(
@@ -54,41 +56,41 @@ export class DiagramLayoutState {
 
   /** Why the current diagram could not be laid out, or null. */
   get failure(): string | null {
-    return this.#failure;
+    return this.#errorMessage;
   }
 
-  /** Clears the failure, which makes `follow` run again. */
+  /** Clears the failure, which makes `trackDiagram` run again. */
   retry(): void {
-    this.#failure = null;
+    this.#errorMessage = null;
   }
 
   /** Starts a layout whenever the diagram changes. Call it in an `$effect`. */
   readonly follow = (): (() => void) => {
-    this.#pendingRequest = this.#failure === null ? this.#currentRequest : null;
-    if (this.#currentRequest === null) this.#result = null;
-    if (!this.#isRunning) untrack(() => void this.#arrange());
-    return () => (this.#pendingRequest = null);
+    this.#wantedRequest = this.#errorMessage === null ? this.#currentRequest : null;
+    if (this.#currentRequest === null) this.#elkResult = null;
+    if (!this.#isRunning) untrack(() => void this.#layOutWantedRequest());
+    return () => (this.#wantedRequest = null);
   };
 
-  /** Lays out the pending diagram. Of the diagrams that arrive while ELK is working, only the last is laid out next. */
-  async #arrange(): Promise<void> {
+  /** Lays out the wanted diagram. Of the diagrams that arrive while ELK is working, only the last is laid out next. */
+  async #layOutWantedRequest(): Promise<void> {
     this.#isRunning = true;
     try {
-      // `#pendingRequest` can change during the `await`. Repeat until the result belongs to it, or it is null.
+      // `#wantedRequest` can change during the `await`. Repeat until the wanted request is laid out, or none is wanted.
       for (
-        let request = this.#pendingRequest;
-        request !== null && request !== this.#result?.of;
-        request = this.#pendingRequest
+        let request = this.#wantedRequest;
+        request !== null && request !== this.#elkResult?.of;
+        request = this.#wantedRequest
       ) {
-        const reusableGraph = request.graphKey === this.#result?.of.graphKey ? this.#result.graph : null;
+        const reusableGraph = request.graphKey === this.#elkResult?.of.graphKey ? this.#elkResult.graph : null;
         const isEmpty = request.plan.graph.children?.length === 0;
         const graph = reusableGraph ?? (isEmpty ? request.plan.graph : await this.elk.layout(request.plan.graph));
         // Discard the result if no diagram is wanted any more.
-        if (this.#pendingRequest !== null) this.#result = { of: request, graph };
+        if (this.#wantedRequest !== null) this.#elkResult = { of: request, graph };
       }
     } catch (error) {
-      this.#failure = error instanceof Error ? error.message : String(error);
-      this.#result = null;
+      this.#errorMessage = error instanceof Error ? error.message : String(error);
+      this.#elkResult = null;
     } finally {
       this.#isRunning = false;
     }

@@ -13,10 +13,8 @@ import {
 } from './subjects.ts';
 
 /**
- * Returns the message for a walkthrough check whose item does not exist. If an item with a similar name exists, it asks
- * whether that is a typo.
- * @param missing the list's path (`field`), the item's `name`, `all` items of the list, and the filters that the item
- *   had to pass (`where`)
+ * Returns the message for a walkthrough check whose item is not in the list at the path `missing.field`. If an item
+ * with a similar name exists, the message asks whether that is a typo.
  */
 export function describeMissingItem(missing: MissingViewItem, view: LabFacts): string {
   const { field, name, all, where } = missing;
@@ -28,7 +26,8 @@ export function describeMissingItem(missing: MissingViewItem, view: LabFacts): s
   // Do not suggest typos for warnings, because users do not choose their codes.
   const similarName =
     field === 'warnings' ? undefined : all.map(getItemDisplayName).find((other) => isNearMiss(name, other));
-  return `${toCheckSentence(describeAbsence(missing, view))}${similarName === undefined ? '' : ` Is ${similarName} a typo?`}`;
+  const typoHint = similarName === undefined ? '' : ` Is ${similarName} a typo?`;
+  return `${toCheckSentence(describeAbsence(missing, view))}${typoHint}`;
 }
 
 /** A count that makes `describeFilters` use plural verbs. */
@@ -45,8 +44,8 @@ function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string 
   if (field === 'members') {
     if (all.length === 0) return 'there is no cluster yet';
     // Auxiliary nodes (`aside`) are not meant to be members.
-    const total = nodes.filter(({ aside }) => aside === undefined).length;
-    return `${name} is not a member; ${all.length} of ${total} nodes ${plural(all.length, 'is', 'are')}`;
+    const expectedMemberCount = nodes.filter(({ aside }) => aside === undefined).length;
+    return `${name} is not a member; ${all.length} of ${expectedMemberCount} nodes ${plural(all.length, 'is', 'are')}`;
   }
   if (field === 'databases.replicas')
     return `${name} has no copy of ${describeDatabaseName(getOwningDatabase(missing))}`;

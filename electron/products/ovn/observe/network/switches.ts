@@ -25,25 +25,25 @@ import { sortRowsByName, listLoadBalancerIds, resolveReferences } from './rows.t
  * The types of switch ports that are bound to a single chassis (ovn-nb(5), `Logical_Switch_Port`). The empty type is an
  * ordinary port of a workload.
  */
-const boundTypes: ReadonlySet<string> = new Set(['', 'virtual', 'external', 'l2gateway', 'vtep', 'remote']);
+const chassisBoundPortTypes: ReadonlySet<string> = new Set(['', 'virtual', 'external', 'l2gateway', 'vtep', 'remote']);
 
 /** What is needed besides the Northbound's tables to convert its switches. */
 export interface SwitchReadContext {
   readonly southboundIndex: SouthboundIndex;
   readonly southboundAnswers: boolean;
   readonly routers: readonly LogicalRouter[];
-  /** All ACLs, in the order in which each switch should list its own. */
+  /** All ACLs. Each switch lists its ACLs in this order. */
   readonly acls: readonly Acl[];
 }
 
 /**
- * Converts the Northbound's logical switches, sorted by name. A switch's ACLs include those of its ports' groups. Its
- * subnets come from `other_config:subnet`, or else from the router ports connected to it.
+ * Converts the Northbound's logical switches, sorted by name. A switch's ACLs include those of the port groups that
+ * contain its ports. Its subnets come from `other_config:subnet`, or else from the router ports connected to it.
  */
 export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext): readonly LogicalSwitch[] {
   const routerPorts = new Map(context.routers.flatMap(({ ports }) => ports.map((port) => [port.name, port])));
   const aclOrder = new Map(context.acls.map(({ id }, index) => [id, index]));
-  const groups = groupsByPort(northbound);
+  const groupsByPortId = indexGroupsByPort(northbound);
   return sortRowsByName(
     [...northbound.table('Logical_Switch')].map(([id, row]): LogicalSwitch => {
       const ports = sortRowsByName(
@@ -51,8 +51,8 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
       );
       const configuredSubnet = readMapColumn(row['other_config']).get('subnet');
       const routerNetworks = ports.flatMap(({ peer }) => routerPorts.get(peer ?? '')?.networks ?? []);
-      const rowsWithAcls = new Set([row, ...ports.flatMap((port) => groups.get(port.id) ?? [])]);
-      const acls = new Set([...rowsWithAcls].flatMap((switchOrGroup) => readUuidColumn(switchOrGroup['acls'])));
+      const rowsWithAcls = new Set([row, ...ports.flatMap((port) => groupsByPortId.get(port.id) ?? [])]);
+      const aclIds = new Set([...rowsWithAcls].flatMap((switchOrGroup) => readUuidColumn(switchOrGroup['acls'])));
       const networks = configuredSubnet === undefined ? routerNetworks : [configuredSubnet];
       return {
         id,
@@ -60,7 +60,7 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
         ...readRowAlias('Logical_Switch', row),
         subnets: [...new Set(networks.flatMap((network) => getSubnet(network) ?? []))],
         ports,
-        acls: [...acls].toSorted((a, b) => (aclOrder.get(a) ?? 0) - (aclOrder.get(b) ?? 0)),
+        acls: [...aclIds].toSorted((a, b) => (aclOrder.get(a) ?? 0) - (aclOrder.get(b) ?? 0)),
         loadBalancers: listLoadBalancerIds(northbound, row),
       };
     }),
@@ -68,14 +68,14 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
 }
 
 /** Returns the port groups that contain each port, by the port's UUID. */
-function groupsByPort(northbound: OvsdbTables): ReadonlyMap<string, readonly OvsdbRow[]> {
+function indexGroupsByPort(northbound: OvsdbTables): ReadonlyMap<string, readonly OvsdbRow[]> {
   const groups = new Map<string, OvsdbRow[]>();
   for (const group of northbound.table('Port_Group').values())
     for (const port of readUuidColumn(group['ports'])) groups.set(port, [...(groups.get(port) ?? []), group]);
   return groups;
 }
 
-/** Converts a switch port. A port of a type that is never bound to a chassis has no `state`, unless it is disabled. */
+/** Converts a switch port. Its `state` is null if it is enabled and of a type that is never bound to a chassis. */
 function readPort(
   [id, row]: readonly [string, OvsdbRow],
   { southboundIndex, southboundAnswers }: SwitchReadContext,
@@ -90,7 +90,9 @@ function readPort(
   const addressTokens = [...addresses, readStringColumn(row['dynamic_addresses'])].flatMap((one) =>
     one.split(/[\s,]+/),
   );
-  const binding = boundTypes.has(type) ? (southboundIndex.binding(name) ?? { place: null, up: null }) : null;
+  const unbound = { place: null, up: null };
+  const binding = chassisBoundPortTypes.has(type) ? (southboundIndex.binding(name) ?? unbound) : null;
+  const bindingState = binding === null ? null : getPortState(binding, southboundAnswers);
   let peer: string | undefined;
   if (type === 'router') peer = options.get('router-port');
   else if (type === 'switch') peer = readStringColumn(row['peer']);
@@ -108,14 +110,15 @@ function readPort(
     ...(parent === '' ? {} : { trunk: { parent, tag: readIntegerColumn(row['tag']) } }),
     ...(type === 'localnet' && { mappedOn: southboundIndex.listMappedNodes(options.get('network_name') ?? '') }),
     boundTo: binding?.place ?? null,
-    state: isDisabled ? 'disabled' : binding && getPortState(binding, southboundAnswers),
+    state: isDisabled ? 'disabled' : bindingState,
   };
 }
 
 /** Returns the state of a port's binding. A node that is down takes precedence over what the Southbound reports. */
-function getPortState({ place, up }: PortBindingState, southboundAnswers: boolean): PortState {
-  if (place !== null && place.node !== null && !place.runs) return 'node-down';
+function getPortState({ place: chassis, up }: PortBindingState, southboundAnswers: boolean): PortState {
+  const isChassisNodeDown = chassis !== null && chassis.node !== null && !chassis.runs;
+  if (isChassisNodeDown) return 'node-down';
   if (!southboundAnswers) return 'unknown';
-  if (place === null) return 'unbound';
+  if (chassis === null) return 'unbound';
   return up === true ? 'up' : 'down';
 }

@@ -10,12 +10,11 @@ export interface PeerConnection {
 }
 
 /** The value of TCP_ESTABLISHED in the column `st` of `/proc/net/tcp` (proc(5)). */
-const established = '01';
+const establishedState = '01';
 
 /**
- * Reads the established TCP connections of the process named in a pid file of a node, without those of other programs
- * that use the same server. Returns null if they could not be read in time, or at all (no such process, or another
- * user's).
+ * Reads the established TCP connections of one process in a node. `pidFile` holds its process id. Returns null after
+ * the timeout, or if the process does not exist or belongs to another user.
  */
 export function readProcessConnections(
   sockets: NodeSockets,
@@ -32,17 +31,17 @@ export function readProcessConnections(
 }
 
 /**
- * Parses lines `LOCAL REMOTE STATE` from `/proc/net/tcp`. They are hexadecimal, with addresses in host order:
- * `0B07E70A:19F1` is 10.231.7.11 port 6641.
+ * Parses lines of the form `LOCAL REMOTE STATE`, with the values of `/proc/net/tcp`. The values are hexadecimal, and
+ * addresses are little-endian: `0B07E70A:19F1` is 10.231.7.11 port 6641.
  */
 export function parsePeerConnections(text: string): readonly PeerConnection[] {
   return text.split('\n').flatMap((line) => {
     const [, remote, state] = line.split(' ');
-    // In tcp6, IPv4 addresses are mapped: the last eight digits are the address.
-    const [, address, port] =
+    // The optional prefix marks an IPv4-mapped address from `/proc/net/tcp6`.
+    const [, hexAddress, hexPort] =
       /^(?:0{16}F{4}0000|0000000000000000FFFF0000)?([0-9A-F]{8}):([0-9A-F]{4})$/.exec(remote ?? '') ?? [];
-    if (state !== established || address === undefined || port === undefined) return [];
-    const bytes = address.match(/../g)?.toReversed() ?? [];
-    return [{ address: bytes.map((byte) => Number.parseInt(byte, 16)).join('.'), port: Number.parseInt(port, 16) }];
+    if (state !== establishedState || hexAddress === undefined || hexPort === undefined) return [];
+    const bytes = hexAddress.match(/../g)?.toReversed() ?? [];
+    return [{ address: bytes.map((byte) => Number.parseInt(byte, 16)).join('.'), port: Number.parseInt(hexPort, 16) }];
   });
 }

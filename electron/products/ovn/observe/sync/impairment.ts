@@ -15,9 +15,9 @@ const hangThresholdMs = 5000;
 export interface SyncReplicaMeasurements {
   /** The short name of the database, e.g. `OVN NB`. */
   readonly short: string;
-  /** The number of rows that it has lacked for longer than replication takes; 0 if it keeps up. */
+  /** The number of rows that the replica has lacked for longer than replication takes; 0 if it keeps up. */
   readonly lagging: number;
-  /** The log line that says why its last write failed. Null if it succeeded, or if that is not known. */
+  /** The log line that says why the replica's last write failed. Null if no failure is known. */
   readonly failedWrite: Quote | null;
   readonly isDiskFull: boolean;
 }
@@ -28,27 +28,30 @@ export interface SyncReplicaMeasurements {
  */
 export function diagnoseSyncImpairment(
   { node, leads, sync, cut }: Replica,
-  facts: SyncReplicaMeasurements,
+  measurements: SyncReplicaMeasurements,
 ): Impairment | null {
-  const { short, lagging: laggingRows, failedWrite } = facts;
-  // `leads` is true for an active server, false for a backup, and null if the role is unknown.
-  const isFull = leads !== null && facts.isDiskFull;
-  // A failure for lack of space only counts while the disk is still full. Its log line stays the last one until a
-  // client writes again, even after space was freed. Any other failure always counts.
-  const isFailureCurrent = isFull || failedWrite?.text.includes(noSpaceReason) === false;
-  const writeFailure = leads === true && isFailureCurrent ? failedWrite : null;
-  if (writeFailure !== null || isFull) {
-    // A backup that cannot write stops replicating and reports itself as active.
+  const { short, lagging: laggingRows, failedWrite } = measurements;
+  const isRoleKnown = leads !== null;
+  const isActive = leads === true;
+  const isBackup = leads === false;
+  const isDiskFull = isRoleKnown && measurements.isDiskFull;
+  const hasFailedForOtherReason = failedWrite?.text.includes(noSpaceReason) === false;
+  // The log still ends with a "no space" failure after space was freed, until a client writes again. So that failure
+  // only counts while the disk is full.
+  const isFailureCurrent = isDiskFull || hasFailedForOtherReason;
+  const writeFailure = isActive && isFailureCurrent ? failedWrite : null;
+  if (writeFailure !== null || isDiskFull) {
+    // A backup that cannot write stops replicating and reports itself as active, so this server may have been a backup.
     const roleAdvice = writeFailure === null ? '' : ' If it was a backup before, make it a backup again.';
     return {
       cause: 'cannot-write',
-      message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
-      ...(isFull ? { fix: `Free space on ${node}.${roleAdvice}` } : unknownCause()),
+      message: `${node} cannot write to ${short}${isDiskFull ? ': disk full' : ''}`,
+      ...(isDiskFull ? { fix: `Free space on ${node}.${roleAdvice}` } : unknownCause()),
       ...(writeFailure === null ? {} : { quote: writeFailure }),
     };
   }
-  // A disconnected backup is skipped, because it has a warning with that cause.
-  if (leads !== false || laggingRows === 0 || cut === true) return null;
+  // A backup on a cut node already has a warning about the cut.
+  if (!isBackup || laggingRows === 0 || cut === true) return null;
   const sourceSuffix = sync === undefined || sync.node === null ? '' : ` ${sync.node}`;
   const rows = `${laggingRows} ${laggingRows === 1 ? 'row' : 'rows'}`;
   return {
@@ -63,10 +66,10 @@ export function diagnoseSyncImpairment(
  * Returns null if neither is the case.
  */
 export function diagnoseSyncOutage(replicas: readonly Replica[], now: Millis): DatabaseOutage | null {
-  const active = replicas.filter(({ answers, leads }) => answers && leads === true);
-  const [firstActive] = active;
+  const activeReplicas = replicas.filter(({ answers, leads }) => answers && leads === true);
+  const [firstActive] = activeReplicas;
   if (firstActive !== undefined) {
-    const areAllImpaired = active.every(({ impaired }) => impaired !== undefined);
+    const areAllImpaired = activeReplicas.every(({ impaired }) => impaired !== undefined);
     return areAllImpaired && firstActive.impaired !== undefined ? { why: firstActive.impaired.message } : null;
   }
   const hung = replicas.find(

@@ -1,5 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { EntityView } from '../../../../../shared/model/entity.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
@@ -51,17 +52,23 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
             .filter((name) => name !== node)
             .join(' or ')}.`,
         });
-      const verb = actionRequest.settings['keep'] === true ? 'move-with-constraint' : 'move';
+      const keepsConstraint = actionRequest.settings['keep'] === true;
+      const subcommand = keepsConstraint ? 'move-with-constraint' : 'move';
+      const describeUnmet = (latestView: LabView) => {
+        const promotedNodes = listPromotedNodes(latestView);
+        if (promotedNodes.includes(node)) return describeMissingPromotion(latestView);
+        return describeUnresponsivePacemaker(latestView) ?? `promoted on ${promotedNodes.join() || 'no node'}`;
+      };
       return [
         ...pacemakerSwitchoverGuardSteps(
           view,
           { to: node },
-          getActionConsent('move', actionRequest, verb === 'move' ? {} : { keep: true }),
+          getActionConsent('move', actionRequest, keepsConstraint ? { keep: true } : {}),
         ),
         commandsStep(
           'move',
           `Move the promoted role to ${node}`,
-          [[pcs(executingNode, `resource ${verb} ${ovndbClone}`, node, '--promoted', '--wait=60')]],
+          [[pcs(executingNode, `resource ${subcommand} ${ovndbClone}`, node, '--promoted', '--wait=60')]],
           { timeout: 90_000 },
         ),
         {
@@ -69,11 +76,7 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
           ...waitForEffectStep(
             executingNode,
             `Wait until ${node} is promoted and has the address`,
-            (latestView) =>
-              listPromotedNodes(latestView).includes(node)
-                ? describeMissingPromotion(latestView)
-                : (describeUnresponsivePacemaker(latestView) ??
-                  `promoted on ${listPromotedNodes(latestView).join() || 'no node'}`),
+            describeUnmet,
             () => `${node} is promoted`,
           ),
         },
@@ -108,18 +111,18 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
     },
     plan: (actionRequest) => {
       const executingNode = chooseControlNode(actionRequest);
-      const online = (actionRequest.view?.members ?? [])
+      const onlineNodes = (actionRequest.view?.members ?? [])
         .filter(({ status }) => status === 'online')
         .map(({ name }) => name);
       return [
-        ...staleTakeoverGuardSteps(actionRequest.view, online, getActionConsent('cleanup', actionRequest)),
+        ...staleTakeoverGuardSteps(actionRequest.view, onlineNodes, getActionConsent('cleanup', actionRequest)),
         commandsStep('cleanup', 'Clean up all resources', [[pcs(executingNode, 'resource cleanup')]]),
         waitForEffectStep(
           executingNode,
           'Wait until there are no failures and one node is promoted',
           (latestView) => {
-            const missingResponse = describeUnresponsivePacemaker(latestView);
-            if (missingResponse !== null) return missingResponse;
+            const unresponsiveReason = describeUnresponsivePacemaker(latestView);
+            if (unresponsiveReason !== null) return unresponsiveReason;
             const failureCount = latestView.warnings.filter(({ code }) => code === 'resource/failed').length;
             return failureCount > 0
               ? `${failureCount} ${failureCount === 1 ? 'failure is' : 'failures are'} still listed`
@@ -147,8 +150,10 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
           ...waitForEffectStep(
             executingNode,
             'Explain the result',
-            (latestView) =>
-              describePlacement(latestView.entities?.entities ?? []) === '' ? 'the scores are not known yet' : null,
+            (latestView) => {
+              const isPlacementKnown = describePlacement(latestView.entities?.entities ?? []) !== '';
+              return isPlacementKnown ? null : 'the scores are not known yet';
+            },
             (latestView) => describePlacement(latestView.entities?.entities ?? []),
           ),
           timeout: 20_000,
@@ -158,12 +163,15 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
   },
 ];
 
-/** Joins the observer's explanations of where the databases and the address run. Empty while they are unknown. */
+/**
+ * Joins the observer's explanations of where the databases and the virtual IP address run. Empty while they are
+ * unknown.
+ */
 function describePlacement(entities: readonly EntityView[]): string {
   return [ovndbResource, virtualIpResource]
     .flatMap((name) => {
-      const why = entities.find((one) => one.name === name)?.facts.find(({ id }) => id === 'placement')?.value;
-      return why === undefined ? [] : [`${name}: ${why}`];
+      const explanation = entities.find((one) => one.name === name)?.facts.find(({ id }) => id === 'placement')?.value;
+      return explanation === undefined ? [] : [`${name}: ${explanation}`];
     })
     .join(' ');
 }
